@@ -44,18 +44,18 @@ async function compare(): Promise<void> {
     const url = server.resolvedUrls!.local[0]!;
     await page.goto(`${url}worker.js`);
     const events = scaled(500_000);
-    const here: number[] = [];
-    const there: number[] = [];
+    const inNode: number[] = [];
+    const inChromium: number[] = [];
     await openWorker(page);
     for (let run = -3; run < (isQuick ? 3 : 9); run++) {
       const node = raftSeconds(events);
       const chromiumSeconds = await secondsInWorker(page, events);
       if (run >= 0) {
-        here.push(node);
-        there.push(chromiumSeconds);
+        inNode.push(node);
+        inChromium.push(chromiumSeconds);
       }
     }
-    report(speedOf(events, there), speedOf(events, here));
+    report(speedOf(events, inChromium), speedOf(events, inNode));
   } finally {
     await browser.close();
     await server.close();
@@ -63,8 +63,8 @@ async function compare(): Promise<void> {
   }
 }
 
-function report(there: Speed, here: Speed): void {
-  reportSpeed(what, "events/s", there, undefined, [{ name: "Node", speed: here, atLeast: 0.8 }]);
+function report(inChromium: Speed, inNode: Speed): void {
+  reportSpeed(what, "events/s", inChromium, undefined, [{ name: "Node", speed: inNode, atLeast: 0.8 }]);
 }
 
 /** Starts a single worker for all runs, so that its JIT warms up as Node's does. */

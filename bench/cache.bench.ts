@@ -1,15 +1,15 @@
 import { LRUCache } from "lru-cache";
 import QuickLRU from "quick-lru";
 import { RandomStreams } from "../src/kernel/index.ts";
-import { createReplacement, POLICY_NAMES, requestKey, type PolicyName } from "../src/services/index.ts";
+import { createReplacement, POLICY_NAMES, accessKey, type PolicyName } from "../src/services/index.ts";
 import { createKeyChooser } from "../src/workloads/index.ts";
-import { measure, type Measured } from "./measure.ts";
-import { heldBytes } from "./models/held-bytes.ts";
+import { measure, type BenchmarkCase } from "./measure.ts";
+import { measureRetainedBytes } from "./models/held-bytes.ts";
 import { reportFigure, reportSpeed } from "./row.ts";
 
 /** Length of the request trace. Each run replays the next slice of it. */
 const REQUESTS = 10_000_000;
-const PART = 500_000;
+const REQUESTS_PER_RUN = 500_000;
 const KEYS = 1_000_000;
 const ENTRIES = 100_000;
 
@@ -24,11 +24,11 @@ const speeds = await measure(
 );
 const fastest = Math.max(...Object.keys(peers).map((name) => speeds[name]!.perSecond));
 for (const policy of POLICY_NAMES) {
-  const isHeld = policy === "lru" || policy === "sieve";
+  const hasTarget = policy === "lru" || policy === "sieve";
   const beside = Object.keys(peers).map((name) => ({
     name,
     speed: speeds[name]!,
-    atLeast: isHeld && speeds[name]!.perSecond === fastest ? 2 : undefined,
+    atLeast: hasTarget && speeds[name]!.perSecond === fastest ? 2 : undefined,
   }));
   reportSpeed(`cache replay, ${policy}`, "requests/s", speeds[policy]!, undefined, beside);
 }
@@ -36,7 +36,7 @@ for (const policy of POLICY_NAMES) {
 for (const policy of ["lru", "sieve"] as const) {
   reportFigure({
     what: `memory of a cache, ${policy}, 1,000,000 numbers as keys`,
-    value: heldBytes(() => fullCache(policy, 1_000_000)) / 1_000_000,
+    value: measureRetainedBytes(() => fullCache(policy, 1_000_000)) / 1_000_000,
     unit: "bytes an entry",
     atMost: 40,
   });
@@ -44,8 +44,8 @@ for (const policy of ["lru", "sieve"] as const) {
 
 function fullCache(policy: PolicyName, entries: number): object {
   const cache = createReplacement<number>(policy, entries);
-  const around = { random: () => 0, monotonicTime: () => 0 };
-  for (let key = 0; key < entries; key++) requestKey(cache, key, around);
+  const environment = { random: () => 0, monotonicTime: () => 0 };
+  for (let key = 0; key < entries; key++) accessKey(cache, key, environment);
   return cache;
 }
 
@@ -53,7 +53,7 @@ function fullCache(policy: PolicyName, entries: number): object {
  * Creates the trace and cache lazily in the first warm-up run, so that only the process that measures them allocates
  * them.
  */
-function replay(create: () => Cache): Measured {
+function replay(create: () => Cache): BenchmarkCase {
   let keys: Int32Array | undefined;
   let request: Cache;
   let at = 0;
@@ -62,13 +62,13 @@ function replay(create: () => Cache): Measured {
       keys = zipf();
       request = create();
     }
-    const part = keys.subarray(at, at + PART);
-    at = (at + PART) % REQUESTS;
+    const part = keys.subarray(at, at + REQUESTS_PER_RUN);
+    at = (at + REQUESTS_PER_RUN) % REQUESTS;
     let hits = 0;
-    for (let index = 0; index < PART; index++) if (request(part[index]!)) hits++;
+    for (let index = 0; index < REQUESTS_PER_RUN; index++) if (request(part[index]!)) hits++;
     return hits;
   };
-  return { units: PART, work };
+  return { units: REQUESTS_PER_RUN, work };
 }
 
 /** Generates a Zipf-distributed trace. Keys are permuted so that their values do not reflect their popularity. */
@@ -81,10 +81,10 @@ function zipf(): Int32Array {
 function cacheOf(policy: PolicyName): Cache {
   const cache = createReplacement<number>(policy, ENTRIES);
   let requests = 0;
-  const around = { random: new RandomStreams("1").get("cache"), monotonicTime: () => requests * 10 };
+  const environment = { random: new RandomStreams("1").get("cache"), monotonicTime: () => requests * 10 };
   return (key) => {
     requests++;
-    return requestKey(cache, key, around);
+    return accessKey(cache, key, environment);
   };
 }
 

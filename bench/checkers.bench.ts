@@ -9,11 +9,11 @@ import { readHistory, toOperations, type HistoryEntry } from "../src/history/ind
 import { createKinds } from "../test/checkers/kinds.ts";
 import { createDraw, randomHistory, type Shape } from "../test/checkers/random-history.ts";
 import { listLabeledHistories, readCorpusFile } from "../test/setup/corpora.ts";
-import { cpuMs, isServing, measure, type Measured } from "./measure.ts";
+import { cpuMs, isServing, measure, type BenchmarkCase } from "./measure.ts";
 import { elleWorkload } from "./models/elle-workload.ts";
 import { manyOperations } from "./models/many-operations.ts";
-import { laggingHistory, refusedHistory } from "./models/growing-histories.ts";
-import { reportFigure, reportMissing, reportSeconds, short } from "./row.ts";
+import { laggingHistory, failedCasHistory } from "./models/growing-histories.ts";
+import { reportFigure, reportMissing, reportSeconds, formatFigure } from "./row.ts";
 
 /**
  * Seeded synthetic substitutes for the labeled histories. Clients call a correct object, and half of the small
@@ -96,7 +96,7 @@ function reportMany(): void {
   const { decide: _, narrow: __, ...plain } = models["register"]!;
   const few = manyOperations("register", { ...registers, operations: 10_000 });
   const plainSeconds = secondsOf(() => checkLinearizable(few, plain));
-  const beside = `10,000 to linearizability by search alone: ${short(plainSeconds)} s`;
+  const beside = `10,000 to linearizability by search alone: ${formatFigure(plainSeconds)} s`;
   for (const [what, kind, shape] of [
     ["levels: register, 1,000,000 operations, all", "register", registers],
     ["levels: the same with stale reads", "register", { ...registers, staleEvery: 100 }],
@@ -122,17 +122,17 @@ function secondsOf(work: () => unknown): number {
 
 /** Guards against quadratic behavior by comparing each history with one a tenth of its size. */
 async function reportGrowth(): Promise<void> {
-  const sequential = (entries: readonly HistoryEntry[]): Measured => ({
+  const sequential = (entries: readonly HistoryEntry[]): BenchmarkCase => ({
     units: 1,
     work: () => checkLevels(toOperations(entries), models["cas-register"]!, ["sequential"]),
   });
-  const staleness = (entries: readonly HistoryEntry[]): Measured => {
+  const staleness = (entries: readonly HistoryEntry[]): BenchmarkCase => {
     const operations = toOperations(entries);
     return { units: 1, work: () => measureStaleness(operations) };
   };
   const grown = await measure({
-    refused: sequential(refusedHistory(100_000)),
-    refusedTenth: sequential(refusedHistory(10_000)),
+    refused: sequential(failedCasHistory(100_000)),
+    refusedTenth: sequential(failedCasHistory(10_000)),
     lagging: staleness(laggingHistory(40_000)),
     laggingTenth: staleness(laggingHistory(4_000)),
   });
@@ -141,7 +141,7 @@ async function reportGrowth(): Promise<void> {
     ["staleness: 40,000 writes and a lagging reader", grown.lagging, grown.laggingTenth, 0.2],
   ] as const;
   for (const [what, large, small, atMost] of rows) {
-    const beside = `a tenth: ${short(1 / small.perSecond)} s`;
+    const beside = `a tenth: ${formatFigure(1 / small.perSecond)} s`;
     reportFigure({ what, value: 1 / large.perSecond, unit: "s", atMost, beside });
   }
 }
@@ -151,7 +151,7 @@ function history(model: string, about: string, seed: number, shape: Shape): Hist
   return randomHistory(kind, shape, createDraw(seed));
 }
 
-function check(model: string, histories: readonly (readonly HistoryEntry[])[]): Measured {
+function check(model: string, histories: readonly (readonly HistoryEntry[])[]): BenchmarkCase {
   const work = (): string[] =>
     histories.map((entries) => {
       const { verdict } = checkLinearizable(toOperations(entries), models[model]!);
@@ -174,11 +174,11 @@ function withStaleReads(entries: readonly HistoryEntry[]): HistoryEntry[] {
   });
 }
 
-function checkAll(model: string, entries: readonly HistoryEntry[]): Measured {
+function checkAll(model: string, entries: readonly HistoryEntry[]): BenchmarkCase {
   return { units: 1, work: () => checkLevels(toOperations(entries), models[model]!, "all") };
 }
 
-function checkEach(model: string, entries: readonly HistoryEntry[]): Measured {
+function checkEach(model: string, entries: readonly HistoryEntry[]): BenchmarkCase {
   const operations = toOperations(entries);
   const work = (): object[] =>
     OBJECT_LEVELS.map(({ name }) => checkLevels(operations, models[model]!, [name]));
@@ -206,7 +206,7 @@ function checkLabeled({ entries, model, verdict }: Labeled): string {
 }
 
 /** Measures checking an Elle-style workload from a strictly serializable store. */
-function transactions(write: "append" | "w", count: number): Measured {
+function transactions(write: "append" | "w", count: number): BenchmarkCase {
   const entries = elleWorkload(write, count, 3);
   const model = models[write === "append" ? "list-append" : "rw-register"]!;
   const work = (): string => {

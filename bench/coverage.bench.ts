@@ -4,7 +4,7 @@ import { isQuick } from "./measure.ts";
 import { reportFigure } from "./row.ts";
 
 /** A queueing model with a known mean response time, in seconds. The mean service time is 1 s. */
-interface Known {
+interface AnalyticQueue {
   readonly what: string;
   readonly service: string;
   readonly clients: string;
@@ -12,7 +12,7 @@ interface Known {
 }
 
 const open = (rate: string): string => `rate: ${rate}/s`;
-const known: readonly Known[] = [
+const known: readonly AnalyticQueue[] = [
   { what: "M/M/1, ρ = 0.5", service: "serviceTime: exponential(1s)", clients: open("0.5"), inside: 2 },
   { what: "M/M/1, ρ = 0.8", service: "serviceTime: exponential(1s)", clients: open("0.8"), inside: 5 },
   { what: "M/M/1, ρ = 0.9", service: "serviceTime: exponential(1s)", clients: open("0.9"), inside: 10 },
@@ -58,13 +58,17 @@ const known: readonly Known[] = [
 const runs = isQuick ? 12 : 100;
 /** Run lengths in operations. The first is too short for most of these queues. */
 const lengths = [15_000, 60_000];
-const shares: string[] = [];
+const summaries: string[] = [];
 let [found, covered] = [0, 0];
 for (const { what, service, clients, inside } of known) {
   let [ownFound, ownCovered] = [0, 0];
   for (const operations of lengths)
     for (let seed = 1; seed <= runs; seed++) {
-      const mean = await steadyOf(service, `${clients}, operations: ${operations}`, String(seed));
+      const mean = await estimateSteadyStateMean(
+        service,
+        `${clients}, operations: ${operations}`,
+        String(seed),
+      );
       if (mean === undefined) continue;
       ownFound++;
       if (mean.low <= inside * 1000 && inside * 1000 <= mean.high) ownCovered++;
@@ -72,7 +76,7 @@ for (const { what, service, clients, inside } of known) {
   found += ownFound;
   covered += ownCovered;
   const all = runs * lengths.length;
-  shares.push(`${what}: ${percent(ownCovered, ownFound)} of ${ownFound}, ${all - ownFound} too short`);
+  summaries.push(`${what}: ${percent(ownCovered, ownFound)} of ${ownFound}, ${all - ownFound} too short`);
 }
 reportFigure({
   what: "95% intervals of single runs that cover the truth, ten queues",
@@ -80,7 +84,7 @@ reportFigure({
   unit: "%",
   atLeast: 93,
   atMost: 97,
-  beside: shares.join("; "),
+  beside: summaries.join("; "),
 });
 
 reportFigure({
@@ -90,7 +94,7 @@ reportFigure({
   atMost: 7,
 });
 
-async function steadyOf(
+async function estimateSteadyStateMean(
   service: string,
   clients: string,
   seed: string,

@@ -1,4 +1,4 @@
-import { findExceeded } from "../src/scenario/index.ts";
+import { findExceededLimit } from "../src/scenario/index.ts";
 import { cpuMs, isServing, measure, scaled } from "./measure.ts";
 import { workOf } from "./models/scenario.ts";
 import { reportFigure } from "./row.ts";
@@ -33,7 +33,7 @@ reportFigure({
 });
 
 /** A store with 3 s of network latency and open-loop clients, which keeps many events pending. */
-const FAR = `
+const HIGH_LATENCY_SCENARIO = `
 lightcone: 1
 title: Requests that are on their way
 cluster: { nodes: 1, program: single-node }
@@ -45,13 +45,13 @@ run: { until: 1h }
 if (!isServing) {
   const events = scaled(300_000);
   const start = cpuMs();
-  const run = workOf(FAR, "off", events)();
+  const run = workOf(HIGH_LATENCY_SCENARIO, "off", events)();
   const runMs = cpuMs() - start;
   const { queue } = run.cluster.kernel;
   // A run checks its limits every 2,000 events.
-  const looks = events / 2000;
+  const limitChecks = events / 2000;
   const from = cpuMs();
-  for (let look = 0; look < looks; look++) findExceeded(run.scenario, run.cluster);
+  for (let i = 0; i < limitChecks; i++) findExceededLimit(run.scenario, run.cluster);
   reportFigure({
     what: "share of a run spent on its budget, counting the queue",
     value: ((cpuMs() - from) / runMs) * 100,

@@ -1,11 +1,11 @@
 import { exp, ln, pow } from "../src/base/index.ts";
-import { measure, scaled, type Measured } from "./measure.ts";
+import { measure, scaled, type BenchmarkCase } from "./measure.ts";
 import { reportSpeed } from "./row.ts";
 
 // Measures the cost of determinism by comparing our math functions with the built-in ones, whose results differ between
 // engines.
 const units = scaled(1_000_000);
-const sum = (f: (x: number) => number): Measured => ({
+const sum = (f: (x: number) => number): BenchmarkCase => ({
   units,
   work: () => {
     let total = 0;

@@ -1,4 +1,4 @@
-import { Exploration } from "../src/experiments/index.ts";
+import { ModelChecker } from "../src/experiments/index.ts";
 import { parseScenario } from "../src/scenario/index.ts";
 import { isQuick, speedOf } from "./measure.ts";
 import { buildSpinModel } from "./models/two-phase-spin.ts";
@@ -12,7 +12,7 @@ run: { until: 1s }
 modelCheck: { messages: set, symmetry: ${symmetry} }`;
   const scenario = parseScenario(text, "two-phase.yaml");
   if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
-  const exploration = new Exploration(scenario.value);
+  const exploration = new ModelChecker(scenario.value);
   exploration.advance(Infinity);
   const { states } = exploration.finish("complete");
   return { states, bytes: exploration.bytes / states };

@@ -1,31 +1,31 @@
 import { withEnding } from "../src/cli/cancellation.ts";
 import { searchOnThreads, type Search } from "../src/cli/execution/search-on-threads.ts";
 import {
-  documentText,
+  formatScenarioYaml,
   reduce,
   runFuzzJob,
-  subjectOf,
+  fuzzTargetOf,
   TrialRunner,
-  type Find,
-  type FuzzAnswer,
+  type FuzzFinding,
+  type FuzzJobResult,
   type FuzzJob,
-  type Subject,
+  type FuzzTarget,
 } from "../src/experiments/index.ts";
 import { parseScenario } from "../src/scenario/index.ts";
 import { isQuick } from "./measure.ts";
 import { buildWorker } from "./models/built-worker.ts";
-import { knownBadNames, mended, withoutSchedule } from "./models/known-bad.ts";
+import { knownBadNames, withBugDisabled, withoutSchedule } from "./models/known-bad.ts";
 import { reportFigure, reportTimes } from "./row.ts";
 
 /** Time limit for finding a program's bug on two threads. */
-const MOST_MS = 60_000;
+const TIME_LIMIT_MS = 60_000;
 
 const runner = new TrialRunner();
 const worker = await buildWorker("fuzz");
 
 await reportFindRate();
-reportOneSmallest("transactional-dirty-read", "read-committed");
-reportOneSmallest("transactional-moving-snapshot", "snapshot-isolation");
+reportShrinkConvergence("transactional-dirty-read", "read-committed");
+reportShrinkConvergence("transactional-moving-snapshot", "snapshot-isolation");
 
 /** Fuzzes the known-bad programs without the schedules that expose their bugs. */
 async function reportFindRate(): Promise<void> {
@@ -34,7 +34,7 @@ async function reportFindRate(): Promise<void> {
   const missed: string[] = [];
   for (const name of names) {
     const startMs = performance.now();
-    const isFound = await findsMistake(subjectFor(name));
+    const isFound = await findsBug(fuzzTargetFor(name));
     times.push(performance.now() - startMs);
     if (!isFound) missed.push(name);
   }
@@ -49,35 +49,35 @@ async function reportFindRate(): Promise<void> {
 }
 
 /** Returns whether fuzzing finds the bug. A failure counts only if the fixed program passes the same trial. */
-async function findsMistake(subject: Subject): Promise<boolean> {
+async function findsBug(subject: FuzzTarget): Promise<boolean> {
   let index = 0;
   let isFound = false;
-  const search: Search<FuzzJob, FuzzAnswer> = {
+  const search: Search<FuzzJob, FuzzJobResult> = {
     next: () => (isFound ? undefined : { campaign: { index: index++, seed: "1", trials: 16, subject } }),
-    take(answer) {
-      if ("campaign" in answer) isFound ||= answer.campaign.finds.some(isMistake);
+    take(response) {
+      if ("campaign" in response) isFound ||= response.campaign.finds.some(isCausedByBug);
     },
   };
-  await withEnding((ending) => searchOnThreads(search, worker, 2, () => undefined, ending), MOST_MS);
+  await withEnding((ending) => searchOnThreads(search, worker, 2, () => undefined, ending), TIME_LIMIT_MS);
   return isFound;
 }
 
-function isMistake({ data }: Find): boolean {
-  return runner.run(mended(data))?.result.verdict !== "valid";
+function isCausedByBug({ data }: FuzzFinding): boolean {
+  return runner.run(withBugDisabled(data))?.result.verdict !== "valid";
 }
 
 /** Measures how often different failing cases for the same bug and check shrink to the same minimal scenario. */
-function reportOneSmallest(name: string, check: string): void {
+function reportShrinkConvergence(name: string, check: string): void {
   const starts = isQuick ? 20 : 100;
-  const subject = subjectFor(name);
+  const subject = fuzzTargetFor(name);
   const ends = new Map<string, number>();
   for (let index = 0, found = 0; found < starts; index++) {
-    const answer = runFuzzJob({ campaign: { index, seed: "1", trials: 16, subject } }, runner);
-    const finds = "campaign" in answer ? answer.campaign.finds : [];
+    const response = runFuzzJob({ campaign: { index, seed: "1", trials: 16, subject } }, runner);
+    const finds = "campaign" in response ? response.campaign.finds : [];
     const find = finds.find(({ property }) => property === check);
     if (find === undefined) continue;
     found++;
-    const text = documentText(reduce({ find, demanded: [find.property], tries: 4_000 }, runner).data);
+    const text = formatScenarioYaml(reduce({ find, demanded: [find.property], tries: 4_000 }, runner).data);
     ends.set(text, (ends.get(text) ?? 0) + 1);
   }
   reportFigure({
@@ -88,8 +88,8 @@ function reportOneSmallest(name: string, check: string): void {
   });
 }
 
-function subjectFor(name: string): Subject {
+function fuzzTargetFor(name: string): FuzzTarget {
   const scenario = parseScenario(withoutSchedule(name), `${name}.yaml`);
   if (!scenario.ok) throw new Error(`${name}: ${scenario.error[0]!.problem}`);
-  return subjectOf(scenario.value);
+  return fuzzTargetOf(scenario.value);
 }

@@ -14,14 +14,14 @@ import { reportFigure } from "./row.ts";
 const LEVEL = "strict-serializable";
 const [task, file = ""] = process.argv.slice(2);
 
-interface Taken {
+interface ResourceUsage {
   readonly seconds: number;
   readonly megabytes: number;
 }
 
 if (task === "judge") {
   const startMs = cpuMs();
-  const verdict = judge(file);
+  const verdict = checkFile(file);
   if (verdict !== "valid") throw new Error(`${file}: ${verdict}`);
   process.send!({ seconds: (cpuMs() - startMs) / 1000, megabytes: process.resourceUsage().maxRSS / 1024 });
   process.disconnect();
@@ -30,7 +30,7 @@ if (task === "judge") {
   if (!isQuick) await reportLists(1_000_000);
 }
 
-function judge(name: string): string {
+function checkFile(name: string): string {
   const source = readHistoryInput(name);
   const read = source.ok ? readRecording(source.value, name) : source;
   if (!read.ok) throw new Error(read.error[0]!.problem);
@@ -55,10 +55,10 @@ async function reportLists(count: number): Promise<void> {
   reportFigure({ what: "the same, memory", value: megabytes, unit: "MB", atMost: 2048 });
 }
 
-function run(what: string, name: string): Promise<Taken> {
+function run(what: string, name: string): Promise<ResourceUsage> {
   return new Promise((resolve, reject) => {
     const child = fork(process.argv[1]!, [what, name], { execArgv: ["--max-old-space-size=8000"] });
-    child.once("message", (taken) => resolve(taken as Taken));
+    child.once("message", (taken) => resolve(taken as ResourceUsage));
     child.once("exit", (code) => reject(new Error(`${what} ended with ${code}`)));
   });
 }

@@ -1,7 +1,7 @@
 import type { Browser, Page } from "playwright-core";
 import { goBehind, predict, scrubTo } from "../test/browser/lab-steps.ts";
 import { mainThreadWhile, type Task } from "../test/browser/main-thread.ts";
-import { MILLION, withBuiltPage, type BuiltPage } from "./models/built-page.ts";
+import { MILLION_EVENTS_SCENARIO, withBuiltApp, type BuiltApp } from "./models/built-page.ts";
 import { reportFigure, reportMissing } from "./row.ts";
 
 /**
@@ -9,7 +9,7 @@ import { reportFigure, reportMissing } from "./row.ts";
  * notice. Durations are CPU time from the browser's trace, because on a busy machine wall-clock time includes
  * scheduling delays.
  */
-const LONGEST_MS = 50;
+const MAX_TASK_MS = 50;
 const LEADER_CUT_OFF = "#/run/consensus/a-leader-is-cut-off?select=n1";
 const viewport = { width: 1280, height: 720 };
 type Step = readonly [name: string, work: (page: Page) => Promise<void>];
@@ -24,9 +24,9 @@ const steps: readonly Step[] = [
   ["undo and redo", undoAndRedo],
 ];
 
-if (!(await withBuiltPage(measure))) reportMissing("the page's long tasks", "no browser");
+if (!(await withBuiltApp(measure))) reportMissing("the page's long tasks", "no browser");
 
-async function measure(built: BuiltPage): Promise<void> {
+async function measure(built: BuiltApp): Promise<void> {
   await measureRun(built, "a first scenario", openFirst);
   await measureRun(built, "a run of a million events", openMillion);
   await measureEditor(built);
@@ -34,7 +34,7 @@ async function measure(built: BuiltPage): Promise<void> {
 
 /** Reports one row for opening the run and one for each interaction with it. */
 async function measureRun(
-  { browser, url }: BuiltPage,
+  { browser, url }: BuiltApp,
   what: string,
   open: (page: Page) => Promise<void>,
 ): Promise<void> {
@@ -52,32 +52,32 @@ async function reportLongest(browser: Browser, page: Page, what: string, work: S
     what: `longest task: ${what}`,
     value: longest.cpuMs,
     unit: "ms",
-    atMost: LONGEST_MS,
-    beside: longest.cpuMs > LONGEST_MS ? partsOf(longest) : `${tasks.length} tasks`,
+    atMost: MAX_TASK_MS,
+    beside: longest.cpuMs > MAX_TASK_MS ? formatBreakdown(longest) : `${tasks.length} tasks`,
   });
 }
 
-function partsOf({ wallMs, parts }: Task): string {
+function formatBreakdown({ wallMs, parts }: Task): string {
   return `${wallMs.toFixed(0)} ms by the wall: ${parts.slice(0, 3).join(", ")}`;
 }
 
 async function openFirst(page: Page): Promise<void> {
-  await computed(page);
+  await waitForRun(page);
   await predict(page);
   // Submitting the prediction resumes playback.
   await page.getByRole("button", { name: "Pause", exact: true }).click();
 }
 
 async function openMillion(page: Page): Promise<void> {
-  await computed(page);
-  const file = { name: "million.yaml", mimeType: "text/yaml", buffer: Buffer.from(MILLION) };
+  await waitForRun(page);
+  const file = { name: "million.yaml", mimeType: "text/yaml", buffer: Buffer.from(MILLION_EVENTS_SCENARIO) };
   await page.locator("input[type=file]").first().setInputFiles(file);
   await page.getByRole("heading", { level: 1, name: "A million events" }).waitFor();
-  await computed(page);
+  await waitForRun(page);
 }
 
 /** Waits until the displayed run has been fully computed. */
-async function computed(page: Page): Promise<void> {
+async function waitForRun(page: Page): Promise<void> {
   const fingerprint = page.getByTestId("fingerprint").filter({ hasText: /^[0-9a-f]{16}$/ });
   await fingerprint.waitFor({ timeout: 90_000 });
 }
@@ -91,8 +91,8 @@ async function play(page: Page): Promise<void> {
 }
 
 async function seek(page: Page): Promise<void> {
-  for (const share of [0.1, 0.25, 0.4, 0.9, 0.3, 0.2]) {
-    await scrubTo(page, share);
+  for (const fraction of [0.1, 0.25, 0.4, 0.9, 0.3, 0.2]) {
+    await scrubTo(page, fraction);
     await page.waitForTimeout(150);
   }
   for (const key of ["End", "Home", "PageDown", "PageDown", "PageUp"]) {
@@ -135,7 +135,7 @@ async function edit(page: Page): Promise<void> {
   await page.locator(".stage .node").nth(1).click();
   await page.getByRole("menuitem", { name: "Crash" }).click();
   await page.locator(crashedNode).waitFor();
-  await computed(page);
+  await waitForRun(page);
 }
 
 async function undoAndRedo(page: Page): Promise<void> {
@@ -143,16 +143,16 @@ async function undoAndRedo(page: Page): Promise<void> {
   await page.locator(crashedNode).waitFor({ state: "detached" });
   await page.getByRole("button", { name: "Redo" }).click();
   await page.locator(crashedNode).waitFor();
-  await computed(page);
+  await waitForRun(page);
 }
 
 const crashedNode = ".stage .node[aria-label*=crashed]";
 
 /** Measures the scenario editor: typing with a transient validation error, moving a slider and dragging nodes. */
-async function measureEditor({ browser, url }: BuiltPage): Promise<void> {
+async function measureEditor({ browser, url }: BuiltApp): Promise<void> {
   const page = await browser.newPage({ viewport, reducedMotion: "reduce", serviceWorkers: "block" });
   await page.goto(url + LEADER_CUT_OFF);
-  await computed(page);
+  await waitForRun(page);
   for (const [name, work] of editorSteps) await reportLongest(browser, page, `${name}, the editor`, work);
   await page.context().close();
 }
@@ -160,7 +160,7 @@ async function measureEditor({ browser, url }: BuiltPage): Promise<void> {
 const editorSteps: readonly Step[] = [
   ["opening", openEditor],
   ["writing", write],
-  ["moving a slider", turn],
+  ["moving a slider", moveSlider],
   ["arranging nodes", arrange],
 ];
 
@@ -177,7 +177,7 @@ async function write(page: Page): Promise<void> {
   await page.waitForTimeout(1_000);
 }
 
-async function turn(page: Page): Promise<void> {
+async function moveSlider(page: Page): Promise<void> {
   const slider = page.getByLabel("loss: slide");
   await slider.focus();
   for (let press = 0; press < 5; press++) await slider.press("ArrowRight");

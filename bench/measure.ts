@@ -1,7 +1,7 @@
 import { fork, type ChildProcess } from "node:child_process";
 
 /** A benchmark candidate. Each call to `work` processes `units` units, such as events, samples or operations. */
-export interface Measured {
+export interface BenchmarkCase {
   readonly units: number;
   readonly work: () => unknown;
 }
@@ -48,7 +48,7 @@ let calls = 0;
  * in a real run.
  */
 export async function measure<K extends string>(
-  all: Readonly<Record<K, Measured>>,
+  all: Readonly<Record<K, BenchmarkCase>>,
 ): Promise<Record<K, Speed>> {
   const call = calls++;
   const names = Object.keys(all) as K[];
@@ -104,7 +104,7 @@ function nextMessage(child: ChildProcess): Promise<number> {
 }
 
 /** Holds the last result of `work` to prevent dead-code elimination. */
-const kept: unknown[] = [];
+const sink: unknown[] = [];
 
 /**
  * Runs `work` on each request from the parent and replies with the CPU time in seconds. The process exits when the
@@ -113,9 +113,9 @@ const kept: unknown[] = [];
 async function serve(work: () => unknown): Promise<never> {
   process.on("message", () => {
     const startMs = cpuMs();
-    kept[0] = work();
+    sink[0] = work();
     process.send!((cpuMs() - startMs) / 1000);
-    kept.length = 0;
+    sink.length = 0;
   });
   process.send!(0);
   return new Promise(() => undefined);

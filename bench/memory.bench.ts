@@ -1,7 +1,7 @@
 import { compile } from "../src/scenario/index.ts";
 import { Timeline } from "../src/session/timeline.ts";
 import { scaled } from "./measure.ts";
-import { heldBytes } from "./models/held-bytes.ts";
+import { measureRetainedBytes } from "./models/held-bytes.ts";
 import { runQueue } from "./models/queueing.ts";
 import { RAFT, raftWithKeys, runScenario, scenarioOf } from "./models/scenario.ts";
 import { reportFigure } from "./row.ts";
@@ -9,7 +9,7 @@ import { reportFigure } from "./row.ts";
 const scenario = scenarioOf(RAFT);
 const events = scaled(1_000_000);
 runScenario(scenario, "1", "full", 100_000);
-const full = heldBytes(() => runScenario(scenario, "1", "full", events));
+const full = measureRetainedBytes(() => runScenario(scenario, "1", "full", events));
 reportFigure({
   what: "memory a million events: Raft, trace full, messages included",
   value: (full / events) * 1_000_000 * 1e-6,
@@ -18,8 +18,8 @@ reportFigure({
 });
 
 runQueue(10_000);
-const few = heldBytes(() => runQueue(scaled(200_000)));
-const many = heldBytes(() => runQueue(scaled(2_000_000)));
+const few = measureRetainedBytes(() => runQueue(scaled(200_000)));
+const many = measureRetainedBytes(() => runQueue(scaled(2_000_000)));
 reportFigure({
   what: "memory with metrics only: M/M/1, ten times as long",
   value: (many - few) / 1e6,
@@ -36,8 +36,8 @@ function runTimeline(keys: number, seconds: number): Timeline {
 }
 
 runTimeline(10, 2);
-const fewKeys = heldBytes(() => runTimeline(10, 30));
-const manyKeys = heldBytes(() => runTimeline(50_000, 30));
+const fewKeys = measureRetainedBytes(() => runTimeline(10, 30));
+const manyKeys = measureRetainedBytes(() => runTimeline(50_000, 30));
 reportFigure({
   what: "memory with checkpoints: Raft, 50,000 keys instead of 10",
   value: manyKeys / fewKeys,

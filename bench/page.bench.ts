@@ -3,10 +3,15 @@ import { gzipSync } from "node:zlib";
 import type { Page, Response } from "playwright-core";
 import { scrubTo } from "../test/browser/lab-steps.ts";
 import { isQuick } from "./measure.ts";
-import { MILLION, MILLION_OF_SYSTEMS, withBuiltPage, type BuiltPage } from "./models/built-page.ts";
-import { framesWhile } from "./models/frames.ts";
+import {
+  MILLION_EVENTS_SCENARIO,
+  MILLION_EVENTS_MULTI_SYSTEM_SCENARIO,
+  withBuiltApp,
+  type BuiltApp,
+} from "./models/built-page.ts";
+import { measureFrames } from "./models/frames.ts";
 import { heapsOf } from "./models/heap.ts";
-import { reportFigure, reportMissing, reportTimes, short } from "./row.ts";
+import { reportFigure, reportMissing, reportTimes, formatFigure } from "./row.ts";
 
 const seconds = isQuick ? 2 : 5;
 const viewport = { width: 1280, height: 720 };
@@ -29,11 +34,11 @@ const timeToCrashed = `
   undefined`;
 
 /** Drives the production build of the web app in Chromium with mouse and keyboard input. */
-if (!(await withBuiltPage(measure))) reportMissing("the page: first load, frames, heap", "no browser");
+if (!(await withBuiltApp(measure))) reportMissing("the page: first load, frames, heap", "no browser");
 
-async function measure(built: BuiltPage): Promise<void> {
+async function measure(built: BuiltApp): Promise<void> {
   await measureFirstLoad(built);
-  const systems = await openMillion(built, MILLION_OF_SYSTEMS);
+  const systems = await openMillion(built, MILLION_EVENTS_MULTI_SYSTEM_SCENARIO);
   await measurePlaying(built, systems, "a million events of three systems");
   await systems.close();
   const page = await openMillion(built);
@@ -48,34 +53,34 @@ async function measure(built: BuiltPage): Promise<void> {
     what: "page's heap a million events, beside the worker's",
     value: pageHeap / events,
     unit: "MB",
-    beside: `worker ${short(workers / events)} MB a million`,
+    beside: `worker ${formatFigure(workers / events)} MB a million`,
   });
 }
 
 /** Measures first paint and the bytes transferred until a run is displayed, with a cold cache. */
-async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltPage): Promise<void> {
+async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltApp): Promise<void> {
   const paints: number[] = [];
   let sizes = new Map<string, number>();
   for (let visit = 0; visit < (isQuick ? 3 : 7); visit++) {
     const context = await browser.newContext({ viewport, serviceWorkers: "block" });
     const page = await context.newPage();
-    const answers: Promise<[kind: string, bytes: number]>[] = [];
+    const responses: Promise<[kind: string, bytes: number]>[] = [];
     const onResponse = (response: Response): void => {
       if (response.url().endsWith(workerFile)) return;
       const kind = response.request().resourceType();
       // Fonts are already compressed.
       const sent = (body: Buffer): number => (kind === "font" ? body.length : gzipSync(body).length);
-      answers.push(response.body().then((body) => [kind, sent(body)]));
+      responses.push(response.body().then((body) => [kind, sent(body)]));
     };
     page.on("response", onResponse);
     await page.goto(url);
-    await computed(page);
+    await waitForRun(page);
     page.off("response", onResponse);
     paints.push(
       await page.evaluate<number>("performance.getEntriesByName('first-contentful-paint')[0].startTime"),
     );
     sizes = new Map();
-    for (const [kind, bytes] of await Promise.all(answers)) sizes.set(kind, (sizes.get(kind) ?? 0) + bytes);
+    for (const [kind, bytes] of await Promise.all(responses)) sizes.set(kind, (sizes.get(kind) ?? 0) + bytes);
     await context.close();
   }
   // The page does not reliably report requests for worker scripts, so measure the file directly.
@@ -87,23 +92,23 @@ async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltPage)
     value: kinds.reduce((sum, bytes) => sum + bytes, 0) / 1_000,
     unit: "kB",
     atMost: 350,
-    beside: Array.from(sizes, ([kind, bytes]) => `${kind} ${short(bytes / 1_000)}`).join(", "),
+    beside: Array.from(sizes, ([kind, bytes]) => `${kind} ${formatFigure(bytes / 1_000)}`).join(", "),
   });
 }
 
-async function openMillion({ browser, url }: BuiltPage, text = MILLION): Promise<Page> {
+async function openMillion({ browser, url }: BuiltApp, text = MILLION_EVENTS_SCENARIO): Promise<Page> {
   const page = await browser.newPage({ viewport, serviceWorkers: "block" });
   await page.goto(url);
   await page.getByTestId("fingerprint").waitFor();
   const file = { name: "million.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) };
   await page.locator("input[type=file]").first().setInputFiles(file);
   await page.getByRole("heading", { name: /^A million events/ }).waitFor();
-  await computed(page);
+  await waitForRun(page);
   return page;
 }
 
 /** Waits until the displayed run has been fully computed and checked. */
-async function computed(page: Page): Promise<void> {
+async function waitForRun(page: Page): Promise<void> {
   await page
     .getByTestId("fingerprint")
     .filter({ hasText: /^[0-9a-f]{16}$/ })
@@ -116,7 +121,7 @@ async function computedEvents(page: Page): Promise<number> {
 }
 
 /** Fits the whole run into view, zooms in slightly so that there is space to pan, and drags back and forth. */
-async function measurePanning({ browser }: BuiltPage, page: Page, million: string): Promise<void> {
+async function measurePanning({ browser }: BuiltApp, page: Page, million: string): Promise<void> {
   await page.keyboard.press("End");
   const diagram = page.getByRole("group", { name: /Space-time/ });
   await diagram.focus();
@@ -125,7 +130,7 @@ async function measurePanning({ browser }: BuiltPage, page: Page, million: strin
   const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
   await page.mouse.move(x, y);
   await page.mouse.wheel(0, 120);
-  const frames = await framesWhile(browser, page, async () => {
+  const frames = await measureFrames(browser, page, async () => {
     await page.mouse.down();
     for (let step = 0; step < seconds * 60; step++) {
       await page.mouse.move(x + 200 * Math.sin(step / 20), y);
@@ -136,17 +141,17 @@ async function measurePanning({ browser }: BuiltPage, page: Page, million: strin
   report(`panning the diagram of ${million}`, frames);
 }
 
-function report(what: string, { intervals, busy }: Awaited<ReturnType<typeof framesWhile>>): void {
+function report(what: string, { intervals, busy }: Awaited<ReturnType<typeof measureFrames>>): void {
   reportTimes(`frame to frame, ${what}`, intervals, { median: 16.7, p99: 33 });
   reportTimes(`main thread a frame, ${what}`, busy, { median: 16.7, p99: 33 });
 }
 
 /** Measures playback from the middle of the run at the default speed, with the diagram following the playhead. */
-async function measurePlaying({ browser }: BuiltPage, page: Page, million: string): Promise<void> {
+async function measurePlaying({ browser }: BuiltApp, page: Page, million: string): Promise<void> {
   await goToMiddle(page);
   await page.getByRole("group", { name: /Space-time/ }).focus();
   await page.keyboard.press("0");
-  const frames = await framesWhile(browser, page, async () => {
+  const frames = await measureFrames(browser, page, async () => {
     await page.keyboard.press(" ");
     await page.waitForTimeout(seconds * 1_000);
     await page.keyboard.press(" ");

@@ -1,5 +1,5 @@
 import { EventQueue } from "../src/kernel/index.ts";
-import { measure, scaled, type Measured } from "./measure.ts";
+import { measure, scaled, type BenchmarkCase } from "./measure.ts";
 import { reportNs } from "./row.ts";
 
 /**
@@ -24,7 +24,7 @@ for (const [pending, atMostNs] of pendings) {
   reportNs(`queue, pop + push with cancel, ${pending} pending`, speeds[pending]!, atMostNs);
 }
 
-function hold(pending: number): Measured {
+function hold(pending: number): BenchmarkCase {
   const queue = new EventQueue(pending * 2);
   let draw = 0;
   const push = (): number =>

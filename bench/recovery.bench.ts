@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { percentile } from "../src/base/index.ts";
 import { createRun, parseScenario, type Scenario } from "../src/scenario/index.ts";
 import { cpuMs } from "./measure.ts";
-import { reportFigure, short } from "./row.ts";
+import { reportFigure, formatFigure } from "./row.ts";
 
 const costs = readdirSync("scenarios", { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".yaml"))
@@ -28,7 +28,7 @@ reportFigure({
   value: percentile(ratios, 0.5),
   spread: [percentile(ratios, 0.25), percentile(ratios, 0.75)],
   unit: "×",
-  beside: `in total ${short(total("ms") / total("plainMs"))} ×; at most ${short(worst.ratio)} × (${worst.file})`,
+  beside: `in total ${formatFigure(total("ms") / total("plainMs"))} ×; at most ${formatFigure(worst.ratio)} × (${worst.file})`,
 });
 reportFigure({
   what: "the same, most CPU time added to a run",

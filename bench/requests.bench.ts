@@ -19,12 +19,12 @@ function measureRun(text: string, record: "full" | "metrics"): Cost {
   const startMs = cpuMs();
   const run = createRun(parsed.value);
   let peak = 0;
-  const look = (): void => {
+  const sampleMemory = (): void => {
     peak = Math.max(peak, process.memoryUsage.rss());
   };
-  while (run.advance({ maxEvents: run.cluster.events + 100_000 }) === "running") look();
+  while (run.advance({ maxEvents: run.cluster.events + 100_000 }) === "running") sampleMemory();
   run.result();
-  look();
+  sampleMemory();
   return { seconds: (cpuMs() - startMs) / 1000, peakMb: peak / 1e6 };
 }
 

@@ -50,7 +50,7 @@ export function reportSpeed(
     spread: [speed.slow, speed.fast],
     unit,
     ...(atLeast === undefined ? {} : { atLeast }),
-    beside: ratios.map(peerText).join("; "),
+    beside: ratios.map(formatPeer).join("; "),
     besideMet: ratios.every(({ ratio, atLeast: wanted = 0 }) => ratio >= wanted),
   });
 }
@@ -91,28 +91,28 @@ export function reportTimes(
     spread: [quantile(times, 0.25), quantile(times, 0.75)],
     unit: "ms",
     ...(median === undefined ? {} : { atMost: median }),
-    beside: `p99 ${short(slowest)} ms${p99 === undefined ? "" : ` (want ≤ ${p99})`}, ${times.length} times`,
+    beside: `p99 ${formatFigure(slowest)} ms${p99 === undefined ? "" : ` (want ≤ ${p99})`}, ${times.length} times`,
     besideMet: slowest <= (p99 ?? Infinity),
   });
 }
 
-function quantile(values: readonly number[], share: number): number {
+function quantile(values: readonly number[], fraction: number): number {
   const sorted = values.toSorted((a, b) => a - b);
-  return sorted[Math.round(share * (sorted.length - 1))]!;
+  return sorted[Math.round(fraction * (sorted.length - 1))]!;
 }
 
 /** Sends a row to the benchmark runner, or prints it when running standalone. */
 export function reportFigure(figure: Figure): void {
   const { what, value, spread, unit, atLeast, atMost, beside = "", besideMet = true } = figure;
   const limits = [
-    ...(atLeast === undefined ? [] : [`≥ ${short(atLeast)}`]),
-    ...(atMost === undefined ? [] : [`≤ ${short(atMost)}`]),
+    ...(atLeast === undefined ? [] : [`≥ ${formatFigure(atLeast)}`]),
+    ...(atMost === undefined ? [] : [`≤ ${formatFigure(atMost)}`]),
   ];
   const isMet = value >= (atLeast ?? -Infinity) && value <= (atMost ?? Infinity) && besideMet;
-  const quartiles = spread === undefined ? "" : ` (${short(spread[0])} – ${short(spread[1])})`;
+  const quartiles = spread === undefined ? "" : ` (${formatFigure(spread[0])} – ${formatFigure(spread[1])})`;
   report({
     what,
-    ours: `${short(value)} ${unit}${quartiles}`,
+    ours: `${formatFigure(value)} ${unit}${quartiles}`,
     target: limits.join(", "),
     beside,
     met: limits.length > 0 || beside.includes("want") ? isMet : undefined,
@@ -130,13 +130,13 @@ function report(row: Row): void {
   else process.send(row);
 }
 
-function peerText({ name, speed, ratio, atLeast }: Peer & { ratio: number }): string {
+function formatPeer({ name, speed, ratio, atLeast }: Peer & { ratio: number }): string {
   const wanted = atLeast === undefined ? "" : ` (want ≥ ${atLeast})`;
-  return `${name} ${short(speed.perSecond)}: ${ratio.toFixed(2)}×${wanted}`;
+  return `${name} ${formatFigure(speed.perSecond)}: ${ratio.toFixed(2)}×${wanted}`;
 }
 
 /** Formats a number with about three significant digits, such as `4.71M`, `850k` or `23.4`. */
-export function short(value: number): string {
+export function formatFigure(value: number): string {
   if (value >= 1e6) return `${digits(value / 1e6)}M`;
   if (value >= 1e4) return `${digits(value / 1e3)}k`;
   return digits(value);

@@ -1,5 +1,5 @@
 import { expose } from "comlink";
-import { createLevelJudge } from "../src/checkers/index.ts";
+import { createLevelChecker } from "../src/checkers/index.ts";
 
 /** The thread in which a run's history is held against consistency models. */
-expose(createLevelJudge());
+expose(createLevelChecker());

@@ -1,5 +1,5 @@
 import { expose } from "comlink";
-import { createLaboratory } from "../src/experiments/index.ts";
+import { createExperimentWorker } from "../src/experiments/index.ts";
 
 /** A thread for experiments of many runs. */
-expose(createLaboratory(() => performance.now()));
+expose(createExperimentWorker(() => performance.now()));

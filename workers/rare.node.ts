@@ -1,8 +1,8 @@
-import { RareRunner, type RareAnswer, type RareJob } from "../src/experiments/index.ts";
+import { RareRunner, type RareJobResult, type RareJob } from "../src/experiments/index.ts";
 
 const runner = new RareRunner();
 
 /** A worker thread of `lightcone rare-event`: the direct run, or one estimate. */
-export default function run(job: RareJob & { readonly stopFlag: Int32Array }): RareAnswer {
+export default function run(job: RareJob & { readonly stopFlag: Int32Array }): RareJobResult {
   return runner.run(job, () => Atomics.load(job.stopFlag, 0) !== 0);
 }

@@ -4,7 +4,7 @@ import { build, preview } from "vite";
 import { findChromium } from "../../test/setup/programs.ts";
 
 /** A served production build of the web app, with a Chromium instance. */
-export interface BuiltPage {
+export interface BuiltApp {
   readonly folder: string;
   /** Base URL, with a trailing slash. */
   readonly url: string;
@@ -14,13 +14,16 @@ export interface BuiltPage {
 }
 
 /** Source of a scenario with about a million events. */
-export const MILLION = readFileSync("bench/scenarios/million.yaml", "utf8");
+export const MILLION_EVENTS_SCENARIO = readFileSync("bench/scenarios/million.yaml", "utf8");
 
 /** Source of a million-event scenario with three systems and their clients. */
-export const MILLION_OF_SYSTEMS = readFileSync("bench/scenarios/million-of-systems.yaml", "utf8");
+export const MILLION_EVENTS_MULTI_SYSTEM_SCENARIO = readFileSync(
+  "bench/scenarios/million-of-systems.yaml",
+  "utf8",
+);
 
 /** Builds and serves the web app, then runs `work`. Returns false if no browser is available. */
-export async function withBuiltPage(work: (built: BuiltPage) => Promise<void>): Promise<boolean> {
+export async function withBuiltApp(work: (built: BuiltApp) => Promise<void>): Promise<boolean> {
   const launch = await findChromium();
   if (launch === undefined) return false;
   const folder = `dist/bench-page-${process.pid}`;
@@ -43,7 +46,7 @@ export async function withBuiltPage(work: (built: BuiltPage) => Promise<void>): 
 
 /** Adds an HTML page that runs `script` to the build and returns its URL. */
 export async function addScriptPage(
-  { folder, url }: BuiltPage,
+  { folder, url }: BuiltApp,
   name: string,
   script: string,
 ): Promise<string> {

@@ -12,7 +12,7 @@ export interface MixedShape {
   readonly popularity: Popularity;
 }
 
-const GRAIN = 1 << 24;
+const RESOLUTION = 1 << 24;
 
 /** Creates the parametric workload of PolySI (Huang et al., VLDB 2023): reads and blind writes of single keys. */
 export function mixed({ keys, steps, reads, popularity }: MixedShape): Workload {
@@ -23,18 +23,18 @@ export function mixed({ keys, steps, reads, popularity }: MixedShape): Workload 
 
 function createKeyDraw(keys: number, popularity: Popularity): (draw: Draw) => number {
   if (popularity === "uniform") return (draw) => draw(keys);
-  const few = Math.ceil(keys / 5);
+  const hotKeys = Math.ceil(keys / 5);
   if (popularity === "hotspot")
-    return (draw) => (draw(5) > 0 ? draw(few) : few + draw(Math.max(1, keys - few)));
-  const shares: number[] = [];
+    return (draw) => (draw(5) > 0 ? draw(hotKeys) : hotKeys + draw(Math.max(1, keys - hotKeys)));
+  const cumulativeWeights: number[] = [];
   let sum = 0;
-  for (let key = 1; key <= keys; key++) shares.push((sum += 1 / key));
+  for (let key = 1; key <= keys; key++) cumulativeWeights.push((sum += 1 / key));
   return (draw) => {
-    const wanted = (draw(GRAIN) / GRAIN) * sum;
+    const wanted = (draw(RESOLUTION) / RESOLUTION) * sum;
     let [low, high] = [0, keys - 1];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (shares[middle]! > wanted) high = middle;
+      if (cumulativeWeights[middle]! > wanted) high = middle;
       else low = middle + 1;
     }
     return low;
@@ -49,8 +49,8 @@ export function orders(warehouses: number): Workload {
     const district = `${warehouse}-d${draw(10)}`;
     const customer = `${district}-c${draw(30)}`;
     const items = Array.from({ length: 5 + draw(6) }, () => `${warehouse}-s${draw(1000)}`);
-    const lot = draw(100);
-    if (lot < 45)
+    const roll = draw(100);
+    if (roll < 45)
       return [
         ["read", warehouse],
         ["update", district],
@@ -58,18 +58,18 @@ export function orders(warehouses: number): Workload {
         ["write", `o${++order}`],
         ...[...new Set(items)].map((item): Step => ["update", item]),
       ];
-    if (lot < 88)
+    if (roll < 88)
       return [
         ["update", warehouse],
         ["update", district],
         ["update", customer],
       ];
-    if (lot < 92)
+    if (roll < 92)
       return [
         ["read", customer],
         ["read", `o${1 + draw(order + 1)}`],
       ];
-    if (lot < 96)
+    if (roll < 96)
       return [
         ["update", `o${1 + draw(order + 1)}`],
         ["update", customer],
@@ -84,25 +84,25 @@ export function auctions(items: number, users: number): Workload {
   return (draw) => {
     const item = `i${draw(items)}`;
     const user = `u${draw(users)}`;
-    const lot = draw(100);
-    if (lot < 30)
+    const roll = draw(100);
+    if (roll < 30)
       return [
         ["read", item],
         ["read", user],
       ];
-    if (lot < 60)
+    if (roll < 60)
       return [
         ["read", user],
         ["update", item],
         ["write", `b${++fresh}`],
       ];
-    if (lot < 80)
+    if (roll < 80)
       return [
         ["read", item],
         ["update", `u${draw(users)}`],
         ["write", `c${++fresh}`],
       ];
-    if (lot < 90)
+    if (roll < 90)
       return [
         ["write", `n${++fresh}`],
         ["update", user],
@@ -116,16 +116,16 @@ export function posts(users: number): Workload {
   const last = new Map<number, number>();
   return (draw) => {
     const user = draw(users);
-    const lot = draw(100);
+    const roll = draw(100);
     const post = last.get(user) ?? 0;
-    if (lot < 40) {
+    if (roll < 40) {
       last.set(user, post + 1);
       return [
         ["update", `last${user}`],
         ["write", `post${user}-${post + 1}`],
       ];
     }
-    if (lot < 60)
+    if (roll < 60)
       return [
         ["update", `follows${user}`],
         ["update", `followers${draw(users)}`],

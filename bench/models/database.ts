@@ -72,12 +72,12 @@ function runDatabase(load: Load): Committed[] {
   };
   const readVersion = ({ snapshot, missed }: Call, key: string): number | null =>
     versions.get(key)?.findLast(({ commit }) => commit <= snapshot && commit !== missed)?.value ?? null;
-  const isOvertaken = (call: Call, key: string): boolean =>
+  const hasConflict = (call: Call, key: string): boolean =>
     (versions.get(key)?.at(-1)?.commit ?? 0) > call.snapshot;
   const end = (call: Call, ended: number): void => {
     const isChecked = !(call.isFaulty && fault === "lost-update");
     const watched = call.steps.filter(([f]) => isSerializable || f !== "read");
-    if (isChecked && watched.some(([, key]) => isOvertaken(call, key))) return;
+    if (isChecked && watched.some(([, key]) => hasConflict(call, key))) return;
     const own = new Map<string, number>();
     const value = call.steps.flatMap(([f, key]): MicroOperation[] => {
       const read: MicroOperation = ["r", key, own.get(key) ?? readVersion(call, key)];

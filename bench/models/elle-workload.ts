@@ -18,35 +18,35 @@ interface Call {
 export function elleWorkload(write: "append" | "w", transactions: number, seed: number): HistoryEntry[] {
   const draw = createDraw(seed);
   const keys = Array.from({ length: ACTIVE_KEYS }, (_, key) => ({ key, writes: 0 }));
-  const held = new Map<Value, Value>();
+  const store = new Map<Value, Value>();
   const idle = Array.from({ length: PROCESSES }, (_, process) => process);
   const calls: Call[] = [];
   const entries: HistoryEntry[] = [];
   let nextKey = ACTIVE_KEYS;
   let nextValue = 1;
-  const ask = (): MicroOperation => {
+  const nextStep = (): MicroOperation => {
     const slot = draw(ACTIVE_KEYS);
     const { key, writes } = keys[slot]!;
     if (draw(2) === 0) return ["r", key, null];
     keys[slot] = writes + 1 === WRITES_PER_KEY ? { key: nextKey++, writes: 0 } : { key, writes: writes + 1 };
     return [write, key, nextValue++];
   };
-  const answer = ([f, key, value]: MicroOperation): MicroOperation => {
-    if (f === "r") return [f, key, held.get(key) ?? null];
-    held.set(key, f === "append" ? [...((held.get(key) ?? []) as Value[]), value] : value);
+  const execute = ([f, key, value]: MicroOperation): MicroOperation => {
+    if (f === "r") return [f, key, store.get(key) ?? null];
+    store.set(key, f === "append" ? [...((store.get(key) ?? []) as Value[]), value] : value);
     return [f, key, value];
   };
   for (let started = 0; started < transactions || calls.length > 0;) {
     if (started < transactions && idle.length > 0 && draw(2) === 0) {
       const process = idle.splice(draw(idle.length), 1)[0]!;
-      const input = Array.from({ length: 1 + draw(4) }, ask);
+      const input = Array.from({ length: 1 + draw(4) }, nextStep);
       calls.push({ process, input });
       entries.push({ type: "invoke", process, f: "txn", value: input });
       started++;
     } else if (calls.length > 0) {
       const at = draw(calls.length);
       const call = calls[at]!;
-      if (call.output === undefined) call.output = call.input.map(answer);
+      if (call.output === undefined) call.output = call.input.map(execute);
       else {
         calls.splice(at, 1);
         entries.push({ type: "ok", process: call.process, f: "txn", value: call.output });

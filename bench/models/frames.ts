@@ -13,7 +13,11 @@ export interface Frames {
  * Measures the frames rendered while `work` runs. Runs it twice, because tracing adds overhead: once without tracing
  * for frame intervals, and once with tracing for main-thread time.
  */
-export async function framesWhile(browser: Browser, page: Page, work: () => Promise<void>): Promise<Frames> {
+export async function measureFrames(
+  browser: Browser,
+  page: Page,
+  work: () => Promise<void>,
+): Promise<Frames> {
   await page.evaluate(watchFrames);
   await work();
   const intervals = await page.evaluate<number[]>("stopWatchingFrames()");

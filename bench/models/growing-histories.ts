@@ -4,7 +4,7 @@ import type { HistoryEntry, Value } from "../../src/history/index.ts";
  * Generates a non-linearizable history, in which a read returns the initial value after a write, followed by `cas`
  * failed compare-and-sets.
  */
-export function refusedHistory(cas: number): HistoryEntry[] {
+export function failedCasHistory(cas: number): HistoryEntry[] {
   const refused = Array.from({ length: cas }, (_, index) =>
     call(2 + (index % 8), "cas", [-1, index], "fail"),
   );

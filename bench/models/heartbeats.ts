@@ -1,5 +1,5 @@
 import { Cluster, type Message, type Program } from "../../src/runtime/index.ts";
-import { drawUs, EventQueue, RandomStreams, Trace, type TraceLevel } from "../../src/kernel/index.ts";
+import { sampleUs, EventQueue, RandomStreams, Trace, type TraceLevel } from "../../src/kernel/index.ts";
 import { clusterOf, distribution, node } from "./setup.ts";
 import type { SimJs } from "./simjs.ts";
 
@@ -8,7 +8,7 @@ import type { SimJs } from "./simjs.ts";
  * resets a timer of 150 to 300 ms, which therefore never fires. Latency is 0.5 to 1.5 ms. A round has nine events.
  */
 const FOLLOWERS = 4;
-const EVENTS_A_ROUND = 1 + 2 * FOLLOWERS;
+const EVENTS_PER_ROUND = 1 + 2 * FOLLOWERS;
 const HEARTBEAT_US = 50_000;
 const TIMEOUT_US = 150_000;
 const LATENCY = distribution("0.5ms..1.5ms");
@@ -106,7 +106,7 @@ export function createHeartbeatsSimjs(sim: SimJs): (events: number) => number {
     const run = new sim.Sim();
     followers = Array.from({ length: FOLLOWERS }, () => run.addEntity(Follower));
     run.addEntity(Leader);
-    run.simulate((events / EVENTS_A_ROUND) * 50, Infinity);
+    run.simulate((events / EVENTS_PER_ROUND) * 50, Infinity);
     return handled;
   };
 }
@@ -133,14 +133,14 @@ export function runHeartbeatsBare(events: number, level: TraceLevel): number {
     queue.release(slot);
     if (kind === 3) {
       for (let to = 1; to <= FOLLOWERS; to++) {
-        queue.schedule(nowUs + drawUs(LATENCY, random), 2, to, at, 1, 0, event, message("Beat", event));
+        queue.schedule(nowUs + sampleUs(LATENCY, random), 2, to, at, 1, 0, event, message("Beat", event));
       }
       queue.schedule(nowUs + HEARTBEAT_US, 3, 0, 0, 1, 0, event, undefined);
     } else if (at > 0) {
       if (timers[at]! >= 0) queue.cancel(timers[at]!);
       const dueUs = nowUs + Math.round(TIMEOUT_US * (1 + random()));
       timers[at] = queue.schedule(dueUs, 4, at, at, 1, 0, event, undefined);
-      queue.schedule(nowUs + drawUs(LATENCY, random), 2, 0, at, 1, 0, event, message("Reply", event));
+      queue.schedule(nowUs + sampleUs(LATENCY, random), 2, 0, at, 1, 0, event, message("Reply", event));
     }
   }
   return queue.nowUs;

@@ -6,7 +6,7 @@ function usedBytes(): number {
 }
 
 /** Returns the number of bytes retained by the result of `make`. */
-export function heldBytes(make: () => object): number {
+export function measureRetainedBytes(make: () => object): number {
   const before = usedBytes();
   const held = [make()];
   const bytes = usedBytes() - before;

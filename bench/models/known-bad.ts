@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
-import type { DocumentData } from "../../src/experiments/index.ts";
+import type { RawScenario } from "../../src/experiments/index.ts";
 
 const FOLDER = "scenarios/known-bad";
 
@@ -24,26 +24,26 @@ export function withoutSchedule(name: string): string {
     title,
     cluster: { ...cluster, options },
     network: { latency: network.latency },
-    ...(workload === undefined ? {} : { workload: defined({ kind, style, think: "10ms" }) }),
+    ...(workload === undefined ? {} : { workload: omitUndefined({ kind, style, think: "10ms" }) }),
     run,
     checks: checks.map((check) => (typeof check === "string" ? check : Object.keys(check)[0])),
   });
 }
 
 /** Returns the scenario with the program's bug disabled. */
-export function mended(data: DocumentData): DocumentData {
+export function withBugDisabled(data: RawScenario): RawScenario {
   const cluster = data["cluster"] as Document["cluster"];
   const { bug: _, dependencies: __, ...options } = cluster.options;
   return { ...data, cluster: { ...cluster, options } };
 }
 
-interface Document extends DocumentData {
-  readonly cluster: { readonly options: DocumentData };
-  readonly network: DocumentData;
-  readonly workload?: DocumentData;
+interface Document extends RawScenario {
+  readonly cluster: { readonly options: RawScenario };
+  readonly network: RawScenario;
+  readonly workload?: RawScenario;
   readonly checks: readonly (string | object)[];
 }
 
-function defined(data: DocumentData): DocumentData {
+function omitUndefined(data: RawScenario): RawScenario {
   return Object.fromEntries(Object.entries(data).filter(([, value]) => value !== undefined));
 }

@@ -17,14 +17,14 @@ export interface ManyShape {
  */
 export function manyOperations(kind: "register" | "set", shape: ManyShape): Operation[] {
   const draw = createDraw(7);
-  const held = Array.from({ length: shape.keys }, (): Value[] => []);
-  const names = held.map((_, key) => `k${key}`);
+  const valuesByKey = Array.from({ length: shape.keys }, (): Value[] => []);
+  const names = valuesByKey.map((_, key) => `k${key}`);
   const operations: Operation[] = [];
   const count = shape.operations;
   const late = 20 + Math.ceil((2 * shape.processes) / shape.keys);
   for (let index = 0; index < count; index++) {
     const key = draw(shape.keys);
-    const values = held[key]!;
+    const values = valuesByKey[key]!;
     const isRead = index % shape.readEvery === shape.readEvery - 1;
     const isStale =
       shape.staleEvery > 0 && 2 * index > count && (index / shape.readEvery) % shape.staleEvery < 1;

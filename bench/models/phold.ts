@@ -1,5 +1,5 @@
 import { Cluster, type Message, type Program } from "../../src/runtime/index.ts";
-import { drawUs, EventQueue, RandomStreams, Trace, type TraceLevel } from "../../src/kernel/index.ts";
+import { sampleUs, EventQueue, RandomStreams, Trace, type TraceLevel } from "../../src/kernel/index.ts";
 import { clusterOf, distribution, node } from "./setup.ts";
 import type { SimJs } from "./simjs.ts";
 
@@ -83,7 +83,7 @@ export function runPholdBare(events: number, level: TraceLevel): number {
   const queue = new EventQueue(2048);
   const random = new RandomStreams("phold").get("all");
   const trace = new Trace(level);
-  for (let id = 0; id < NODES; id++) queue.schedule(drawUs(LATENCY, random), 2, id, id, 1, 0, 0, undefined);
+  for (let id = 0; id < NODES; id++) queue.schedule(sampleUs(LATENCY, random), 2, id, id, 1, 0, 0, undefined);
   for (let event = 0; event < events; event++) {
     const slot = queue.pop(Infinity);
     const at = queue.node[slot]!;
@@ -93,7 +93,7 @@ export function runPholdBare(events: number, level: TraceLevel): number {
     queue.release(slot);
     const target = Math.floor(random() * NODES);
     const message = level === "full" ? { kind: "Job", hops: event } : undefined;
-    queue.schedule(queue.nowUs + drawUs(LATENCY, random), 2, target, at, 1, 0, event, message);
+    queue.schedule(queue.nowUs + sampleUs(LATENCY, random), 2, target, at, 1, 0, event, message);
   }
   return queue.nowUs;
 }

@@ -10,7 +10,7 @@ interface Transaction {
  * Checks snapshot isolation with a depth-first search over session interleavings that memoizes failed states. This is
  * dbcop's search (Biswas & Enea, OOPSLA 2019) without any preliminary inference. Returns undefined on timeout.
  */
-export function searchPlainly(
+export function searchNaively(
   operations: readonly Operation[],
   shouldStop: () => boolean,
 ): boolean | undefined {
@@ -20,7 +20,7 @@ export function searchPlainly(
     sessions.set(process, session);
     session.push(toTransaction(output as unknown as readonly MicroOperation[]));
   }
-  return new PlainSearch([...sessions.values()], shouldStop).run();
+  return new NaiveSearch([...sessions.values()], shouldStop).run();
 }
 
 function toTransaction(steps: readonly MicroOperation[]): Transaction {
@@ -39,7 +39,7 @@ interface Frame {
   readonly takeBack: () => void;
 }
 
-class PlainSearch {
+class NaiveSearch {
   readonly #sessions: readonly (readonly Transaction[])[];
   readonly #shouldStop: () => boolean;
   /** Number of snapshots and commits executed so far in each session. */
@@ -82,11 +82,11 @@ class PlainSearch {
    * Executes a session's next snapshot or commit. Returns an undo function, or undefined if the step is not enabled.
    */
   #goOn(session: number): (() => void) | undefined {
-    const place = this.#places[session]!;
-    const transaction = this.#sessions[session]![place >> 1];
+    const position = this.#places[session]!;
+    const transaction = this.#sessions[session]![position >> 1];
     if (transaction === undefined) return undefined;
     const { reads, writes } = transaction;
-    return place % 2 === 0 ? this.#begin(session, reads, [...writes.keys()]) : this.#end(session, writes);
+    return position % 2 === 0 ? this.#begin(session, reads, [...writes.keys()]) : this.#end(session, writes);
   }
 
   #begin(session: number, reads: Transaction["reads"], written: readonly Value[]): (() => void) | undefined {

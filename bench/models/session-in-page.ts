@@ -54,13 +54,13 @@ async function edit(count: number, leader: string): Promise<number[]> {
   const { timeUs } = await session.frame({ event: Math.floor(events / 2) });
   for (let index = 0; index < count; index++) {
     const atUs = Math.ceil(timeUs) + index;
-    times.push(await timed(() => editAndSee(atUs, leader)));
+    times.push(await timed(() => editAndAwaitFrame(atUs, leader)));
     await session.show(0);
   }
   return times;
 }
 
-async function editAndSee(atUs: number, leader: string): Promise<void> {
+async function editAndAwaitFrame(atUs: number, leader: string): Promise<void> {
   const edited = await session.edit({ do: "inject", atUs, yaml: `{ crash: ${leader}, for: 1s }` });
   if (!edited.ok) throw new Error(edited.error.map(({ problem }) => problem).join("; "));
   let progress = await session.advance(5);
@@ -76,9 +76,9 @@ function lastAt({ from, timeUs }: { from: number; timeUs: Float64Array }, atUs: 
 }
 
 /** Counts the frames whose state hash differs from that of a forward-only run. */
-async function wrongHashes(moments: readonly (readonly [event: number, hash: string])[]): Promise<number> {
+async function wrongHashes(samples: readonly (readonly [event: number, hash: string])[]): Promise<number> {
   let wrong = 0;
-  for (const [event, hash] of moments)
+  for (const [event, hash] of samples)
     if ((await session.frame({ event, hash: true })).stateHash !== hash) wrong++;
   return wrong;
 }

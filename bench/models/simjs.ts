@@ -38,12 +38,12 @@ export interface Request {
 
 /** Loads simjs, which exports itself only as `window.Sim`. */
 export async function loadSimjs(): Promise<SimJs> {
-  const surroundings = globalThis as unknown as { window?: { Sim?: SimJs } };
-  surroundings.window = {};
+  const globals = globalThis as unknown as { window?: { Sim?: SimJs } };
+  globals.window = {};
   try {
     await import("simjs");
-    return surroundings.window.Sim!;
+    return globals.window.Sim!;
   } finally {
-    delete surroundings.window;
+    delete globals.window;
   }
 }

@@ -23,10 +23,10 @@ export function buildSpinModel(managers: number): SpinModel | undefined {
     remove();
     return undefined;
   }
-  return { search: () => read(run("./pan", "-m100000", "-w22").stdout), remove };
+  return { search: () => parseSpinReport(run("./pan", "-m100000", "-w22").stdout), remove };
 }
 
-function read(report: string): ReturnType<SpinModel["search"]> {
+function parseSpinReport(report: string): ReturnType<SpinModel["search"]> {
   const numberBefore = (words: string): number =>
     Number(new RegExp(`([\\d.]+)\\s+${words}`).exec(report)?.[1] ?? Number.NaN);
   const states = numberBefore("states, stored");

@@ -59,7 +59,7 @@ function detailsModule(scenarios: readonly string[], courses: readonly string[])
     const lessons = import.meta.glob("/scenarios/**/*.md", { query: "?raw", import: "default" });
     export const details = ${JSON.stringify(details)};
     export const paths = ${JSON.stringify(paths)};
-    export const readGalleryDocument = (file) => documents["/scenarios/" + file]?.();
+    export const readGalleryScenario = (file) => documents["/scenarios/" + file]?.();
     export const readGalleryLesson = (file) => lessons["/scenarios/" + file]?.();
   `;
 }

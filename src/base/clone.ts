@@ -16,7 +16,7 @@ export function clone<T>(value: T): T {
 
 function copy(value: unknown): unknown {
   if (typeof value !== "object" || value === null) {
-    if (typeof value === "function" || typeof value === "symbol") throw notPlain(value);
+    if (typeof value === "function" || typeof value === "symbol") throw notPlainDataError(value);
     return value;
   }
   if (Array.isArray(value)) return copyArray(value);
@@ -24,12 +24,12 @@ function copy(value: unknown): unknown {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null)
     return copyObject(value as Record<string, unknown>);
-  if (value instanceof Map) return new Map(Array.from(value, ([key, held]) => [copy(key), copy(held)]));
+  if (value instanceof Map) return new Map(Array.from(value, ([key, item]) => [copy(key), copy(item)]));
   if (isPersistentMap(value)) return value.fork();
-  if (isDenseMap(value)) return new DenseMap(Array.from(value, ([key, held]) => [key, copy(held)]));
+  if (isDenseMap(value)) return new DenseMap(Array.from(value, ([key, item]) => [key, copy(item)]));
   if (value instanceof Set) return new Set(Array.from(value, copy));
   if (ArrayBuffer.isView(value) && !(value instanceof DataView)) return (value as Uint8Array).slice();
-  throw notPlain(value);
+  throw notPlainDataError(value);
 }
 
 /** Copies an array, preserving holes so that `forEach` and `map` also skip them in the copy. */
@@ -50,10 +50,10 @@ function copyArray(values: readonly unknown[]): unknown[] {
 function copyObject(value: Record<string, unknown>): Record<string, unknown> {
   const result = { ...value };
   for (const key of Object.keys(result)) {
-    const held = result[key];
-    if (typeof held !== "object" && typeof held !== "function" && typeof held !== "symbol") continue;
-    if (key === "__proto__") defineOwn(result, key, copy(held));
-    else result[key] = copy(held);
+    const item = result[key];
+    if (typeof item !== "object" && typeof item !== "function" && typeof item !== "symbol") continue;
+    if (key === "__proto__") defineOwn(result, key, copy(item));
+    else result[key] = copy(item);
   }
   return result;
 }
@@ -62,7 +62,7 @@ function defineOwn(target: object, key: string, value: unknown): void {
   Object.defineProperty(target, key, { value, enumerable: true, configurable: true, writable: true });
 }
 
-function notPlain(value: unknown): BugError {
+function notPlainDataError(value: unknown): BugError {
   const what = typeof value === "object" ? (value?.constructor?.name ?? "object") : typeof value;
   return new BugError(`a program's state holds a ${what}; only plain data can be checkpointed`);
 }

@@ -1,7 +1,7 @@
 import { blocksOf, isAppendList, type AppendList, type Block } from "./collections/append-list.ts";
 import { isDenseMap } from "./collections/dense-map.ts";
 import { isPersistentMap } from "./collections/persistent-map.ts";
-import { keyOrder, type KeyWords } from "./collections/sorted-keys.ts";
+import { keyOrder, type KeyHashInput } from "./collections/sorted-keys.ts";
 
 /**
  * A running 64-bit digest in two 32-bit lanes. It uses only integer operations, so it is identical in every JavaScript
@@ -140,14 +140,14 @@ function mixShape(
   digest: Digest,
   record: Readonly<Record<string, unknown>>,
   sorted: readonly string[],
-  { words, rooms }: KeyWords,
+  { words, rooms }: KeyHashInput,
 ): void {
   let { high, low } = digest;
   let at = 0;
   for (let index = 0; index < sorted.length; index++) {
     const value = record[sorted[index]!];
-    const room = rooms[index]!;
-    const end = room + writeScalar(words, room, value);
+    const valueOffset = rooms[index]!;
+    const end = valueOffset + writeScalar(words, valueOffset, value);
     for (; at < end; at++) {
       const word = words[at]!;
       const nextLow = Math.imul(low ^ word, 0x85ebca6b);
@@ -155,8 +155,8 @@ function mixShape(
       low = nextLow ^ (nextHigh >>> 13);
       high = nextHigh ^ (nextLow << 7);
     }
-    at = room + 2;
-    if (end > room) continue;
+    at = valueOffset + 2;
+    if (end > valueOffset) continue;
     digest.high = high;
     digest.low = low;
     mixValue(digest, value);
@@ -222,7 +222,7 @@ function digestOfFinal(block: Block): Digest {
 }
 
 /** Caches the block's digest for `standIn`, the empty array that replaces it after compaction. */
-export function keepDigest(block: Block, standIn: object): void {
+export function cacheBlockDigest(block: Block, standIn: object): void {
   finalDigests.set(standIn, block.isFinal ? digestOfFinal(block) : digestOf(block));
 }
 

@@ -70,7 +70,7 @@ export function quantileValue({ counts, count, least, most }: Histogram, fractio
   let seen = 0;
   let bucket = -1;
   while (seen < rank) seen += counts[++bucket]!;
-  return Math.min(most, Math.max(least, middleOf(bucket)));
+  return Math.min(most, Math.max(least, bucketMidpoint(bucket)));
 }
 
 function bucketOf(value: number): number {
@@ -82,7 +82,7 @@ function bucketOf(value: number): number {
 }
 
 /** Returns the midpoint of a bucket's range. */
-function middleOf(bucket: number): number {
+function bucketMidpoint(bucket: number): number {
   if (bucket < LINEAR) return bucket;
   const shift = (bucket >> SUB_BITS) - 1;
   const width = POWERS[shift]!;

@@ -1,7 +1,7 @@
 export {
   createAppendList,
   forkList,
-  heldLength,
+  retainedLength,
   isAppendList,
   lastOf,
   pushTo,
@@ -13,7 +13,7 @@ export {
 export * from "./assert.ts";
 export * from "./clone.ts";
 export * from "./collections/count-leading.ts";
-export { counted, groupDigits } from "./text/counted.ts";
+export { pluralize, groupDigits } from "./text/counted.ts";
 export * from "./text/csv-line.ts";
 export * from "./text/decode-utf8.ts";
 export * from "./collections/dense-map.ts";
@@ -40,7 +40,7 @@ export * from "./collections/group-by.ts";
 export * from "./collections/heap.ts";
 export * from "./histogram.ts";
 export * from "./input-error.ts";
-export { grown, IntList } from "./collections/int-list.ts";
+export { growInt32Array, IntList } from "./collections/int-list.ts";
 export * from "./leading-role.ts";
 export * from "./text/nearest-name.ts";
 export * from "./text/percent.ts";

@@ -32,14 +32,14 @@ export class InvalidInputError extends Error {
 
 /** An error about a name that is not known: lists the known ones and suggests the nearest. */
 export function unknownName(
-  place: { file: string; line: number; column: number },
+  location: { file: string; line: number; column: number },
   what: string,
   found: string,
   accepted: readonly string[],
 ): InputError {
   const nearest = nearestName(found, accepted);
   return {
-    ...place,
+    ...location,
     problem: `unknown ${what} "${shorten(found)}"`,
     found: shorten(found),
     accepted,
@@ -51,8 +51,8 @@ export function unknownName(
  * Formats an error as `file:line:column: problem`, followed by the offending text, a suggestion and the valid values.
  */
 export function formatInputError(error: InputError): string {
-  const place = error.line > 0 ? `${error.file}:${error.line}:${error.column}` : error.file;
-  const lines = [`${place}: ${error.problem}`];
+  const location = error.line > 0 ? `${error.file}:${error.line}:${error.column}` : error.file;
+  const lines = [`${location}: ${error.problem}`];
   if (error.found !== undefined && !error.problem.includes(error.found))
     lines.push(`  found: ${error.found}`);
   if (error.nearest !== undefined) lines.push(`  did you mean "${error.nearest}"?`);

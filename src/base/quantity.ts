@@ -7,7 +7,7 @@ export interface QuantityError {
   readonly accepted: readonly string[];
 }
 
-const US_PER: Readonly<Record<string, number>> = {
+const US_PER_UNIT: Readonly<Record<string, number>> = {
   us: 1,
   µs: 1,
   ms: 1_000,
@@ -18,7 +18,7 @@ const US_PER: Readonly<Record<string, number>> = {
   d: 86_400_000_000,
 };
 
-const BYTES_PER: Readonly<Record<string, number>> = {
+const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   B: 1,
   kB: 1_000,
   MB: 1_000_000,
@@ -42,7 +42,7 @@ export function parseDuration(text: string | number): Result<number, QuantityErr
 export function parseExactDuration(text: string | number): Result<number, QuantityError> {
   if (text === 0 || text === "0") return ok(0);
   const match = QUANTITY.exec(String(text).trim());
-  const scale = match === null ? undefined : scaleOf(US_PER, match[2]!);
+  const scale = match === null ? undefined : scaleOf(US_PER_UNIT, match[2]!);
   if (match === null || scale === undefined) {
     const missing = typeof text === "number" || /^[\d.]+$/.test(text.trim());
     const problem = missing
@@ -83,7 +83,7 @@ export function parseCountPerPeriod(
   text: string | number,
 ): Result<{ readonly count: number; readonly periodUs: number }, QuantityError> {
   const match = /^([\d.]+(?:e[+-]?\d+)?)\s*\/\s*([\d.]*)([a-zµ]+)$/.exec(String(text).trim());
-  const scale = match === null ? undefined : scaleOf(US_PER, match[3]!);
+  const scale = match === null ? undefined : scaleOf(US_PER_UNIT, match[3]!);
   const count = Number(match?.[1]);
   // Decimal fractions such as 1.001s are not exact in binary.
   const periodUs = Number((Number(match?.[2] || 1) * (scale ?? 0)).toPrecision(15));
@@ -99,7 +99,7 @@ export function parseCountPerPeriod(
 export function parseBytes(text: string | number): Result<number, QuantityError> {
   const accepted = ["512B", "64KiB", "1.5MB"];
   const match = QUANTITY.exec(String(text).trim());
-  const scale = match === null ? undefined : scaleOf(BYTES_PER, match[2]!);
+  const scale = match === null ? undefined : scaleOf(BYTES_PER_UNIT, match[2]!);
   if (match === null || scale === undefined || Number(match[1]) < 0) {
     return err({ problem: `"${shorten(String(text))}" is not a size`, accepted });
   }

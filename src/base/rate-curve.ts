@@ -19,7 +19,7 @@ export function rateAt(curve: RateCurve, timeUs: number): number {
  * Returns the microseconds from `fromUs` until the integral of the rate reaches `count`, or undefined if it never does.
  * If `count` is exponentially distributed with mean 1, the arrivals form an exact Poisson process with this rate.
  */
-export function waitFor(curve: RateCurve, fromUs: number, count: number): number | undefined {
+export function timeUntilCount(curve: RateCurve, fromUs: number, count: number): number | undefined {
   let left = count;
   let sinceUs = fromUs;
   let rate = rateAt(curve, fromUs);
@@ -29,7 +29,7 @@ export function waitFor(curve: RateCurve, fromUs: number, count: number): number
     // The rate is constant before the first point.
     const end = next === 0 ? rate : until;
     const due = ((rate + end) / 2) * spanUs;
-    if (due >= left && due > 0) return sinceUs - fromUs + timeOn(rate, (end - rate) / spanUs, left);
+    if (due >= left && due > 0) return sinceUs - fromUs + solveSegmentTime(rate, (end - rate) / spanUs, left);
     left -= due;
     sinceUs = untilUs;
     rate = until;
@@ -52,7 +52,7 @@ export function countBetween(curve: RateCurve, fromUs: number, toUs: number): nu
  * Solves rate * t + slope * t^2 / 2 = count for the smallest nonnegative t, in a form that is numerically stable for
  * small slopes.
  */
-function timeOn(rate: number, slope: number, count: number): number {
+function solveSegmentTime(rate: number, slope: number, count: number): number {
   if (count === 0) return 0;
   return (2 * count) / (rate + Math.sqrt(Math.max(0, rate * rate + 2 * slope * count)));
 }

@@ -1,4 +1,4 @@
-import { counted, formatDuration } from "../base/index.ts";
+import { pluralize, formatDuration } from "../base/index.ts";
 import { callerName, type Operation } from "../history/index.ts";
 import { describeOperation } from "./describe.ts";
 import type { Initial } from "./initial-value.ts";
@@ -33,16 +33,20 @@ export function checkBoundedStaleness(
       (oldest, one) => (oldest === undefined || age(one) > age(oldest) ? one : oldest),
       undefined,
     );
-  if (stalest !== undefined) return explain(stalest, operations, isTimed);
+  if (stalest !== undefined) return explainViolation(stalest, operations, isTimed);
   if (all.length < reads.length)
     return {
       verdict: "unknown",
-      why: `The age of ${reads.length - all.length} of ${counted(reads.length, "read")} is unknown: the value had not been written, or the key is appended to.`,
+      why: `The age of ${reads.length - all.length} of ${pluralize(reads.length, "read")} is unknown: the value had not been written, or the key is appended to.`,
     };
   return { verdict: "valid", why: "No read was certainly older than the bound." };
 }
 
-function explain(stalest: Staleness, operations: readonly Operation[], isTimed: boolean): LevelResult {
+function explainViolation(
+  stalest: Staleness,
+  operations: readonly Operation[],
+  isTimed: boolean,
+): LevelResult {
   const { read, versions, us } = stalest;
   const count = versions === 1 ? "1 newer value" : `${versions} newer values`;
   const since = isTimed ? `, the first of them ${formatDuration(us)} before` : "";

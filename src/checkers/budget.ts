@@ -23,8 +23,8 @@ export interface Interruptible<Answer extends string> {
 }
 
 const SLICE_STEPS = 4096;
-const DEFAULT_STEPS = 50_000_000;
-const DEFAULT_BYTES = 512 * 1024 * 1024;
+const DEFAULT_MAX_STEPS = 50_000_000;
+const DEFAULT_MAX_BYTES = 512 * 1024 * 1024;
 
 /** Tracks the steps and memory used by one or more computations and enforces their limits. */
 export class Budget {
@@ -36,8 +36,8 @@ export class Budget {
   exceeded: BudgetExceeded | undefined;
 
   constructor(options: BudgetOptions) {
-    this.maxSteps = options.maxSteps ?? DEFAULT_STEPS;
-    this.maxBytes = options.maxBytes ?? DEFAULT_BYTES;
+    this.maxSteps = options.maxSteps ?? DEFAULT_MAX_STEPS;
+    this.maxBytes = options.maxBytes ?? DEFAULT_MAX_BYTES;
     this.#shouldStop = options.shouldStop ?? (() => false);
   }
 
@@ -50,11 +50,11 @@ export class Budget {
     for (;;) {
       const spent = work.steps;
       const held = work.bytes;
-      const answer = work.run(Math.max(1, Math.min(SLICE_STEPS, end - spent, this.maxSteps - this.steps)));
+      const result = work.run(Math.max(1, Math.min(SLICE_STEPS, end - spent, this.maxSteps - this.steps)));
       this.steps += work.steps - spent;
       this.#bytes += work.bytes - held;
-      if (answer !== "running") return answer;
-      this.#look();
+      if (result !== "running") return result;
+      this.#checkLimits();
       if (this.exceeded !== undefined || work.steps >= end) return "running";
     }
   }
@@ -76,19 +76,19 @@ export class Budget {
   spend(steps: number): boolean {
     const slices = Math.floor(this.steps / SLICE_STEPS);
     this.steps += steps;
-    if (this.exceeded === undefined && Math.floor(this.steps / SLICE_STEPS) > slices) this.#look();
+    if (this.exceeded === undefined && Math.floor(this.steps / SLICE_STEPS) > slices) this.#checkLimits();
     return this.exceeded === undefined;
   }
 
   /** Reserves memory for the lifetime of the budget. Returns false if the budget is exhausted. */
-  hold(bytes: number): boolean {
+  reserveMemory(bytes: number): boolean {
     this.#bytes += bytes;
     if (this.#bytes > this.maxBytes) this.exceeded ??= { kind: "memory", limit: this.maxBytes };
     return this.exceeded === undefined;
   }
 
   /** Creates a child budget for a subtask, capped by the given limits and by the remainder of this budget. */
-  aside(maxSteps: number, maxBytes = Infinity): Budget {
+  child(maxSteps: number, maxBytes = Infinity): Budget {
     return new Budget({
       maxSteps: Math.min(maxSteps, this.maxSteps - this.steps),
       maxBytes: Math.min(maxBytes, this.maxBytes - this.#bytes),
@@ -110,14 +110,14 @@ export class Budget {
    * exceeded.
    */
   within<T>(maxSteps: number, work: (budget: Budget) => T): T {
-    const aside = this.aside(maxSteps);
-    const answer = work(aside);
+    const aside = this.child(maxSteps);
+    const result = work(aside);
     this.steps += aside.steps;
     this.exceeded ??= aside.exceeded;
-    return answer;
+    return result;
   }
 
-  #look(): void {
+  #checkLimits(): void {
     if (this.steps >= this.maxSteps) this.exceeded = { kind: "steps", limit: this.maxSteps };
     else if (this.#bytes > this.maxBytes) this.exceeded = { kind: "memory", limit: this.maxBytes };
     else if (this.#shouldStop()) this.exceeded = { kind: "stopped", limit: 0 };

@@ -1,4 +1,4 @@
-import { valueText, type Operation, type Value } from "../history/index.ts";
+import { toCanonicalJson, type Operation, type Value } from "../history/index.ts";
 
 /** The reads of one key after all writes to it have ended. */
 export interface FinalReads {
@@ -26,10 +26,13 @@ export function describeConvergence(operations: readonly Operation[]): FinalRead
     if (own === undefined) keys.set(operation.key, [operation]);
     else own.push(operation);
   }
-  return Array.from(keys, ([key, own]) => ({ ...(key === undefined ? {} : { key }), ...findFinal(own) }));
+  return Array.from(keys, ([key, own]) => ({
+    ...(key === undefined ? {} : { key }),
+    ...findFinalReads(own),
+  }));
 }
 
-function findFinal(operations: readonly Operation[]): Omit<FinalReads, "key"> {
+function findFinalReads(operations: readonly Operation[]): Omit<FinalReads, "key"> {
   const isRead = ({ f }: Operation): boolean => READS.includes(f);
   const isSet = operations.some(({ f }) => f === "add");
   const ended = operations.reduce(
@@ -41,7 +44,8 @@ function findFinal(operations: readonly Operation[]): Omit<FinalReads, "key"> {
     if (isRead(read) && read.type === "ok" && read.invokeEntry > ended) last.set(read.process, read);
   const answers = new Map<string, { value: Value; reads: number[] }>();
   for (const { output, index } of last.values()) {
-    const text = isSet && Array.isArray(output) ? textOfSet(output as readonly Value[]) : valueText(output);
+    const text =
+      isSet && Array.isArray(output) ? canonicalSetText(output as readonly Value[]) : toCanonicalJson(output);
     const same = answers.get(text);
     if (same === undefined) answers.set(text, { value: output, reads: [index] });
     else same.reads.push(index);
@@ -50,8 +54,8 @@ function findFinal(operations: readonly Operation[]): Omit<FinalReads, "key"> {
   return { ...agrees, answers: Array.from(answers.values()) };
 }
 
-function textOfSet(values: readonly Value[]): string {
-  return Array.from(new Set(values.map(valueText)))
+function canonicalSetText(values: readonly Value[]): string {
+  return Array.from(new Set(values.map(toCanonicalJson)))
     .sort()
     .join();
 }

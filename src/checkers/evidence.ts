@@ -5,7 +5,7 @@ import type { LevelResult } from "./level-result.ts";
  * Returns an `unknown` result if the history contains nothing to check, or undefined if at least one operation observed
  * a result.
  */
-export function judgeNothing(operations: readonly Operation[]): LevelResult | undefined {
+export function checkEmptyHistory(operations: readonly Operation[]): LevelResult | undefined {
   if (operations.some((operation) => operation.type === "ok" || isObservedMismatch(operation)))
     return undefined;
   const [failed, unknown] = ["fail", "info"].map(

@@ -1,31 +1,31 @@
 export { findBadKeys } from "./linearizability/bad-keys.ts";
 export type { BudgetExceeded, BudgetOptions } from "./budget.ts";
-export { checkLevelsInTime } from "./check-in-time.ts";
-export { checkLevels, familyOf, worstOf } from "./check-levels.ts";
+export { checkLevelsWithTimeLimit } from "./check-in-time.ts";
+export { checkLevels, familyOf, worstLevelVerdict } from "./check-levels.ts";
 export { describeOperation, describeValue } from "./describe.ts";
-export { judgeNothing } from "./evidence.ts";
-export { fitHistory } from "./fit-history.ts";
+export { checkEmptyHistory } from "./evidence.ts";
+export { validateHistoryForModel } from "./fit-history.ts";
 export { formatLevelVerdict } from "./format-verdict.ts";
 export * from "./consistency-levels.ts";
 export {
-  initialOf,
-  initialUnder,
+  resolveInitialValue,
+  initialForKey,
   parseInitial,
-  startWith,
+  withInitialValue,
   suggestInitial,
   type Initial,
 } from "./initial-value.ts";
 export { LEVEL_NAMES } from "./level-names.ts";
 export * from "./level-result.ts";
-export { createLevelJudge, type LevelJudge } from "./level-judge.ts";
+export { createLevelChecker, type LevelChecker } from "./level-judge.ts";
 export * from "./levels.ts";
 export { checkLinearizable, type LinearizableResult } from "./linearizability/linearizable.ts";
 export type { AnyModel } from "./model.ts";
 export { explainLinearizable } from "./objects/linearizable-level.ts";
 export { findModel, modelNames, models } from "./models/index.ts";
-export { firstEntries } from "./linearizability/partition.ts";
+export { historyPrefix } from "./linearizability/partition.ts";
 export type { Witness } from "./linearizability/witness.ts";
 export { checkBoundedStaleness, type StalenessBound } from "./bounded-staleness.ts";
 export { measureStaleness, type Staleness } from "./staleness.ts";
 export { describeConvergence } from "./convergence.ts";
-export { describeElements, type ElementsReport, type ElementStory } from "./sets/describe-elements.ts";
+export { describeElements, type ElementsReport, type ElementHistory } from "./sets/describe-elements.ts";

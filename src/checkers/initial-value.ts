@@ -1,10 +1,10 @@
 import { err, ok, unknownName, type InputError, type Result } from "../base/index.ts";
 import {
-  keyText,
+  toKeyString,
   microOperationsOf,
-  readJson,
+  parseJsonText,
   TRANSACTION,
-  valueText,
+  toCanonicalJson,
   type Operation,
   type Value,
 } from "../history/index.ts";
@@ -13,20 +13,24 @@ import type { AnyModel } from "./model.ts";
 /** The initial value of the objects: either one value for all keys or a function of the key. */
 export type Initial = Value | ((key: string | undefined) => Value);
 
-export function initialUnder(initial: Initial, key: string | undefined): Value {
+export function initialForKey(initial: Initial, key: string | undefined): Value {
   return typeof initial === "function" ? initial(key) : initial;
 }
 
 /** Returns the model for the object with the given key. */
-export function modelUnder(model: AnyModel, key: string | undefined): AnyModel {
+export function modelForKey(model: AnyModel, key: string | undefined): AnyModel {
   return model.under?.(key) ?? model;
 }
 
 /** Returns a model whose objects start with `initial`, or an input error if the model's objects always start empty. */
-export function startWith(model: AnyModel, initial: Initial, place = FLAG): Result<AnyModel, InputError> {
+export function withInitialValue(
+  model: AnyModel,
+  initial: Initial,
+  location = FLAG_LOCATION,
+): Result<AnyModel, InputError> {
   if (model.startingWith === undefined) {
     const problem = `the model ${model.name} always begins empty: it takes no initial value`;
-    return err({ ...place, problem });
+    return err({ ...location, problem });
   }
   if (typeof initial !== "function") return ok(model.startingWith(initial));
   return ok(modelByKey((key) => model.startingWith!(initial(key))));
@@ -48,8 +52,8 @@ function modelByKey(create: (key: string | undefined) => AnyModel): AnyModel {
 }
 
 /** The wildcard for all keys that are not listed. */
-const OTHERS = "*";
-const FLAG = { file: "--initial", line: 0, column: 0 };
+const WILDCARD_KEY = "*";
+const FLAG_LOCATION = { file: "--initial", line: 0, column: 0 };
 
 /**
  * Parses a user-supplied initial value: JSON (`0`, `"0"`, `[1,2]`), pairs (`x=1,y=2`, with `*` for all other keys), or
@@ -57,22 +61,22 @@ const FLAG = { file: "--initial", line: 0, column: 0 };
  */
 export function parseInitial(text: string): Result<Value, InputError> {
   const plainValue = (part: string): Value => {
-    const json = readJson(part, FLAG.file);
+    const json = parseJsonText(part, FLAG_LOCATION.file);
     return json.ok ? json.value : part;
   };
-  if (/^\s*[{["]/.test(text)) return readJson(text, FLAG.file);
+  if (/^\s*[{["]/.test(text)) return parseJsonText(text, FLAG_LOCATION.file);
   if (!text.includes("=")) return ok(plainValue(text));
   // A comma separates two pairs only if a name and `=` follow, so a value may be a list.
   const pairs = text.split(/,(?=[^,="[\]{}]+=)/).map((pair) => /^\s*([^\s,=]+)\s*=\s*(.*?)\s*$/.exec(pair));
   if (pairs.includes(null))
     return err({
-      ...FLAG,
+      ...FLAG_LOCATION,
       problem: "expected key=value pairs",
       found: text,
       accepted: ["x=1,y=2", '"text with ="'],
     });
   return ok({
-    [OTHERS]: null,
+    [WILDCARD_KEY]: null,
     ...Object.fromEntries(pairs.map((pair) => [pair![1]!, plainValue(pair![2]!)])),
   });
 }
@@ -83,56 +87,58 @@ export function parseInitial(text: string): Result<Value, InputError> {
  * applies to every object. Returns an error for a name that is not in the history or a value that the model cannot
  * hold.
  */
-export function initialOf(
+export function resolveInitialValue(
   value: Value,
   operations: readonly Operation[],
   model: AnyModel,
 ): Result<Initial, InputError> {
-  const checked = (initial: Initial, values: readonly Value[]): Result<Initial, InputError> => {
+  const validate = (initial: Initial, values: readonly Value[]): Result<Initial, InputError> => {
     for (const one of values) {
       const accepted = model.rejectInitial?.(one);
-      const problem = `${valueText(one)} is not an initial value for the model ${model.name}`;
-      if (accepted !== undefined) return err({ ...FLAG, problem, found: valueText(one), accepted });
+      const problem = `${toCanonicalJson(one)} is not an initial value for the model ${model.name}`;
+      if (accepted !== undefined)
+        return err({ ...FLAG_LOCATION, problem, found: toCanonicalJson(one), accepted });
     }
     return ok(initial);
   };
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return checked(value, [value]);
-  const { [OTHERS]: others, ...named } = value as { readonly [name: string]: Value };
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return validate(value, [value]);
+  const { [WILDCARD_KEY]: others, ...named } = value as { readonly [name: string]: Value };
   const given = new Map(Object.entries(named));
   const names = [...given.keys()];
   const isIn = (all: ReadonlySet<string>, name: string): boolean => all.has(name) || all.has(`:${name}`);
   const objects = new Set(operations.flatMap((operation) => keysOf(operation, model)));
   const isByObject = names.some((name) => isIn(objects, name));
   const isByPart = model.partsOf !== undefined && !isByObject;
-  if (!isByObject && !isByPart && others === undefined) return checked(value, [value]);
+  if (!isByObject && !isByPart && others === undefined) return validate(value, [value]);
   const keys = isByPart ? new Set(operations.flatMap((operation) => model.partsOf!(operation))) : objects;
-  const stranger = names.find((name) => !isIn(keys, name));
-  if (stranger !== undefined && keys.size === 0)
+  const unknownKey = names.find((name) => !isIn(keys, name));
+  if (unknownKey !== undefined && keys.size === 0)
     return err({
-      ...FLAG,
-      problem: `the history has no keys, so "${stranger}" cannot have a value of its own`,
+      ...FLAG_LOCATION,
+      problem: `the history has no keys, so "${unknownKey}" cannot have a value of its own`,
     });
-  if (stranger !== undefined) return err(unknownName(FLAG, "key", stranger, [...keys].slice(0, MOST_KEYS)));
+  if (unknownKey !== undefined)
+    return err(unknownName(FLAG_LOCATION, "key", unknownKey, [...keys].slice(0, MAX_LISTED_KEYS)));
   const valueOf = (key = ""): Value => {
     const name = [key, key.replace(/^:/, "")].find((one) => given.has(one));
     return name === undefined ? (others ?? null) : given.get(name)!;
   };
-  if (!isByPart) return checked(valueOf, Object.values(value));
+  if (!isByPart) return validate(valueOf, Object.values(value));
   const parts = Object.fromEntries([...keys].map((key) => [key, valueOf(key)]));
-  return checked(parts, [parts]);
+  return validate(parts, [parts]);
 }
 
 /** The maximum number of keys listed in an error. */
-const MOST_KEYS = 20;
+const MAX_LISTED_KEYS = 20;
 
 function keysOf({ f, key, input }: Operation, model: AnyModel): readonly string[] {
   if (f === TRANSACTION && model.partsOf === undefined)
-    return (microOperationsOf(input) ?? []).map(([, name]) => keyText(name));
+    return (microOperationsOf(input) ?? []).map(([, name]) => toKeyString(name));
   return key === undefined ? [] : [key];
 }
 
 /** The maximum number of keys in a per-key suggestion. */
-const MOST_SUGGESTED = 8;
+const MAX_SUGGESTED_KEYS = 8;
 
 /**
  * Infers an initial value from values that were read from a key but never written to it. Returns a single value if all
@@ -143,16 +149,17 @@ export function suggestInitial(operations: readonly Operation[]): Value | undefi
   const written = new Set<string>();
   const read = new Map<string, Access>();
   for (const access of operations.flatMap(accessesOf)) {
-    const name = `${access.key ?? ""} ${valueText(access.value)}`;
+    const name = `${access.key ?? ""} ${toCanonicalJson(access.value)}`;
     if (!access.isRead) written.add(name);
     else if (access.value !== null) read.set(name, access);
   }
   const unwritten = [...read].filter(([name]) => !written.has(name)).map(([, access]) => access);
   const [first] = unwritten;
   if (first === undefined) return undefined;
-  if (unwritten.every(({ value }) => valueText(value) === valueText(first.value))) return first.value;
+  if (unwritten.every(({ value }) => toCanonicalJson(value) === toCanonicalJson(first.value)))
+    return first.value;
   const keys = new Set(unwritten.map(({ key }) => key));
-  if (keys.size < unwritten.length || keys.size > MOST_SUGGESTED || keys.has(undefined)) return undefined;
+  if (keys.size < unwritten.length || keys.size > MAX_SUGGESTED_KEYS || keys.has(undefined)) return undefined;
   return Object.fromEntries(unwritten.map(({ key, value }) => [key!, value]));
 }
 
@@ -166,7 +173,7 @@ function accessesOf({ f, key, type, input, output }: Operation): Access[] {
   if (f === TRANSACTION)
     return (microOperationsOf(type === "ok" ? output : input) ?? [])
       .filter(([step]) => step !== "r" || type === "ok")
-      .map(([step, name, value]) => ({ key: keyText(name), value, isRead: step === "r" }));
+      .map(([step, name, value]) => ({ key: toKeyString(name), value, isRead: step === "r" }));
   if (f === "read" || f === "get") return type === "ok" ? [{ key, value: output, isRead: true }] : [];
   if (f !== "cas") return [{ key, value: input, isRead: false }];
   const [expected, next] = input as readonly [Value, Value];

@@ -7,7 +7,7 @@ import { findModel } from "./models/index.ts";
  * Checks one history over several calls, so that the caller can display each verdict as it arrives. Run it on a
  * dedicated thread: a check blocks until it reaches a verdict or exhausts its step budget.
  */
-export interface LevelJudge {
+export interface LevelChecker {
   /** Resets the checker to an empty history. `callers` maps process IDs to client names. */
   begin(model: string, callers: Readonly<Record<number, string>>): void;
   /** Appends entries to the history. Long histories arrive in chunks. */
@@ -17,7 +17,7 @@ export interface LevelJudge {
 }
 
 /** Creates a checker that counts steps, so its verdicts do not depend on the speed of the machine. */
-export function createLevelJudge(): LevelJudge {
+export function createLevelChecker(): LevelChecker {
   let model = "";
   let callers: Readonly<Record<number, string>> = {};
   let entries: HistoryEntry[] = [];

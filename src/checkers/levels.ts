@@ -8,7 +8,7 @@ import {
 
 const ALL_LEVELS = [...OBJECT_LEVELS, ...TRANSACTION_LEVELS];
 
-const FAMILY_TEXT: Readonly<Record<Family, string>> = {
+const FAMILY_LABELS: Readonly<Record<Family, string>> = {
   objects: "single operations",
   transactions: "transactions",
 };
@@ -23,10 +23,10 @@ export function levelsOf(family: Family): readonly ConsistencyLevel[] {
  * outside the family produces an input error that lists the valid names. If `family` is undefined, names from either
  * family are accepted.
  */
-export function findLevels(
+export function parseLevelList(
   list: string | undefined,
   family: Family | undefined,
-  place = { file: "--consistency", line: 0, column: 0 },
+  location = { file: "--consistency", line: 0, column: 0 },
 ): Result<readonly string[], InputError[]> {
   const levels = family === undefined ? ALL_LEVELS : levelsOf(family);
   const accepted = Array.from(new Set(levels.map(({ name }) => name)));
@@ -38,9 +38,9 @@ export function findLevels(
   return err(
     unknown.map((name) => {
       const other = ALL_LEVELS.find((level) => level.name === name);
-      if (other === undefined || family === undefined) return unknownName(place, "level", name, choices);
-      const problem = `the level "${name}" applies to ${FAMILY_TEXT[other.family]}, but this history has ${FAMILY_TEXT[family]}`;
-      return { ...place, problem, found: name, accepted: choices };
+      if (other === undefined || family === undefined) return unknownName(location, "level", name, choices);
+      const problem = `the level "${name}" applies to ${FAMILY_LABELS[other.family]}, but this history has ${FAMILY_LABELS[family]}`;
+      return { ...location, problem, found: name, accepted: choices };
     }),
   );
 }

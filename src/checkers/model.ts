@@ -21,7 +21,7 @@ export interface Model<State> {
    * Returns why an operation is invalid for this model, or undefined if it is valid. Called first, so `step` can assume
    * valid input.
    */
-  misfit(operation: Operation): Misfit | undefined;
+  misfit(operation: Operation): ModelMismatch | undefined;
   /** The style of multi-object transactions. Omitted if the model has none. */
   readonly transactions?: TransactionStyle;
 
@@ -134,7 +134,7 @@ export interface TextAccess {
 export type AnyModel = Model<unknown>;
 
 /** A malformed part of an operation, with the accepted forms. */
-export interface Misfit {
+export interface ModelMismatch {
   readonly part: "f" | "input" | "output";
   readonly problem: string;
   readonly accepted: readonly string[];

@@ -1,6 +1,6 @@
 import { countLeading } from "../base/index.ts";
-import { initialUnder, type Initial } from "./initial-value.ts";
-import { valueText, type Operation, type Value } from "../history/index.ts";
+import { initialForKey, type Initial } from "./initial-value.ts";
+import { toCanonicalJson, type Operation, type Value } from "../history/index.ts";
 
 /**
  * The provable staleness of a read. Both measures are lower bounds, because possibly concurrent writes are not counted.
@@ -39,13 +39,13 @@ export function measureStaleness(operations: readonly Operation[], initial: Init
     if (own === undefined) keys.set(operation.key, [operation]);
     else own.push(operation);
   }
-  return Array.from(keys.values()).flatMap((own) => measureKey(own, initialUnder(initial, own[0]!.key)));
+  return Array.from(keys.values()).flatMap((own) => measureKey(own, initialForKey(initial, own[0]!.key)));
 }
 
 function measureKey(operations: readonly Operation[], initial: Value): Staleness[] {
   if (operations.some(({ f }) => f === "append")) return [];
   const writes = operations.filter((one) => one.type !== "fail" && writtenText(one) !== undefined);
-  const initialTexts = initial === null ? ["null", '""'] : [valueText(initial)];
+  const initialTexts = initial === null ? ["null", '""'] : [toCanonicalJson(initial)];
   // For each value, its writes in order of invocation, with the latest acknowledgment up to each.
   const sources = new Map(initialTexts.map((text) => [text, [{ invokeEntry: -1, since: -1 }]]));
   for (const write of writes.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
@@ -58,7 +58,7 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
   const overwrites = new Overwrites(writes.filter(({ type }) => type === "ok"));
   const measured: Staleness[] = [];
   for (const read of operations.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
-    const same = isRead(read) ? sources.get(valueText(read.output)) : undefined;
+    const same = isRead(read) ? sources.get(toCanonicalJson(read.output)) : undefined;
     if (same === undefined) continue;
     // A write that is invoked after the read has completed cannot explain it.
     const visible = countLeading(same.length, (at) => same[at]!.invokeEntry < read.completeEntry);
@@ -75,10 +75,10 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
  * how stale the read is.
  */
 class Overwrites {
-  readonly #answered: readonly Operation[];
+  readonly #acknowledged: readonly Operation[];
   readonly #invoked: readonly number[];
   /** For each index in `#invoked`, the earliest acknowledged write at or after that index. */
-  readonly #firstAnswered: readonly Operation[];
+  readonly #firstAcknowledged: readonly Operation[];
   readonly #tree: Int32Array;
   #counted = 0;
 
@@ -87,37 +87,37 @@ class Overwrites {
     const first = byInvoke.slice();
     for (let at = first.length - 2; at >= 0; at--)
       if (first[at + 1]!.completeEntry < first[at]!.completeEntry) first[at] = first[at + 1]!;
-    this.#answered = writes.toSorted((a, b) => a.completeEntry - b.completeEntry);
+    this.#acknowledged = writes.toSorted((a, b) => a.completeEntry - b.completeEntry);
     this.#invoked = byInvoke.map(({ invokeEntry }) => invokeEntry);
-    this.#firstAnswered = first;
+    this.#firstAcknowledged = first;
     this.#tree = new Int32Array(writes.length + 1);
   }
 
   /** Measures the writes that began after entry `since` and were acknowledged before the read began. */
   between(since: number, { invokeEntry, invokeUs }: Operation): { versions: number; us: number } {
-    for (; this.#counted < this.#answered.length; this.#counted++) {
-      const write = this.#answered[this.#counted]!;
+    for (; this.#counted < this.#acknowledged.length; this.#counted++) {
+      const write = this.#acknowledged[this.#counted]!;
       if (write.completeEntry > invokeEntry) break;
-      this.#add(this.#placeAfter(write.invokeEntry - 1));
+      this.#add(this.#indexAfter(write.invokeEntry - 1));
     }
-    const place = this.#placeAfter(since);
-    const versions = this.#counted - this.#sum(place);
+    const index = this.#indexAfter(since);
+    const versions = this.#counted - this.#sum(index);
     if (versions === 0) return { versions, us: 0 };
-    return { versions, us: (invokeUs ?? 0) - (this.#firstAnswered[place]!.completeUs ?? invokeUs ?? 0) };
+    return { versions, us: (invokeUs ?? 0) - (this.#firstAcknowledged[index]!.completeUs ?? invokeUs ?? 0) };
   }
 
-  #placeAfter(entry: number): number {
+  #indexAfter(entry: number): number {
     return countLeading(this.#invoked.length, (at) => this.#invoked[at]! <= entry);
   }
 
-  #add(place: number): void {
-    for (let at = place + 1; at < this.#tree.length; at += at & -at) this.#tree[at]!++;
+  #add(index: number): void {
+    for (let at = index + 1; at < this.#tree.length; at += at & -at) this.#tree[at]!++;
   }
 
   /** Returns the number of inserted writes below the given index. */
-  #sum(place: number): number {
+  #sum(index: number): number {
     let sum = 0;
-    for (let at = place; at > 0; at -= at & -at) sum += this.#tree[at]!;
+    for (let at = index; at > 0; at -= at & -at) sum += this.#tree[at]!;
     return sum;
   }
 }
@@ -139,6 +139,6 @@ export function isRead({ f, type }: Operation): boolean {
 
 /** Returns the canonical text of the value that a write or cas stores, or undefined for other operations. */
 function writtenText({ f, input }: Operation): string | undefined {
-  if (f === "cas") return valueText((input as readonly Operation["input"][])[1]!);
-  return f === "write" || f === "put" ? valueText(input) : undefined;
+  if (f === "cas") return toCanonicalJson((input as readonly Operation["input"][])[1]!);
+  return f === "write" || f === "put" ? toCanonicalJson(input) : undefined;
 }

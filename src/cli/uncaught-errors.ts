@@ -1,4 +1,4 @@
-import { shellWord } from "../base/index.ts";
+import { shellQuote } from "../base/index.ts";
 import { ENDED_TEXT, isOutOfMemory } from "./cancellation.ts";
 import { EXIT } from "./exit-code.ts";
 import { HeapLimitError } from "./heap-limit.ts";
@@ -21,6 +21,6 @@ function describeBug(error: unknown, words: readonly string[]): string {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   const replay = text.includes("\n  replay: ")
     ? ""
-    : `  replay: npx lightcone ${words.map(shellWord).join(" ")}\n`;
+    : `  replay: npx lightcone ${words.map(shellQuote).join(" ")}\n`;
   return `Internal error: this is a bug in Lightcone, not in your scenario.\n${text}\n${replay}`;
 }

@@ -1,25 +1,36 @@
 import { assert, formatInputError, ok, type InputError, type Result } from "../base/index.ts";
-import { ENGINE, interestingMoment, type RunMoment } from "../scenario/index.ts";
+import { ENGINE, findKeyEvent, type RunPosition } from "../scenario/index.ts";
 import type { Factor } from "./sampling/factor.ts";
-import { settleFactors } from "./sampling/settle-factors.ts";
-import { runFuzzJob, type FuzzAnswer, type FuzzJob } from "./fuzz/fuzz.ts";
+import { resolveFactors } from "./sampling/settle-factors.ts";
+import { runFuzzJob, type FuzzJobResult, type FuzzJob } from "./fuzz/fuzz.ts";
 import { TrialRunner } from "./fuzz/run-trial.ts";
-import { subjectOf, type Subject } from "./fuzz/subject.ts";
-import { findHistory, type Found, type SearchProgress, type Wanted } from "./find-history/find-history.ts";
-import { readLoadQuestion, type LoadQuestion } from "./load-question.ts";
+import { fuzzTargetOf, type FuzzTarget } from "./fuzz/subject.ts";
+import {
+  findHistory,
+  type HistorySearchResult,
+  type SearchProgress,
+  type HistoryQuery,
+} from "./find-history/find-history.ts";
+import { planLoadSearch, type LoadSearchPlan } from "./load-question.ts";
 import { MATRIX_FAULTS, MATRIX_STORES } from "./matrix-plan.ts";
 import { runCell, type MatrixCell } from "./matrix.ts";
-import { readRemedies, runRemedy, type Remedies, type Remedy, type RemedyRun } from "./mitigations.ts";
+import {
+  findMitigations,
+  runMitigation,
+  type MitigationSet,
+  type Mitigation,
+  type MitigationRun,
+} from "./mitigations.ts";
 import {
   prepareSweep,
-  readSweepable,
+  readSweepFormInfo,
   type PreparedSweep,
-  type RefusedSweep,
-  type Sweepable,
+  type InvalidSweep,
+  type SweepFormInfo,
 } from "./sweep/sweep-question.ts";
 import {
   JobRunner,
-  readCombination,
+  parseCombination,
   type SweepJob,
   type SweepRow,
   type SweepSource,
@@ -30,22 +41,26 @@ import { withMetrics } from "./sweep/with-metrics.ts";
 /**
  * The experiments that the web app runs in a dedicated worker. All results are plain data.
  *
- *   UI ──▶ comlink ── postMessage ──▶ Web Worker ──▶ `createLaboratory`
+ *   UI ──▶ comlink ── postMessage ──▶ Web Worker ──▶ `createExperimentWorker`
  */
-export interface Laboratory {
+export interface ExperimentWorker {
   /** Runs the matrix cell with the given row and column IDs. */
   cell(store: string, fault: string, seed: string): MatrixCell;
   /** Searches for a distinguishing history for at most `budgetMs` of wall-clock time. */
-  find(wanted: Wanted, budgetMs: number, onProgress: (progress: SearchProgress) => void): Found;
-  /** Prepares a search for the recovery threshold. See `readLoadQuestion`. */
-  loadQuestion(source: SweepSource, range?: string): Result<LoadQuestion, string>;
-  sweepable(source: SweepSource): Result<Sweepable, readonly InputError[]>;
+  find(
+    wanted: HistoryQuery,
+    budgetMs: number,
+    onProgress: (progress: SearchProgress) => void,
+  ): HistorySearchResult;
+  /** Prepares a search for the recovery threshold. See `planLoadSearch`. */
+  loadQuestion(source: SweepSource, range?: string): Result<LoadSearchPlan, string>;
+  sweepable(source: SweepSource): Result<SweepFormInfo, readonly InputError[]>;
   /** Prepares a sweep that measures `metrics` in addition to the scenario's own. */
   prepareSweep(
     source: SweepSource,
     vary: Variations,
     metrics: readonly string[],
-  ): Result<PreparedSweep, RefusedSweep>;
+  ): Result<PreparedSweep, InvalidSweep>;
   /** Validates the factors of a sensitivity analysis and adapts them to the values that the scenario accepts. */
   settleFactors(
     source: SweepSource,
@@ -54,62 +69,64 @@ export interface Laboratory {
   /** Runs as many leading jobs as fit in `budgetMs`, and at least one. Throws like `row`. */
   rows(source: SweepSource, jobs: readonly SweepJob[], budgetMs: number): SweepRow[];
   /** Returns the time at which to open a run that was selected for one of its metrics, checks or claims. */
-  moment(source: SweepSource, job: SweepJob, about: string): RunMoment;
+  moment(source: SweepSource, job: SweepJob, about: string): RunPosition;
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
-  subject(source: SweepSource): Result<SearchedDocument, readonly InputError[]>;
-  fuzz(job: FuzzJob): FuzzAnswer;
+  subject(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
+  fuzz(job: FuzzJob): FuzzJobResult;
   /**
    * Executes one run of an experiment. Throws if its settings are invalid, because the planner must validate them
    * first.
    */
   row(source: SweepSource, job: SweepJob): SweepRow;
   /** Returns the mitigations that a lesson, or the next one, applies to a run that does not recover. */
-  remedies(source: SweepSource, next: SweepSource | undefined): Remedies | undefined;
-  remedyRun(source: SweepSource, remedy: Remedy, seed: string): RemedyRun;
+  remedies(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
+  remedyRun(source: SweepSource, remedy: Mitigation, seed: string): MitigationRun;
 }
 
-export interface SearchedDocument {
+export interface FuzzedScenario {
   readonly title: string;
   readonly engine: string;
-  readonly subject: Subject;
+  readonly subject: FuzzTarget;
 }
 
 /** Creates the worker API. `now` returns wall-clock time in milliseconds. */
-export function createLaboratory(now: () => number): Laboratory {
+export function createExperimentWorker(now: () => number): ExperimentWorker {
   const runner = new JobRunner();
   const trials = new TrialRunner();
   const run = (source: SweepSource, jobs: readonly SweepJob[], shouldStop?: () => boolean): SweepRow[] =>
-    valueOf(runner.run(source, jobs, shouldStop));
+    unwrap(runner.run(source, jobs, shouldStop));
   return {
-    loadQuestion: readLoadQuestion,
-    remedies: readRemedies,
-    remedyRun: runRemedy,
-    sweepable: readSweepable,
-    settleFactors,
+    loadQuestion: planLoadSearch,
+    remedies: findMitigations,
+    remedyRun: runMitigation,
+    sweepable: readSweepFormInfo,
+    settleFactors: resolveFactors,
     prepareSweep(source, vary, metrics) {
-      const asked = withMetrics(ok(source), metrics, vary);
-      return prepareSweep(asked.ok ? asked.value : source, vary);
+      const extended = withMetrics(ok(source), metrics, vary);
+      return prepareSweep(extended.ok ? extended.value : source, vary);
     },
     rows(source, jobs, budgetMs) {
       const endMs = now() + budgetMs;
       return run(source, jobs, () => now() > endMs);
     },
     moment: (source, { set, seed }, about) =>
-      interestingMoment(valueOf(readCombination(source, set)), seed, about),
+      findKeyEvent(unwrap(parseCombination(source, set)), seed, about),
     subject(source) {
-      const read = readCombination(source, []);
-      return read.ok ? ok({ title: read.value.title, engine: ENGINE, subject: subjectOf(read.value) }) : read;
+      const read = parseCombination(source, []);
+      return read.ok
+        ? ok({ title: read.value.title, engine: ENGINE, subject: fuzzTargetOf(read.value) })
+        : read;
     },
     fuzz: (job) => runFuzzJob(job, trials),
     row: (source, job) => run(source, [job])[0]!,
     cell: (store, fault, seed) => runCell(byId(MATRIX_STORES, store), byId(MATRIX_FAULTS, fault), seed),
-    find(wanted, budgetMs, onProgress) {
+    find(query, budgetMs, onProgress) {
       const endMs = now() + budgetMs;
       let reportedMs = 0;
-      return findHistory(wanted, {
+      return findHistory(query, {
         shouldStop: () => now() > endMs,
         onProgress(progress) {
-          if (now() - reportedMs < PROGRESS_MS) return;
+          if (now() - reportedMs < PROGRESS_INTERVAL_MS) return;
           reportedMs = now();
           onProgress(progress);
         },
@@ -119,7 +136,7 @@ export function createLaboratory(now: () => number): Laboratory {
 }
 
 /** Minimum interval between progress reports. */
-const PROGRESS_MS = 100;
+const PROGRESS_INTERVAL_MS = 100;
 
 function byId<T extends { readonly id: string }>(list: readonly T[], id: string): T {
   const found = list.find((one) => one.id === id);
@@ -127,7 +144,7 @@ function byId<T extends { readonly id: string }>(list: readonly T[], id: string)
   return found;
 }
 
-function valueOf<T>(result: Result<T, readonly InputError[]>): T {
+function unwrap<T>(result: Result<T, readonly InputError[]>): T {
   assert(result.ok, result.ok ? "" : result.error.map(formatInputError).join("\n"));
   return result.value;
 }

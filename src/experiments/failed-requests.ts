@@ -1,5 +1,5 @@
 /** A search's condition may ignore failed requests and discarded messages, so a recommended setting is reported with them. */
-import { counted, formatPercent } from "../base/index.ts";
+import { pluralize, formatPercent } from "../base/index.ts";
 import type { SweepRow } from "./sweep/sweep.ts";
 
 /** Request counts over all runs at one setting, excluding requests in flight at the end. */
@@ -62,12 +62,12 @@ export function formatFailedRequests(setting: string, counts: RequestCounts | un
   // One request can send any number of messages, so a loss is not a fraction of the requests.
   if (losses !== undefined)
     findings.push(
-      `${losses.map(formatLoss).join(" and ")} in runs that completed ${counted(completed, "request")} in total`,
+      `${losses.map(formatLoss).join(" and ")} in runs that completed ${pluralize(completed, "request")} in total`,
     );
   return findings.length === 0 ? undefined : `With ${setting}, ${findings.join(", and ")}.`;
 }
 
 function formatLoss({ system, kind, fates, count, isLowerBound }: Loss): string {
   const verb = kind === "write" ? "lost" : fates.join(" or ");
-  return `"${system}" ${verb} ${isLowerBound ? "at least " : ""}${counted(count, kind)}`;
+  return `"${system}" ${verb} ${isLowerBound ? "at least " : ""}${pluralize(count, kind)}`;
 }

@@ -24,16 +24,16 @@ export * from "./sampling/sobol-sequence.ts";
 export * from "./sampling/variance-indices.ts";
 export * from "./experiment.ts";
 export * from "./find-history/find-history.ts";
-export type { Find } from "./fuzz/campaign.ts";
-export { documentText } from "./fuzz/document-text.ts";
+export type { FuzzFinding } from "./fuzz/campaign.ts";
+export { formatScenarioYaml } from "./fuzz/document-text.ts";
 export * from "./fuzz/fuzz.ts";
 export * from "./fuzz/shrink-failure.ts";
 export { knownFailure } from "./fuzz/known-failure.ts";
 export { reduce, type Failure } from "./fuzz/reduce.ts";
 export { TrialRunner } from "./fuzz/run-trial.ts";
-export { RESERVED_BY_FUZZ, subjectOf, type DocumentData, type Subject } from "./fuzz/subject.ts";
+export { RESERVED_BY_FUZZ, fuzzTargetOf, type RawScenario, type FuzzTarget } from "./fuzz/subject.ts";
 export * from "./experiment-worker.ts";
-export { COMES_BACK, readLoadQuestion, type LoadQuestion } from "./load-question.ts";
+export { RECOVERED_CONDITION, planLoadSearch, type LoadSearchPlan } from "./load-question.ts";
 export { formatFailedRequests } from "./failed-requests.ts";
 export {
   COUNTING_NOTE,
@@ -81,5 +81,5 @@ export * from "./sweep/sweep-table.ts";
 export * from "./sweep/sweep.ts";
 export * from "./sweep/with-metrics.ts";
 export * from "./model-check/exploration.ts";
-export { countOrders } from "./model-check/orders.ts";
+export { countInterleavings } from "./model-check/orders.ts";
 export { labelOfCheck } from "../scenario/index.ts";

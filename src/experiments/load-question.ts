@@ -1,13 +1,13 @@
-import { err, faultWords, formatInputError, ok, parseRate, type Result } from "../base/index.ts";
+import { err, formatFaultLabel, formatInputError, ok, parseRate, type Result } from "../base/index.ts";
 import { clientGroupsOf, ENGINE, plannedFaults, type Param, type Scenario } from "../scenario/index.ts";
-import { conditionSettings, readCondition } from "./threshold/condition.ts";
+import { conditionSettings, parseSearchCondition } from "./threshold/condition.ts";
 import { parseRange, type ValueRange } from "./threshold/range.ts";
-import { heldSettings, readCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
+import { constantSettings, parseCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
 
 /**
  * A search for the highest load at which a scenario recovers without intervention. Rates are in requests per second.
  */
-export interface LoadQuestion {
+export interface LoadSearchPlan {
   readonly title: string;
   readonly engine: string;
   /** The parameter name or path of the load, and the range to search. */
@@ -23,18 +23,18 @@ export interface LoadQuestion {
   readonly unharmed?: SweepSet;
 }
 
-export const COMES_BACK = readCondition("recovered");
+export const RECOVERED_CONDITION = parseSearchCondition("recovered");
 
 /** The default search range, as multiples of the scenario's load. */
-const USUAL_SPAN = [0.25, 2] as const;
+const DEFAULT_RANGE_FACTORS = [0.25, 2] as const;
 
 /**
  * Builds the recovery threshold search for a scenario, or returns a sentence that explains why it does not apply.
  * `range` has the form `100/s..900/s`.
  */
-export function readLoadQuestion(source: SweepSource, range?: string): Result<LoadQuestion, string> {
+export function planLoadSearch(source: SweepSource, range?: string): Result<LoadSearchPlan, string> {
   // The lesson's metrics and claims may be invalid with other settings, and they are not needed here.
-  const read = readCombination(source, conditionSettings(COMES_BACK));
+  const read = parseCombination(source, conditionSettings(RECOVERED_CONDITION));
   if (!read.ok) return err(read.error.map(formatInputError).join("\n"));
   const scenario = read.value;
   const faults = plannedFaults(scenario, scenario.seed).filter(({ disabled }) => !disabled);
@@ -45,21 +45,21 @@ export function readLoadQuestion(source: SweepSource, range?: string): Result<Lo
   const varied = variedLoad(scenario);
   if (!varied.ok) return varied;
   const { parameter, load, param } = varied.value;
-  const asked = rangeOf(load, param, range);
-  if (!asked.ok) return asked;
+  const searchRange = rangeOf(load, param, range);
+  if (!searchRange.ok) return searchRange;
   const isDrawn = faults.some(({ entry }) => entry === undefined);
   return ok({
     title: scenario.title,
     engine: ENGINE,
-    vary: [parameter, asked.value],
-    set: heldSettings(source.set, scenario.params, [parameter]),
+    vary: [parameter, searchRange.value],
+    set: constantSettings(source.set, scenario.params, [parameter]),
     load,
     held: [
-      ["fault", faults.map(({ text }) => faultWords(text)).join(", ")],
+      ["fault", faults.map(({ text }) => formatFaultLabel(text)).join(", ")],
       ...scenario.params
         .filter((one) => one !== param && !one.path.startsWith("faults"))
         .map(({ name, label = name, value }) => [label, value] as const),
-      ...servicesOf(scenario),
+      ...describeServices(scenario),
     ],
     untilUs: scenario.untilUs,
     ...(isDrawn ? {} : { unharmed: faults.map(({ entry }) => [`faults[${entry!}].muted`, "true"] as const) }),
@@ -89,30 +89,30 @@ export function variedLoad({ document, params }: Scenario): Result<VariedLoad, s
     const load = Number((rate * 1e6).toPrecision(12));
     return [{ parameter: param?.name ?? path, path, load, ...(param === undefined ? {} : { param }) }];
   });
-  const [most] = loads.toSorted((a, b) => b.load - a.load);
-  const chosen = loads.find(({ param }) => param !== undefined) ?? most;
+  const [highest] = loads.toSorted((a, b) => b.load - a.load);
+  const chosen = loads.find(({ param }) => param !== undefined) ?? highest;
   return chosen === undefined ? err("The load changes during the run: it has no single value.") : ok(chosen);
 }
 
 function rangeOf(
   load: number,
   param: Param | undefined,
-  asked: string | undefined,
+  searchRange: string | undefined,
 ): Result<ValueRange, string> {
-  if (asked !== undefined) return parseRange(asked);
+  if (searchRange !== undefined) return parseRange(searchRange);
   const [low, high] = (param?.range ?? []).map((text) => parseRate(text));
   if (low?.ok === true && high?.ok === true && low.value < high.value)
-    return ok({ low: aSecond(low.value), high: aSecond(high.value), unit: "/s" });
-  const [from, to] = USUAL_SPAN.map((factor) => Number((factor * load).toPrecision(2)));
+    return ok({ low: toPerSecond(low.value), high: toPerSecond(high.value), unit: "/s" });
+  const [from, to] = DEFAULT_RANGE_FACTORS.map((factor) => Number((factor * load).toPrecision(2)));
   return ok({ low: from!, high: to!, unit: "/s" });
 }
 
-function aSecond(perUs: number): number {
+function toPerSecond(perUs: number): number {
   return Number((perUs * 1e6).toPrecision(12));
 }
 
 /** `orders`: `3 × 4 concurrency, maxInFlight for 130 each`. */
-function servicesOf({ document }: Scenario): LoadQuestion["held"] {
+function describeServices({ document }: Scenario): LoadSearchPlan["held"] {
   return Object.entries(document.services ?? {}).flatMap(([name, { nodes, options }]) => {
     const { concurrency, maxInFlight } = options as {
       readonly concurrency?: number;

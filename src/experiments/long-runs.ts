@@ -3,8 +3,8 @@
  * much longer runs. They need no detector for a particular cause, so they also find a slight overload, a slowly
  * draining reserve or a warm-up.
  */
-import { counted, formatDuration, parseDuration } from "../base/index.ts";
-import { shareInterval } from "./statistics/share.ts";
+import { pluralize, formatDuration, parseDuration } from "../base/index.ts";
+import { proportionInterval } from "./statistics/share.ts";
 import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 
 /** The outcome of the long runs at one setting. */
@@ -38,7 +38,7 @@ export type Expectation =
 const MIN_RUNS = 8;
 const MAX_RUNS = 32;
 /** Long runs are expensive, and a few of them often decide a check. */
-const BATCH = 4;
+const BATCH_SIZE = 4;
 
 /** Checks sequentially whether long runs at one setting meet an expectation. */
 export class LongRunCheck {
@@ -62,7 +62,7 @@ export class LongRunCheck {
     const isReliable = this.#expectation.kind === "reliable";
     if (!isReliable && contrary < length) return 0;
     const maxRuns = isReliable && contrary > 0 ? MAX_RUNS : MIN_RUNS;
-    return Math.min(BATCH - (length % BATCH), maxRuns - length);
+    return Math.min(BATCH_SIZE - (length % BATCH_SIZE), maxRuns - length);
   }
 
   /** The result. Undefined until the check is finished, or if the condition cannot be evaluated in a long run. */
@@ -112,7 +112,7 @@ export class LongRunCheck {
     // Undecided runs alone do not show that a failure is temporary.
     if (expectation.kind === "fails" && this.#count(true) === 0) return false;
     if (expectation.kind !== "reliable") return length >= MIN_RUNS && this.#contrary().length === length;
-    const interval = shareInterval(this.#count(true), length, expectation.confidence);
+    const interval = proportionInterval(this.#count(true), length, expectation.confidence);
     return interval !== undefined && interval.high < expectation.probability;
   }
 
@@ -165,7 +165,7 @@ export const COUNTING_NOTE =
 /** Formats the outcomes of long runs, such as "6 of 8 runs of 100s, with 1 undecided". */
 export function formatLongRuns({ passed, runs, undecided, untilUs }: LongRunResult): string {
   const open = undecided === 0 ? "" : `, with ${undecided} undecided`;
-  return `${passed} of ${counted(runs, "run")} of ${formatDuration(untilUs)}${open}`;
+  return `${passed} of ${pluralize(runs, "run")} of ${formatDuration(untilUs)}${open}`;
 }
 
 /** Describes the long runs that checked a recommended setting. */

@@ -164,7 +164,7 @@ export const FAULT_SPAN_US: readonly [from: number, until: number] = [3_000_000,
 const CLIENTS_UNTIL = "8500ms";
 
 /** Returns the scenario of one cell as YAML. */
-export function cellDocument(store: MatrixStore, fault: MatrixFault): string {
+export function cellScenarioText(store: MatrixStore, fault: MatrixFault): string {
   const clocks = fault.clocks === undefined ? "" : `, clocks: ${fault.clocks}`;
   const faults = fault
     .faults(store.lead)

@@ -2,7 +2,7 @@ import { OBJECT_LEVELS, weakerThan } from "../checkers/index.ts";
 import { toOperations, type Operation } from "../history/index.ts";
 import { createRun, parseScenario, type CheckResult, type Run } from "../scenario/index.ts";
 import { assert, formatInputError, formatPercent, valueAt, valuesOf } from "../base/index.ts";
-import { cellDocument, FAULT_SPAN_US, type MatrixFault, type MatrixStore } from "./matrix-plan.ts";
+import { cellScenarioText, FAULT_SPAN_US, type MatrixFault, type MatrixStore } from "./matrix-plan.ts";
 
 /** The behavior of one store under one fault. */
 export interface MatrixCell {
@@ -35,7 +35,7 @@ export interface MatrixCell {
 
 /** Runs one cell to completion. The scenarios are built in, so a parse error is a bug. */
 export function runCell(store: MatrixStore, fault: MatrixFault, seed = "1"): MatrixCell {
-  const text = cellDocument(store, fault);
+  const text = cellScenarioText(store, fault);
   const parsed = parseScenario(text, `${store.id}-${fault.id}.yaml`);
   assert(parsed.ok, parsed.ok ? "" : parsed.error.map(formatInputError).join("\n"));
   const run = createRun(parsed.value, { seed });
@@ -57,8 +57,8 @@ function describeRun(run: Run): Omit<MatrixCell, "store" | "fault" | "text" | "s
     fingerprint,
     verdicts,
     strongest: strongestOf(verdicts),
-    answered: shareAnswered(operations),
-    answeredDuring: shareAnswered(during),
+    answered: successFraction(operations),
+    answeredDuring: successFraction(during),
     latencyP99Ms: metrics["latency p99"] ?? null,
     latencyCoverage: covered / Math.max(1, requests),
     writeP50Ms: metrics["write-latency p50"] ?? null,
@@ -78,20 +78,20 @@ function isLevel(name: string): boolean {
   return OBJECT_LEVELS.some((level) => level.name === name);
 }
 
-function shareAnswered(operations: readonly Operation[]): number {
-  const answered = operations.filter(({ type }) => type === "ok").length;
-  return operations.length === 0 ? 0 : answered / operations.length;
+function successFraction(operations: readonly Operation[]): number {
+  const succeeded = operations.filter(({ type }) => type === "ok").length;
+  return operations.length === 0 ? 0 : succeeded / operations.length;
 }
 
 /** Returns the strongest satisfied consistency models. */
 export function strongestOf(verdicts: Readonly<Record<string, string>>): readonly string[] {
-  const held = OBJECT_LEVELS.map(({ name }) => name).filter((name) => verdicts[name] === "valid");
-  const implied = new Set(held.flatMap((name) => weakerThan(OBJECT_LEVELS, name)));
-  return held.filter((name) => !implied.has(name));
+  const satisfied = OBJECT_LEVELS.map(({ name }) => name).filter((name) => verdicts[name] === "valid");
+  const implied = new Set(satisfied.flatMap((name) => weakerThan(OBJECT_LEVELS, name)));
+  return satisfied.filter((name) => !implied.has(name));
 }
 
 /** A store's CAP and PACELC classification, derived from its row. */
-export interface Choice {
+export interface CapClassification {
   /** During a partition: whether the store stayed linearizable (C), stayed available (A), or neither. */
   readonly partitioned: "C" | "A" | "neither";
   /**
@@ -102,32 +102,36 @@ export interface Choice {
 }
 
 /** Minimum fraction of successful operations during a partition for a store to count as available. */
-const AVAILABLE = 0.95;
+const MIN_AVAILABILITY = 0.95;
 /** A write with at most this multiple of the single-node latency is assumed not to wait for other replicas. */
-const ALONE = 1.5;
+const MAX_LOCAL_WRITE_RATIO = 1.5;
 
 /**
  * Classifies a store by CAP (Gilbert & Lynch 2002) and PACELC (Abadi 2012), from its row's cells in any order and the
  * fault-free single-node cell. Returns undefined while cells are missing, and for the single node, which has no other
  * replica to wait for.
  */
-export function choiceOf(cells: readonly MatrixCell[], alone: MatrixCell | undefined): Choice | undefined {
-  const calm = cells.find(({ fault }) => fault === "none");
+export function classifyCap(
+  cells: readonly MatrixCell[],
+  singleNode: MatrixCell | undefined,
+): CapClassification | undefined {
+  const faultFree = cells.find(({ fault }) => fault === "none");
   const cellsUnderPartition = cells.filter(({ fault }) => fault === "minority" || fault === "majority");
   if (
-    calm === undefined ||
-    alone === undefined ||
+    faultFree === undefined ||
+    singleNode === undefined ||
     cellsUnderPartition.length < 2 ||
-    calm.store === alone.store
+    faultFree.store === singleNode.store
   )
     return undefined;
   const isConsistent = cellsUnderPartition.every(({ verdicts }) => verdicts["linearizable"] === "valid");
-  const least = Math.min(...cellsUnderPartition.map(({ answeredDuring }) => answeredDuring));
-  const partitioned = isConsistent ? "C" : least >= AVAILABLE ? "A" : "neither";
-  const otherwise = (calm.writeP50Ms ?? 0) > ALONE * (alone.writeP50Ms ?? 0) ? "C" : "L";
-  const kept = isConsistent ? "stayed linearizable" : "did not stay linearizable";
+  const minAvailability = Math.min(...cellsUnderPartition.map(({ answeredDuring }) => answeredDuring));
+  const partitioned = isConsistent ? "C" : minAvailability >= MIN_AVAILABILITY ? "A" : "neither";
+  const otherwise =
+    (faultFree.writeP50Ms ?? 0) > MAX_LOCAL_WRITE_RATIO * (singleNode.writeP50Ms ?? 0) ? "C" : "L";
+  const consistencyText = isConsistent ? "stayed linearizable" : "did not stay linearizable";
   const why =
-    `During the partition it ${kept} and answered ${formatPercent(least, 0, Math.floor)} of operations. Without faults a write took ` +
-    `${Math.round(calm.writeP50Ms ?? 0)} ms; a single node's takes ${Math.round(alone.writeP50Ms ?? 0)} ms.`;
+    `During the partition it ${consistencyText} and answered ${formatPercent(minAvailability, 0, Math.floor)} of operations. Without faults a write took ` +
+    `${Math.round(faultFree.writeP50Ms ?? 0)} ms; a single node's takes ${Math.round(singleNode.writeP50Ms ?? 0)} ms.`;
   return { partitioned, otherwise, why };
 }

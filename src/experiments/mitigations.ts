@@ -3,16 +3,16 @@ import {
   createRun,
   plannedFaults,
   successesOverTime,
-  type MarkedFault,
+  type TimelineFault,
   type RunResult,
   type Scenario,
   type SuccessesOverTime,
 } from "../scenario/index.ts";
 import { variedLoad } from "./load-question.ts";
-import { readCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
+import { parseCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
 
 /** A change of settings for which a lesson claims that the system does or does not recover. */
-export interface Remedy {
+export interface Mitigation {
   readonly description: string;
   readonly set: SweepSet;
   /** The time of the change. For a setting that applies from the start, the time at which the last fault begins. */
@@ -21,7 +21,7 @@ export interface Remedy {
   readonly isFromStart?: boolean;
 }
 
-export interface Remedies {
+export interface MitigationSet {
   /** The scenario that the mitigations modify: the requested one or the next lesson's. */
   readonly source: SweepSource;
   readonly isNext: boolean;
@@ -29,11 +29,11 @@ export interface Remedies {
   readonly seed: string;
   /** Requests per second. */
   readonly load: number;
-  readonly list: readonly Remedy[];
+  readonly list: readonly Mitigation[];
 }
 
 /** The result of one run, with or without a mitigation. */
-export interface RemedyRun {
+export interface MitigationRun {
   /** The same verdict as in a single run with these settings. */
   readonly recovery: RunResult["recovery"];
   readonly untilUs: number;
@@ -48,26 +48,26 @@ export interface RemedyRun {
  * Returns the mitigations among a scenario's claims. If it has none, uses those of the next lesson, provided that it
  * has the same systems and clients at the same load. Returns undefined if there are none.
  */
-export function readRemedies(source: SweepSource, next?: SweepSource): Remedies | undefined {
-  const asked = readCombination(source, []);
+export function findMitigations(source: SweepSource, next?: SweepSource): MitigationSet | undefined {
+  const asked = parseCombination(source, []);
   // The settings may not be valid for this lesson.
   if (!asked.ok) return undefined;
   const scenario = asked.value;
   const load = variedLoad(scenario);
   if (!load.ok) return undefined;
   const common = { seed: scenario.seed, load: load.value.load };
-  const own = remediesOf(source, scenario, load.value.parameter);
+  const own = mitigationsOf(source, scenario, load.value.parameter);
   if (own.length > 0) return { ...common, source, isNext: false, list: own };
   if (next === undefined) return undefined;
   const same = { ...next, set: [...next.set, [load.value.path, `${common.load}/s`] as const] };
-  const other = readCombination(same, []);
-  if (!other.ok || systemsOf(other.value) !== systemsOf(scenario)) return undefined;
-  const list = remediesOf(same, other.value, load.value.parameter);
+  const other = parseCombination(same, []);
+  if (!other.ok || systemsKey(other.value) !== systemsKey(scenario)) return undefined;
+  const list = mitigationsOf(same, other.value, load.value.parameter);
   return list.length === 0 ? undefined : { ...common, source: same, isNext: true, list };
 }
 
 /** Runs a mitigation to completion. Use the same `seed` for all runs that are compared. */
-export function runRemedy(source: SweepSource, { set, atUs }: Remedy, seed: string): RemedyRun {
+export function runMitigation(source: SweepSource, { set, atUs }: Mitigation, seed: string): MitigationRun {
   const counts = ["operations", "operations-ok", "attempts", "operations-in-flight"].map(
     (name) => `${name} from ${atUs / 1e6}s`,
   );
@@ -103,38 +103,38 @@ export function runRemedy(source: SweepSource, { set, atUs }: Remedy, seed: stri
 }
 
 /** Returns the recovery claims whose settings do not change the load. */
-function remediesOf(source: SweepSource, scenario: Scenario, load: string): Remedy[] {
-  const usual = strikes(scenario);
-  const known = new Set(usual.map(signOf));
-  const isAbout = (description: string): boolean =>
+function mitigationsOf(source: SweepSource, scenario: Scenario, load: string): Mitigation[] {
+  const baseline = enabledFaults(scenario);
+  const known = new Set(baseline.map(faultKey));
+  const isRecoveryClaim = (description: string): boolean =>
     scenario.document.claims?.some(
       (claim) => claim.description === description && /recovered|recovery-time/.test(claim.expect),
     ) ?? false;
   return scenario.claimsElsewhere
     .filter(
       ({ description, set }) =>
-        set.length > 0 && set.every(([name]) => name !== load) && isAbout(description),
+        set.length > 0 && set.every(([name]) => name !== load) && isRecoveryClaim(description),
     )
     .map(({ description, set }) => {
-      const added = strikes(read({ ...source, set: [...source.set, ...set] })).filter(
-        (fault) => !known.has(signOf(fault)),
+      const added = enabledFaults(read({ ...source, set: [...source.set, ...set] })).filter(
+        (fault) => !known.has(faultKey(fault)),
       );
-      const times = (added.length > 0 ? added : usual.slice(-1)).map(({ atUs }) => atUs);
+      const times = (added.length > 0 ? added : baseline.slice(-1)).map(({ atUs }) => atUs);
       return { description, set, atUs: Math.min(...times), isFromStart: added.length === 0 };
     });
 }
 
-function strikes(scenario: Scenario): readonly MarkedFault[] {
+function enabledFaults(scenario: Scenario): readonly TimelineFault[] {
   return plannedFaults(scenario, scenario.seed).filter(({ disabled }) => !disabled);
 }
 
-const signOf = ({ atUs, text }: MarkedFault): string => `${atUs} ${text}`;
+const faultKey = ({ atUs, text }: TimelineFault): string => `${atUs} ${text}`;
 
-const systemsOf = ({ document }: Scenario): string => JSON.stringify([document.services, document.clients]);
+const systemsKey = ({ document }: Scenario): string => JSON.stringify([document.services, document.clients]);
 
 /** Parses a scenario with settings from its own validated claims, so a failure is a bug. */
 function read(source: SweepSource): Scenario {
-  const scenario = readCombination(source, []);
+  const scenario = parseCombination(source, []);
   assert(scenario.ok, scenario.ok ? "" : scenario.error.map(formatInputError).join("\n"));
   return scenario.value;
 }

@@ -56,14 +56,14 @@ export function numberProcesses(entries: readonly LocatedEntry[]): {
     numbers.set(name, free);
     return free++;
   };
-  const kept: LocatedEntry[] = [];
+  const clientEntries: LocatedEntry[] = [];
   for (const entry of entries) {
     const name = entry.processName;
-    if (name === undefined) kept.push(entry);
-    else if (clients.has(name)) kept.push(changeEntry(entry, { process: numberOf(name) }));
+    if (name === undefined) clientEntries.push(entry);
+    else if (clients.has(name)) clientEntries.push(changeEntry(entry, { process: numberOf(name) }));
     else addSkipped(skipped, name, entry.line);
   }
-  return { entries: kept, skipped: [...skipped.values()] };
+  return { entries: clientEntries, skipped: [...skipped.values()] };
 }
 
 /** Counts an entry of a process that is not a client. */

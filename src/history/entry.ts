@@ -41,7 +41,7 @@ export interface LocatedEntry extends HistoryEntry {
 }
 
 /** Returns whether the client received a result. This includes a `cas` that found a different value. */
-export function isAnswer({
+export function hasDefiniteResult({
   type,
   error,
 }: {

@@ -3,20 +3,20 @@ export { writeEdn } from "./formats/edn.ts";
 export * from "./entry.ts";
 export { FORMAT_TITLES } from "./formats/detect-format.ts";
 export type { FaultEntry } from "./normalize/fault-entry.ts";
-export { jsonPlace, readJson } from "./formats/json-text.ts";
+export { findJsonLocation, parseJsonText } from "./formats/json-text.ts";
 export { writeJsonLines } from "./formats/json-lines.ts";
 export * from "./operation.ts";
-export { historyFilesOf, readRecordingOf, type HistoryFile } from "./read-folder.ts";
+export { historyFilesOf, readRecordingFromFiles, type HistoryFile } from "./read-folder.ts";
 export {
-  isNoHistory,
+  cannotBeHistory,
   readHistory,
   readRecording,
   type Recording,
   isEntryFormat,
-  keysAlreadyNamed,
+  keysAlreadyPresentError,
 } from "./read-history.ts";
 export { sortedElements } from "./formats/number-text.ts";
 export * from "./transaction.ts";
 export * from "./value.ts";
 export { visitSteps } from "./visit-steps.ts";
-export type { TextPieces } from "./formats/text-pieces.ts";
+export type { TextChunks } from "./formats/text-pieces.ts";

@@ -96,9 +96,9 @@ function join(
   const output = type === "ok" ? complete!.value : null;
   const { process, processName, f, key, value: input, timeUs: invokeUs } = invoke;
   const completeUs = complete?.timeUs;
-  const isUsual = processName === undefined && complete?.error === undefined;
+  const isCommonCase = processName === undefined && complete?.error === undefined;
   // Use plain literals for the common case. A spread costs many times more than setting all the fields.
-  if (isUsual && invokeUs !== undefined && completeUs !== undefined) {
+  if (isCommonCase && invokeUs !== undefined && completeUs !== undefined) {
     return key === undefined
       ? { index, process, f, type, input, output, invokeEntry, completeEntry, invokeUs, completeUs }
       : { index, process, f, key, type, input, output, invokeEntry, completeEntry, invokeUs, completeUs };

@@ -1,12 +1,12 @@
 import { err, type InputError, type Result } from "../base/index.ts";
 import { FORMAT_TITLES, type HistoryFormat } from "./formats/detect-format.ts";
-import { findPorcupine, readPorcupine, type NamedText } from "./formats/porcupine/read-porcupine.ts";
+import { detectPorcupineFormat, parsePorcupine, type NamedText } from "./formats/porcupine/read-porcupine.ts";
 import { decodeText, fromPorcupine, fromSessions, readRecording } from "./read-history.ts";
 import type { ReadHistoryOptions, Recording } from "./read-history.ts";
-import { findSessionBinary, readSessionBinaries } from "./formats/sessions/read-sessions.ts";
+import { detectSessionBinaryFormat, readSessionBinaries } from "./formats/sessions/read-sessions.ts";
 
 /** Names of files that contain a complete history, in order of preference. */
-const WHOLE = [
+const COMPLETE_HISTORY_FILES = [
   "history.edn",
   "history.bincode",
   "history.txt",
@@ -15,7 +15,7 @@ const WHOLE = [
   "history.jsonl",
 ];
 /** Patterns for per-client history files. */
-const PARTS = [/(?:^|\/)operations\.json$/, /^[^/]*\.log$/];
+const PER_CLIENT_FILES = [/(?:^|\/)operations\.json$/, /^[^/]*\.log$/];
 
 /**
  * Selects the files that make up a directory's history from their relative paths. Recognizes a test in Jepsen's store,
@@ -23,9 +23,9 @@ const PARTS = [/(?:^|\/)operations\.json$/, /^[^/]*\.log$/];
  * nothing matches.
  */
 export function historyFilesOf(paths: readonly string[]): string[] {
-  const whole = WHOLE.find((name) => paths.includes(name));
+  const whole = COMPLETE_HISTORY_FILES.find((name) => paths.includes(name));
   if (whole !== undefined) return [whole];
-  for (const part of PARTS) {
+  for (const part of PER_CLIENT_FILES) {
     const found = paths.filter((path) => part.test(path)).toSorted();
     if (found.length > 0) return found;
   }
@@ -38,19 +38,21 @@ export interface HistoryFile {
 }
 
 /** Reads one history from a single file or from one file per client. */
-export function readRecordingOf(
+export function readRecordingFromFiles(
   files: readonly HistoryFile[],
   options: ReadHistoryOptions = {},
 ): Result<Recording, InputError[]> {
   const [first, ...others] = files;
   if (first === undefined) throw new RangeError("a history has a file");
   if (others.length === 0) return readRecording(first.bytes, first.name, options);
-  const binary = findSessionBinary(first.bytes);
+  const binary = detectSessionBinaryFormat(first.bytes);
   if (binary === "cobra") {
-    const odd = files.find(({ bytes }) => bytes.length > 0 && findSessionBinary(bytes) !== binary);
-    return odd === undefined
+    const mismatched = files.find(
+      ({ bytes }) => bytes.length > 0 && detectSessionBinaryFormat(bytes) !== binary,
+    );
+    return mismatched === undefined
       ? fromSessions(readSessionBinaries(files, binary))
-      : err([notAlike(odd, first, binary)]);
+      : err([formatMismatchError(mismatched, first, binary)]);
   }
   const texts: NamedText[] = [];
   for (const { name, bytes } of files) {
@@ -60,22 +62,22 @@ export function readRecordingOf(
   }
   const [beginning] = texts;
   if (beginning === undefined) return readRecording("", first.name);
-  const format = findPorcupine(beginning.text);
-  const odd = texts.find(({ text }) => findPorcupine(text) !== format);
+  const format = detectPorcupineFormat(beginning.text);
+  const odd = texts.find(({ text }) => detectPorcupineFormat(text) !== format);
   if (format === "porcupine-operations" && odd === undefined)
-    return fromPorcupine(readPorcupine(texts, format));
-  return err([notAlike(odd ?? beginning, beginning, format)]);
+    return fromPorcupine(parsePorcupine(texts, format));
+  return err([formatMismatchError(odd ?? beginning, beginning, format)]);
 }
 
-function notAlike(
-  odd: { name: string },
+function formatMismatchError(
+  mismatched: { name: string },
   first: { name: string },
   format: HistoryFormat | undefined,
 ): InputError {
   const problem =
-    format === undefined || odd.name === first.name
+    format === undefined || mismatched.name === first.name
       ? "the files of a folder make one history only where each client has its own"
       : `this file does not continue ${first.name}, which is in ${FORMAT_TITLES[format]}`;
   const accepted = ["Cobra's logs", "the operations.json of etcd's robustness tests", "one file"];
-  return { file: odd.name, line: 0, column: 0, problem, accepted };
+  return { file: mismatched.name, line: 0, column: 0, problem, accepted };
 }

@@ -11,27 +11,31 @@ import {
 import type { LocatedEntry } from "./entry.ts";
 import type { FaultEntry } from "./normalize/fault-entry.ts";
 import { hasIndependentKeys, splitIndependentKeys } from "./normalize/independent-keys.ts";
-import { withinObjects } from "./normalize/keyed-transactions.ts";
+import { qualifyTransactionKeys } from "./normalize/keyed-transactions.ts";
 import { withNamedTransactions } from "./normalize/named-transactions.ts";
-import { findPorcupine, readPorcupine, type ReadPorcupine } from "./formats/porcupine/read-porcupine.ts";
+import {
+  detectPorcupineFormat,
+  parsePorcupine,
+  type ParsedPorcupine,
+} from "./formats/porcupine/read-porcupine.ts";
 import { MAX_ERRORS, READERS, readEntries, type Entries } from "./read-entries.ts";
-import { withoutDoubtfulRefusals } from "./normalize/refused-cas.ts";
+import { markAmbiguousCasFailures } from "./normalize/refused-cas.ts";
 import {
-  findSessionBinary,
-  findSessionText,
+  detectSessionBinaryFormat,
+  detectSessionTextFormat,
   readSessionBinaries,
-  readSessionText,
-  type ReadSessions,
+  parseSessionText,
+  type ParsedSessions,
 } from "./formats/sessions/read-sessions.ts";
-import { createPlaces, errorAt } from "./formats/source.ts";
+import { createSourceLocator, errorAt } from "./formats/source.ts";
 import {
-  isTextPieces,
-  joinPieces,
-  LONGEST_TEXT,
-  wholeLines,
-  type TextPieces,
+  isTextChunks,
+  joinTextChunks,
+  MAX_STRING_LENGTH,
+  alignChunksToLines,
+  type TextChunks,
 } from "./formats/text-pieces.ts";
-import { findBackwardProcesses, orderByTime, type TimeOrder } from "./normalize/time-order.ts";
+import { checkProcessTimestamps, orderByTime, type TimeOrder } from "./normalize/time-order.ts";
 import { withoutTime } from "./normalize/transaction-entry.ts";
 import type { Value } from "./value.ts";
 import { isWrappedList, unwrapList } from "./normalize/wrapped-list.ts";
@@ -74,26 +78,26 @@ export function readHistory(
 
 /** Parses a history like `readHistory`, and also returns notes on how the file was interpreted. */
 export function readRecording(
-  source: string | Uint8Array | TextPieces,
+  source: string | Uint8Array | TextChunks,
   fileName: string,
   options: ReadHistoryOptions = {},
 ): Result<Recording, InputError[]> {
-  if (isTextPieces(source)) return readInPieces(source, fileName, options);
-  const { maxBytes = LONGEST_TEXT } = options;
+  if (isTextChunks(source)) return readInChunks(source, fileName, options);
+  const { maxBytes = MAX_STRING_LENGTH } = options;
   if (source.length > maxBytes)
     return err([fileError(fileName, `this file is larger than ${maxBytes} bytes`, `${source.length} bytes`)]);
-  const binary = typeof source === "string" ? undefined : findSessionBinary(source);
+  const binary = typeof source === "string" ? undefined : detectSessionBinaryFormat(source);
   if (binary !== undefined && (options.format ?? binary) === binary)
     return fromSessions(readSessionBinaries([{ name: fileName, bytes: source as Uint8Array }], binary));
   const text = decodeText(source, fileName);
   if (!text.ok) return err([text.error]);
   if (text.value.trim() === "") return ok(EMPTY);
-  const sessions = findSessionText(text.value);
+  const sessions = detectSessionTextFormat(text.value);
   if (sessions !== undefined && (options.format ?? sessions) === sessions)
-    return fromSessions(readSessionText(text.value, fileName, sessions));
-  const porcupine = findPorcupine(text.value);
+    return fromSessions(parseSessionText(text.value, fileName, sessions));
+  const porcupine = detectPorcupineFormat(text.value);
   if (porcupine !== undefined && (options.format ?? porcupine) === porcupine)
-    return fromPorcupine(readPorcupine([{ name: fileName, text: text.value }], porcupine));
+    return fromPorcupine(parsePorcupine([{ name: fileName, text: text.value }], porcupine));
   return readEntryFile(text.value, fileName, options);
 }
 
@@ -106,12 +110,12 @@ const EMPTY: Recording = {
 };
 
 /** Converts the result of a session format parser to a recording without real-time order. */
-export function fromSessions(read: Result<ReadSessions, InputError[]>): Result<Recording, InputError[]> {
+export function fromSessions(read: Result<ParsedSessions, InputError[]>): Result<Recording, InputError[]> {
   if (!read.ok) return read;
   return ok({ ...read.value, notes: [NO_CLOCK, ...read.value.notes], hasClock: false, faults: [] });
 }
 
-export function fromPorcupine(read: Result<ReadPorcupine, InputError[]>): Result<Recording, InputError[]> {
+export function fromPorcupine(read: Result<ParsedPorcupine, InputError[]>): Result<Recording, InputError[]> {
   return read.ok ? ok({ ...read.value, hasClock: true, faults: [] }) : read;
 }
 
@@ -122,22 +126,26 @@ const NO_CLOCK =
  * Parses chunk by chunk if the text has one entry per line, as all known long histories do. Any other text is parsed as
  * a single string if it fits in one.
  */
-function readInPieces(
-  source: TextPieces,
+function readInChunks(
+  source: TextChunks,
   fileName: string,
   options: ReadHistoryOptions,
 ): Result<Recording, InputError[]> {
   const [head = ""] = source.pieces();
   const format = isEntryFormat(options.format) ? options.format : detectFormat(head, fileName);
-  const hopeless = findHopeless(head, fileName);
-  if (hopeless !== undefined) return err([hopeless]);
-  if (!isWrappedList(head) && findSessionText(head) === undefined && findPorcupine(head) === undefined) {
-    const read = readEntries(wholeLines(source.pieces()), fileName, format);
+  const fatalError = findFatalHeadError(head, fileName);
+  if (fatalError !== undefined) return err([fatalError]);
+  if (
+    !isWrappedList(head) &&
+    detectSessionTextFormat(head) === undefined &&
+    detectPorcupineFormat(head) === undefined
+  ) {
+    const read = readEntries(alignChunksToLines(source.pieces()), fileName, format);
     if (read.errors.length === 0) return toRecording(read, format, fileName, options);
-    const mayBeCut = !head.includes("\n") || read.errors.some(isCutShort);
-    if (source.length > LONGEST_TEXT || !mayBeCut) return err(read.errors);
+    const mayBeTruncated = !head.includes("\n") || read.errors.some(isTruncationError);
+    if (source.length > MAX_STRING_LENGTH || !mayBeTruncated) return err(read.errors);
   }
-  const text = joinPieces(source);
+  const text = joinTextChunks(source);
   if (text !== undefined) return readRecording(text, fileName, options);
   return err([
     fileError(fileName, "a file as large as this is read line by line, and its lines are no entries"),
@@ -145,7 +153,7 @@ function readInPieces(
 }
 
 /** Returns whether the error may be caused by a chunk that ends in the middle of a multiline entry. */
-function isCutShort({ problem }: InputError): boolean {
+function isTruncationError({ problem }: InputError): boolean {
   return /\b(?:ends|closed)\b/.test(problem);
 }
 
@@ -153,29 +161,33 @@ function isCutShort({ problem }: InputError): boolean {
  * Returns whether the first line of `head` already rules out a valid history. Used to fail early on piped input, which
  * may never end.
  */
-export function isNoHistory(head: Uint8Array): boolean {
-  if (findSessionBinary(head) !== undefined) return false;
+export function cannotBeHistory(head: Uint8Array): boolean {
+  if (detectSessionBinaryFormat(head) !== undefined) return false;
   // Drop the tail, which may end in the middle of a UTF-8 sequence.
   const text = decodeText(head.subarray(0, head.lastIndexOf(0x0a) + 1 || head.length - 4), "");
   if (!text.ok) return text.error.line === 1;
-  return findHopeless(text.value, "") !== undefined;
+  return findFatalHeadError(text.value, "") !== undefined;
 }
 
 /** Returns an error in the first line that no further input could fix, if there is one. */
-function findHopeless(head: string, fileName: string): InputError | undefined {
-  if (isWrappedList(head) || findSessionText(head) !== undefined || findPorcupine(head) !== undefined)
+function findFatalHeadError(head: string, fileName: string): InputError | undefined {
+  if (
+    isWrappedList(head) ||
+    detectSessionTextFormat(head) !== undefined ||
+    detectPorcupineFormat(head) !== undefined
+  )
     return undefined;
   const [error] = readEntries([head], fileName, detectFormat(head, fileName)).errors;
-  if (error?.line !== 1 || isCutShort(error)) return undefined;
-  const mayBeCut = !head.includes("\n") && error.column > head.length - LONGEST_WORD;
-  return mayBeCut ? undefined : error;
+  if (error?.line !== 1 || isTruncationError(error)) return undefined;
+  const mayBeTruncated = !head.includes("\n") && error.column > head.length - MAX_TOKEN_LENGTH;
+  return mayBeTruncated ? undefined : error;
 }
 
 /**
  * Errors within this many characters of the end of truncated text may come from a partial token, such as `ni` for
  * `nil`.
  */
-const LONGEST_WORD = 40;
+const MAX_TOKEN_LENGTH = 40;
 
 function readEntryFile(
   text: string,
@@ -184,15 +196,15 @@ function readEntryFile(
 ): Result<Recording, InputError[]> {
   const format = isEntryFormat(options.format) ? options.format : detectFormat(text, fileName);
   const read = readEntries([text], fileName, format);
-  if (read.entries.length === 0 && CUT_EXPORT_HEADER.test(text)) {
+  if (read.entries.length === 0 && TRUNCATED_EXPORT_HEADER.test(text)) {
     const problem = "the file is truncated: it ends inside the header of a Lightcone export";
-    return err([errorAt(createPlaces(fileName, text), text.length, problem)]);
+    return err([errorAt(createSourceLocator(fileName, text), text.length, problem)]);
   }
   return toRecording(read, format, fileName, options);
 }
 
 /** A Jepsen export starts with a title and the saved run. Both are comments, so EDN accepts a file that ends inside them. */
-const CUT_EXPORT_HEADER = /^;[^\n]*\n; lightcone\.run=[^\n]*$/;
+const TRUNCATED_EXPORT_HEADER = /^;[^\n]*\n; lightcone\.run=[^\n]*$/;
 
 function toRecording(
   read: Entries,
@@ -214,16 +226,17 @@ function toRecording(
     });
   const invoked = withOneProcess(keyed.entries);
   const ordered = orderByTime(fileName, invoked);
-  const wrong = ordered.errors.length > 0 ? ordered.errors : findContradictions(fileName, invoked, ordered);
-  if (wrong.length > 0) return err(wrong.slice(0, MAX_ERRORS));
-  const { entries: answered, because } = withoutDoubtfulRefusals(ordered.entries);
+  const orderErrors =
+    ordered.errors.length > 0 ? ordered.errors : findOrderErrors(fileName, invoked, ordered);
+  if (orderErrors.length > 0) return err(orderErrors.slice(0, MAX_ERRORS));
+  const { entries: marked, because } = markAmbiguousCasFailures(ordered.entries);
   const notes = [
     ...notesOf(read, skipped),
     ...(ordered.isReordered ? ["The lines are not in order of time: the entries were sorted by time."] : []),
     ...(read.hasUnitlessTimes ? [UNITLESS] : []),
-    ...(because === undefined ? [] : [describeDoubt(because)]),
+    ...(because === undefined ? [] : [describeAmbiguousCas(because)]),
   ];
-  const timed = read.hasUnitlessTimes ? answered.map(withoutTime) : answered;
+  const timed = read.hasUnitlessTimes ? marked.map(withoutTime) : marked;
   return ok({ entries: timed, format, notes, hasClock: true, faults: read.faults });
 }
 
@@ -243,16 +256,16 @@ function describeSkipped({ name, entries, line }: SkippedProcess): string {
   return `Skipped ${count} of ${name}, which is no client (from line ${line}).`;
 }
 
-function describeDoubt({ f, line }: LocatedEntry): string {
+function describeAmbiguousCas({ f, line }: LocatedEntry): string {
   return `Each cas that failed counts as one that had no effect, not as an answer about the value: in line ${line} a ${f} failed without an error too.`;
 }
 
 /** Reports pairing errors. If the entries were sorted by time, prefers the timestamp errors that caused them. */
-function findContradictions(file: string, lines: readonly LocatedEntry[], ordered: TimeOrder): InputError[] {
-  const wrong = checkPairing(file, ordered.entries);
-  if (wrong.length === 0 || !ordered.isReordered) return wrong;
-  const backward = findBackwardProcesses(file, lines);
-  return backward.length > 0 ? backward : wrong;
+function findOrderErrors(file: string, lines: readonly LocatedEntry[], ordered: TimeOrder): InputError[] {
+  const orderErrors = checkPairing(file, ordered.entries);
+  if (orderErrors.length === 0 || !ordered.isReordered) return orderErrors;
+  const backward = checkProcessTimestamps(file, lines);
+  return backward.length > 0 ? backward : orderErrors;
 }
 
 /** Decodes a file as UTF-8 text, rejecting NUL bytes and removing any JSON wrapper object around the history. */
@@ -262,7 +275,7 @@ export function decodeText(source: string | Uint8Array, file: string): Result<st
   const nul = text.value.indexOf("\0");
   if (nul >= 0)
     return err(
-      errorAt(createPlaces(file, text.value), nul, "a NUL byte: this is no text", {
+      errorAt(createSourceLocator(file, text.value), nul, "a NUL byte: this is no text", {
         accepted: ["UTF-8 text"],
       }),
     );
@@ -290,14 +303,14 @@ function withKeys(
   independent: boolean | undefined,
 ): { entries: LocatedEntry[]; errors: InputError[] } {
   if (independent === true && entries.length > 0 && entries.every(({ key }) => key !== undefined))
-    return { entries, errors: [keysAlreadyNamed(file)] };
+    return { entries, errors: [keysAlreadyPresentError(file)] };
   const split = independent ?? hasIndependentKeys(entries);
   const keyed = split ? splitIndependentKeys(file, entries) : { entries, errors: [] };
-  return { entries: withinObjects(keyed.entries), errors: keyed.errors };
+  return { entries: qualifyTransactionKeys(keyed.entries), errors: keyed.errors };
 }
 
 /** Creates the error for `independent: true` on a file that already specifies its keys. */
-export function keysAlreadyNamed(file: string): InputError {
+export function keysAlreadyPresentError(file: string): InputError {
   const problem = `${file} already has keys, so its values are not read as [key value] pairs`;
   return { file: "--independent", line: 0, column: 0, problem };
 }

@@ -4,7 +4,7 @@ import type { StepVisitor } from "./transaction.ts";
 import { visitEntry } from "./normalize/transaction-entry.ts";
 import type { Value } from "./value.ts";
 
-type Place = Pick<Operation, "index" | "invokeEntry" | "completeEntry" | "type">;
+type OperationHeader = Pick<Operation, "index" | "invokeEntry" | "completeEntry" | "type">;
 
 /** An operation that reads its input and output lazily from its entries. See `TransactionEntry`. */
 export class TransactionOperation implements Operation {
@@ -39,13 +39,13 @@ export class TransactionOperation implements Operation {
   readonly #invoke: HistoryEntry;
   readonly #complete: HistoryEntry | undefined;
 
-  constructor(place: Place, invoke: HistoryEntry, complete: HistoryEntry | undefined) {
-    this.index = place.index;
+  constructor(header: OperationHeader, invoke: HistoryEntry, complete: HistoryEntry | undefined) {
+    this.index = header.index;
     this.process = invoke.process;
     this.f = invoke.f;
-    this.type = place.type;
-    this.invokeEntry = place.invokeEntry;
-    this.completeEntry = place.completeEntry;
+    this.type = header.type;
+    this.invokeEntry = header.invokeEntry;
+    this.completeEntry = header.completeEntry;
     // Two calls are twice as fast as one `defineProperties` call.
     Object.defineProperty(this, "input", TransactionOperation.#input);
     Object.defineProperty(this, "output", TransactionOperation.#output);

@@ -1,4 +1,4 @@
-import { keyText, valueText, type Value } from "./value.ts";
+import { toKeyString, toCanonicalJson, type Value } from "./value.ts";
 
 /**
  * One step of a transaction in Elle's notation. The value of a `txn` operation is a list of steps (Kingsbury & Alvaro,
@@ -35,7 +35,7 @@ function isMicroOperation(value: unknown): value is MicroOperation {
 }
 
 /** Maximum number of list elements to show. The last ones are shown, because the latest appends matter most. */
-const MOST_SHOWN = 6;
+const MAX_SHOWN_ELEMENTS = 6;
 
 /** Returns whether `value` is a transaction that contains only reads. */
 export function isReadOnlyTransaction(value: Value): boolean {
@@ -43,22 +43,22 @@ export function isReadOnlyTransaction(value: Value): boolean {
 }
 
 /** Formats a transaction, such as `r x = 1 2, append y 3`. Read results appear only if `includeResults` is true. */
-export function transactionText(value: Value, isAnswered: boolean): string {
+export function formatTransactionSteps(value: Value, includeResults: boolean): string {
   const steps = microOperationsOf(value);
-  if (steps === undefined) return valueText(value);
-  return steps.map((step) => stepText(step, isAnswered)).join(", ");
+  if (steps === undefined) return toCanonicalJson(value);
+  return steps.map((step) => formatStep(step, includeResults)).join(", ");
 }
 
-function stepText([f, key, value]: MicroOperation, isAnswered: boolean): string {
-  const what = `${f} ${keyText(key)}`;
-  if (f !== "r") return `${what} ${keyText(value)}`;
-  return isAnswered ? `${what} = ${readText(value)}` : what;
+function formatStep([f, key, value]: MicroOperation, includeResults: boolean): string {
+  const what = `${f} ${toKeyString(key)}`;
+  if (f !== "r") return `${what} ${toKeyString(value)}`;
+  return includeResults ? `${what} = ${formatReadValue(value)}` : what;
 }
 
-function readText(value: Value): string {
+function formatReadValue(value: Value): string {
   if (value === null) return "null";
-  if (!Array.isArray(value)) return keyText(value);
+  if (!Array.isArray(value)) return toKeyString(value);
   if (value.length === 0) return "[]";
-  const shown = (value as readonly Value[]).slice(-MOST_SHOWN).map(keyText).join(" ");
-  return value.length > MOST_SHOWN ? `… ${shown}` : shown;
+  const shown = (value as readonly Value[]).slice(-MAX_SHOWN_ELEMENTS).map(toKeyString).join(" ");
+  return value.length > MAX_SHOWN_ELEMENTS ? `… ${shown}` : shown;
 }

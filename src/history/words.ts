@@ -4,11 +4,11 @@ const WORDS =
   );
 const KNOWN = new Map(WORDS.map((word) => [word, word]));
 const BARE = new Map(WORDS.map((word) => [`:${word}`, word]));
-const LONGEST = 8;
+const MAX_WORD_LENGTH = 8;
 
 /** Interns words that are common in histories, which saves memory and speeds up comparisons. */
-export function shared(text: string): string {
-  return text.length <= LONGEST ? (KNOWN.get(text) ?? text) : text;
+export function internWord(text: string): string {
+  return text.length <= MAX_WORD_LENGTH ? (KNOWN.get(text) ?? text) : text;
 }
 
 /** Strips the leading colon of an EDN keyword. */

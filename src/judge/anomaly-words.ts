@@ -1,5 +1,5 @@
 /** Descriptions of Adya's anomalies (Weak Consistency, MIT 1999). */
-const WORDS: Readonly<Record<string, string>> = {
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
   G0: "a write cycle: transactions overwrote each other",
   G1a: "an aborted read: what was read was never committed",
   G1b: "an intermediate read: its writer wrote over it before the commit",
@@ -12,7 +12,7 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** Formats the name of an anomaly, followed by its description if there is one. */
-export function patternText(pattern: string): string {
-  const words = WORDS[pattern];
-  return words === undefined ? pattern : `${pattern}, ${words}`;
+export function formatAnomalyPattern(pattern: string): string {
+  const description = DESCRIPTIONS[pattern];
+  return description === undefined ? pattern : `${pattern}, ${description}`;
 }

@@ -1,12 +1,12 @@
 import {
   checkBoundedStaleness,
   checkLevels,
-  checkLevelsInTime,
+  checkLevelsWithTimeLimit,
   checkLinearizable,
   explainLinearizable,
   familyOf,
-  judgeNothing,
-  worstOf,
+  checkEmptyHistory,
+  worstLevelVerdict,
   type AnyModel,
   type BudgetOptions,
   type Initial,
@@ -18,7 +18,7 @@ import {
 } from "../checkers/index.ts";
 import { callerName, type Operation } from "../history/index.ts";
 import { findHints, findVacuity } from "./hints.ts";
-import type { Expectation, Question } from "./question.ts";
+import type { Expectation, HistoryCheckOptions } from "./question.ts";
 
 /**
  * Returns wall-clock time in milliseconds from an arbitrary origin. The caller supplies it because this module has no
@@ -26,17 +26,17 @@ import type { Expectation, Question } from "./question.ts";
  */
 export type Clock = () => number;
 
-const USUAL_TIME_US = 60_000_000;
+const DEFAULT_TIME_LIMIT_US = 60_000_000;
 
-interface Case extends Expectation {
+interface CheckInput extends Expectation {
   readonly operations: readonly Operation[];
   readonly names: readonly string[];
-  readonly question: Question;
+  readonly question: HistoryCheckOptions;
   /** Without a clock, the check is limited by step count and gives the same result on every machine. */
   readonly clock: Clock | undefined;
 }
 
-export interface Answer {
+export interface CheckOutcome {
   readonly levels: LevelsReport;
   readonly linearization?: LinearizableResult;
   readonly hints: readonly string[];
@@ -45,33 +45,40 @@ export interface Answer {
 }
 
 /** Checks a history against the named consistency levels. The history must already be validated against its model. */
-export function answerQuestion({ operations, model, initial, names, question, clock }: Case): Answer {
+export function runLevelChecks({
+  operations,
+  model,
+  initial,
+  names,
+  question,
+  clock,
+}: CheckInput): CheckOutcome {
   const family = familyOf(operations, model);
-  const time = clock === undefined ? undefined : limitOf(question, clock);
+  const time = clock === undefined ? undefined : createTimeLimit(question, clock);
   const limits: LevelOptions = { ...time, callerOf: callerName };
-  const nothing = judgeNothing(operations);
+  const nothing = checkEmptyHistory(operations);
   if (nothing !== undefined) {
     const results = Object.fromEntries(names.map((name) => [name, nothing]));
     return { levels: { family, results }, hints: [], limits };
   }
-  const isAlone = family === "objects" && names.length === 1 && names[0] === "linearizable";
+  const isLinearizableOnly = family === "objects" && names.length === 1 && names[0] === "linearizable";
   const unbounded = time === undefined ? limits : { ...limits, maxSteps: Infinity };
-  const linearization = isAlone ? checkLinearizable(operations, model, unbounded) : undefined;
+  const linearization = isLinearizableOnly ? checkLinearizable(operations, model, unbounded) : undefined;
   const checked =
     linearization === undefined
-      ? judgeLevels(operations, model, names, limits)
+      ? checkLevelsWithLimits(operations, model, names, limits)
       : { family, results: { linearizable: explainLinearizable(linearization, operations, model, limits) } };
-  const levels = withBound(checked, operations, question.staleBy, initial);
-  const judgeAgain = (some: readonly Operation[], other: AnyModel): LevelResult["verdict"] =>
-    worstOf(checkLevels(some, other, names, limits));
-  const isInvalid = worstOf(levels) === "invalid";
+  const levels = withStalenessBound(checked, operations, question.staleBy, initial);
+  const recheck = (some: readonly Operation[], other: AnyModel): LevelResult["verdict"] =>
+    worstLevelVerdict(checkLevels(some, other, names, limits));
+  const isInvalid = worstLevelVerdict(levels) === "invalid";
   const hints = isInvalid
-    ? findHints(operations, model, initial !== undefined, judgeAgain)
+    ? findHints(operations, model, initial !== undefined, recheck)
     : findVacuity(operations);
   return { levels, ...(linearization === undefined ? {} : { linearization }), hints, limits };
 }
 
-function judgeLevels(
+function checkLevelsWithLimits(
   operations: readonly Operation[],
   model: AnyModel,
   names: readonly string[],
@@ -80,15 +87,18 @@ function judgeLevels(
   const { shouldStop } = limits;
   return shouldStop === undefined
     ? checkLevels(operations, model, names, limits)
-    : checkLevelsInTime(operations, model, names, { ...limits, shouldStop });
+    : checkLevelsWithTimeLimit(operations, model, names, { ...limits, shouldStop });
 }
 
-function limitOf({ timeUs = USUAL_TIME_US }: Question, clock: Clock): { shouldStop: () => boolean } {
+function createTimeLimit(
+  { timeUs = DEFAULT_TIME_LIMIT_US }: HistoryCheckOptions,
+  clock: Clock,
+): { shouldStop: () => boolean } {
   const endMs = clock() + timeUs / 1000;
   return { shouldStop: () => clock() > endMs };
 }
 
-function withBound(
+function withStalenessBound(
   report: LevelsReport,
   operations: readonly Operation[],
   bound: StalenessBound | undefined,

@@ -1,9 +1,9 @@
 import { InvalidInputError } from "../base/index.ts";
 import { sortedElements, type Value } from "../history/index.ts";
 import type { Clock } from "./answer-question.ts";
-import { judgeFile } from "./judge-file.ts";
-import type { Judgement } from "./judgement.ts";
-import type { Question } from "./question.ts";
+import { checkHistoryFile } from "./judge-file.ts";
+import type { CheckReport } from "./judgement.ts";
+import type { HistoryCheckOptions } from "./question.ts";
 
 /** An entry recorded by a test. Each operation has one entry for its invocation and one for its completion. */
 export interface RecordedEntry {
@@ -26,7 +26,7 @@ export interface RecordedEntry {
   readonly error?: unknown;
 }
 
-export interface CheckOptions extends Omit<Question, "model" | "level"> {
+export interface CheckOptions extends Omit<HistoryCheckOptions, "model" | "level"> {
   /**
    * Wall clock in milliseconds. Required with `timeUs`. Without it, the check is limited by step count and gives the
    * same verdict on every machine.
@@ -41,12 +41,12 @@ export interface CheckOptions extends Omit<Question, "model" | "level"> {
  * `history` is an array of entries, or a file's text or bytes in any format that is read. `model` and `level` are as in
  * {@link Question}. Throws an {@link InvalidInputError} when there is nothing to judge by; never for what a history shows.
  */
-export function check(
+export function checkHistory(
   history: readonly RecordedEntry[] | string | Uint8Array,
   model?: string,
   level?: string,
   { clock, ...more }: CheckOptions = {},
-): Judgement {
+): CheckReport {
   if (more.timeUs !== undefined && clock === undefined) {
     const problem = "a time limit requires a clock, such as `clock: () => performance.now()`";
     throw new InvalidInputError([{ file: "timeUs", line: 0, column: 0, problem }]);
@@ -57,7 +57,7 @@ export function check(
     ...(model === undefined ? {} : { model }),
     ...(level === undefined ? {} : { level }),
   };
-  const judged = judgeFile(source, "history", question, clock);
+  const judged = checkHistoryFile(source, "history", question, clock);
   if (judged.ok) return judged.value;
   throw new InvalidInputError(
     judged.error.map((error) => ({
@@ -75,7 +75,7 @@ function toLines(entries: unknown): string {
     if (typeof entry !== "object" || entry === null)
       throw malformed(index + 1, "expected an entry such as { process, type, f, value }");
     try {
-      return JSON.stringify("value" in entry ? { ...entry, value: entry.value ?? null } : entry, toPlain);
+      return JSON.stringify("value" in entry ? { ...entry, value: entry.value ?? null } : entry, jsonReplacer);
     } catch {
       throw malformed(index + 1, "an entry must be plain data, without circular references");
     }
@@ -90,7 +90,7 @@ function malformed(line: number, problem: string): InvalidInputError {
  * Converts values that `JSON.stringify` rejects or turns into `{}` or null, which would make distinct results look
  * equal.
  */
-function toPlain(_name: string, value: unknown): unknown {
+function jsonReplacer(_name: string, value: unknown): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   if (typeof value === "number" && !Number.isFinite(value)) return String(value);
   if (value instanceof Set) return sortedElements([...value] as Value[]);

@@ -1,4 +1,4 @@
-import type { Judgement, Verdict } from "./judgement.ts";
+import type { CheckReport, Verdict } from "./judgement.ts";
 
 /** A comparison of the violations in two histories. */
 export interface Comparison {
@@ -14,7 +14,7 @@ export interface Comparison {
 }
 
 /** Compares two reports. They are the same if they have the same verdict for every level and the same anomalies. */
-export function compareJudgements(a: Judgement, b: Judgement): Comparison {
+export function compareCheckReports(a: CheckReport, b: CheckReport): Comparison {
   const names = Array.from(new Set([...Object.keys(a.verdicts), ...Object.keys(b.verdicts)]));
   const all = names.map((name) => ({ name, verdicts: [a.verdicts[name], b.verdicts[name]] as const }));
   const levels = all.filter(({ verdicts: [one, other] }) => one !== other);

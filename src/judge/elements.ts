@@ -3,35 +3,35 @@ import {
   describeElements,
   describeValue,
   type ElementsReport,
-  type ElementStory,
+  type ElementHistory,
 } from "../checkers/index.ts";
 import type { Operation } from "../history/index.ts";
-import type { JudgedOperation } from "./judgement.ts";
+import type { ReportedOperation } from "./judgement.ts";
 
 /** The outcomes of set elements: counts, plus details for the anomalous elements. */
-export interface JudgedElements extends Omit<ElementsReport, "elements"> {
+export interface ElementsSummary extends Omit<ElementsReport, "elements"> {
   /** A bounded list, ordered by outcome: lost, unexpected, duplicated, resurrected, stale, never read. */
-  readonly elements: readonly JudgedElement[];
+  readonly elements: readonly ReportedElement[];
 }
 
-export interface JudgedElement extends Pick<ElementStory, "key" | "outcome" | "isStale" | "latencyUs"> {
+export interface ReportedElement extends Pick<ElementHistory, "key" | "outcome" | "isStale" | "latencyUs"> {
   /** The element, formatted and truncated for display. */
   readonly text: string;
-  readonly add?: JudgedOperation;
+  readonly add?: ReportedOperation;
   /** The first and last reads that contained the element, and the last read that did not. */
-  readonly firstRead?: JudgedOperation;
-  readonly lastRead?: JudgedOperation;
-  readonly lastMissing?: JudgedOperation;
+  readonly firstRead?: ReportedOperation;
+  readonly lastRead?: ReportedOperation;
+  readonly lastMissing?: ReportedOperation;
   /** The read in which the element reappeared. */
-  readonly returned?: JudgedOperation;
+  readonly returned?: ReportedOperation;
   /** A read that returned the element more than once. */
-  readonly duplicated?: JudgedOperation;
+  readonly duplicated?: ReportedOperation;
 }
 
 /** A key whose final reads disagree, although they started after all writes to it had completed. */
 export interface Disagreement {
   readonly key?: string;
-  readonly answers: readonly { readonly text: string; readonly reads: readonly JudgedOperation[] }[];
+  readonly answers: readonly { readonly text: string; readonly reads: readonly ReportedOperation[] }[];
 }
 
 export interface ConvergenceReport {
@@ -43,22 +43,22 @@ export interface ConvergenceReport {
 }
 
 /** Maximum numbers of elements, keys, and reads per distinct result to list in a report. */
-const MOST_ELEMENTS = 100;
-const MOST_KEYS = 20;
-const MOST_READS = 5;
+const MAX_ELEMENTS = 100;
+const MAX_KEYS = 20;
+const MAX_READS = 5;
 
 const RANKS = ["lost", "unexpected", "duplicated", "returned", "stale", "never-read"];
 
-type Place = (operation: Operation) => JudgedOperation;
+type LocateFn = (operation: Operation) => ReportedOperation;
 
-export function reportElements(operations: readonly Operation[], place: Place): JudgedElements {
+export function reportElements(operations: readonly Operation[], locate: LocateFn): ElementsSummary {
   const { elements, ...counts } = describeElements(operations);
   const ranked = RANKS.flatMap((rank) => elements.filter((story) => rankOf(story) === rank));
   const at = (name: string, index: number | undefined): object =>
-    index === undefined ? {} : { [name]: place(operations[index]!) };
+    index === undefined ? {} : { [name]: locate(operations[index]!) };
   return {
     ...counts,
-    elements: ranked.slice(0, MOST_ELEMENTS).map((story) => ({
+    elements: ranked.slice(0, MAX_ELEMENTS).map((story) => ({
       ...(story.key === undefined ? {} : { key: story.key }),
       text: describeValue(story.element),
       outcome: story.outcome,
@@ -74,7 +74,7 @@ export function reportElements(operations: readonly Operation[], place: Place): 
   };
 }
 
-function rankOf({ outcome, duplicated, returned, isStale }: ElementStory): string {
+function rankOf({ outcome, duplicated, returned, isStale }: ElementHistory): string {
   if (outcome === "lost" || outcome === "unexpected") return outcome;
   if (duplicated !== undefined) return "duplicated";
   if (returned !== undefined) return "returned";
@@ -84,19 +84,19 @@ function rankOf({ outcome, duplicated, returned, isStale }: ElementStory): strin
 /** Summarizes whether the final reads agree. Returns undefined if no key has enough reads after its last write. */
 export function reportConvergence(
   operations: readonly Operation[],
-  place: Place,
+  locate: LocateFn,
 ): ConvergenceReport | undefined {
-  const judged = describeConvergence(operations).filter(({ agrees }) => agrees !== undefined);
-  if (judged.length === 0) return undefined;
-  const apart = judged.filter(({ agrees }) => agrees === false);
+  const checked = describeConvergence(operations).filter(({ agrees }) => agrees !== undefined);
+  if (checked.length === 0) return undefined;
+  const diverged = checked.filter(({ agrees }) => agrees === false);
   return {
-    keys: judged.length,
-    agreeing: judged.length - apart.length,
-    disagreements: apart.slice(0, MOST_KEYS).map(({ key, answers }) => ({
+    keys: checked.length,
+    agreeing: checked.length - diverged.length,
+    disagreements: diverged.slice(0, MAX_KEYS).map(({ key, answers }) => ({
       ...(key === undefined ? {} : { key }),
       answers: answers.map(({ value, reads }) => ({
         text: describeValue(value),
-        reads: reads.slice(0, MOST_READS).map((index) => place(operations[index]!)),
+        reads: reads.slice(0, MAX_READS).map((index) => locate(operations[index]!)),
       })),
     })),
   };

@@ -1,5 +1,5 @@
 import { addToGroup, shorten } from "../base/index.ts";
-import { keyText, type FaultEntry } from "../history/index.ts";
+import { toKeyString, type FaultEntry } from "../history/index.ts";
 
 /** An injected fault, from the nemesis step that started it to the step that ended it. */
 export interface Fault {
@@ -33,7 +33,7 @@ export function toFaults(entries: readonly FaultEntry[]): Fault[] {
     const ended = namesEndedBy(first.f).filter((name) => open.has(name));
     const end = { toLine: last.line, ...(last.timeUs === undefined ? {} : { toUs: last.timeUs }) };
     for (const name of ended) {
-      for (const place of open.get(name)!) faults[place] = { ...faults[place]!, ...end };
+      for (const faultIndex of open.get(name)!) faults[faultIndex] = { ...faults[faultIndex]!, ...end };
       open.delete(name);
     }
     if (ended.length > 0) continue;
@@ -54,8 +54,8 @@ function toSteps(entries: readonly FaultEntry[]): Step[] {
   const steps: Step[] = [];
   for (let at = 0; at < entries.length; at++) {
     const first = entries[at]!;
-    const isTwice = entries[at + 1]?.f === first.f;
-    if (isTwice) at++;
+    const isPaired = entries[at + 1]?.f === first.f;
+    if (isPaired) at++;
     steps.push({ first, last: entries[at]! });
   }
   return steps;
@@ -68,7 +68,7 @@ function namesEndedBy(f: string): readonly string[] {
 }
 
 function textOf(value: FaultEntry["value"]): Pick<Fault, "text"> {
-  return value === null ? {} : { text: shorten(keyText(value)) };
+  return value === null ? {} : { text: shorten(toKeyString(value)) };
 }
 
 function beginningOf({ line, timeUs }: FaultEntry): Pick<Fault, "fromLine" | "fromUs"> {

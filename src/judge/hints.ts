@@ -1,7 +1,7 @@
-import { initialOf, startWith, suggestInitial, type AnyModel } from "../checkers/index.ts";
+import { resolveInitialValue, withInitialValue, suggestInitial, type AnyModel } from "../checkers/index.ts";
 import {
   isObservedMismatch,
-  keyText,
+  toKeyString,
   microOperationsOf,
   TRANSACTION,
   type Operation,
@@ -18,21 +18,21 @@ export function findHints(
   operations: readonly Operation[],
   model: AnyModel,
   hasInitial: boolean,
-  judge: (operations: readonly Operation[], model: AnyModel) => Verdict,
+  recheck: (operations: readonly Operation[], model: AnyModel) => Verdict,
 ): string[] {
   const hints: string[] = [];
   const initial = hasInitial ? undefined : suggestInitial(operations);
-  const meant = initial === undefined ? undefined : initialOf(initial, operations, model);
-  if (meant?.ok === true) {
-    const started = startWith(model, meant.value);
-    if (started.ok && judge(operations, started.value) === "valid") {
-      const text = meant.value !== initial ? eachText(initial!) : keyText(initial);
-      const read = text === keyText(initial!) ? `${text} was` : "each was";
+  const resolved = initial === undefined ? undefined : resolveInitialValue(initial, operations, model);
+  if (resolved?.ok === true) {
+    const started = withInitialValue(model, resolved.value);
+    if (started.ok && recheck(operations, started.value) === "valid") {
+      const text = resolved.value !== initial ? formatPerKeyInitial(initial!) : toKeyString(initial);
+      const read = text === toKeyString(initial!) ? `${text} was` : "each was";
       hints.push(`With --initial ${text} it is valid: ${read} read, and no operation wrote it.`);
     }
   }
   const rest = operations.filter((operation) => !isObservedMismatch(operation));
-  if (rest.length < operations.length && judge(rest, model) === "valid") {
+  if (rest.length < operations.length && recheck(rest, model) === "valid") {
     const count = operations.length - rest.length;
     const which = count === 1 ? "1 cas that failed" : `${count} cas that failed`;
     hints.push(
@@ -73,8 +73,8 @@ function observesState(operation: Operation): boolean {
 }
 
 /** Formats per-key initial values in the syntax of `--initial`, such as `x=1,y=2`. */
-function eachText(initial: Value): string {
+function formatPerKeyInitial(initial: Value): string {
   return Object.entries(initial as { readonly [key: string]: Value })
-    .map(([key, value]) => `${key}=${keyText(value)}`)
+    .map(([key, value]) => `${key}=${toKeyString(value)}`)
     .join(",");
 }

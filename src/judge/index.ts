@@ -1,11 +1,11 @@
-export { patternText } from "./anomaly-words.ts";
-export { check, type CheckOptions, type RecordedEntry } from "./check.ts";
-export { compareJudgements, type Comparison } from "./compare.ts";
-export type { ConvergenceReport, JudgedElement, JudgedElements } from "./elements.ts";
+export { formatAnomalyPattern } from "./anomaly-words.ts";
+export { checkHistory, type CheckOptions, type RecordedEntry } from "./check.ts";
+export { compareCheckReports, type Comparison } from "./compare.ts";
+export type { ConvergenceReport, ReportedElement, ElementsSummary } from "./elements.ts";
 export type { Fault } from "./faults.ts";
-export { judgeFile } from "./judge-file.ts";
+export { checkHistoryFile } from "./judge-file.ts";
 export * from "./judgement.ts";
-export { findMistakes, type Question } from "./question.ts";
-export type { ReadingReport } from "./reading.ts";
+export { validateCheckOptions, type HistoryCheckOptions } from "./question.ts";
+export type { ParseSummary } from "./reading.ts";
 export type { StalenessReport } from "./staleness.ts";
 export { writeReport } from "./write-report.ts";

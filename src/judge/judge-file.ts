@@ -1,23 +1,29 @@
 import { err, ok, type InputError, type Result } from "../base/index.ts";
-import { familyOf, fitHistory, worstOf, type LevelResult, type LevelsReport } from "../checkers/index.ts";
+import {
+  familyOf,
+  validateHistoryForModel,
+  worstLevelVerdict,
+  type LevelResult,
+  type LevelsReport,
+} from "../checkers/index.ts";
 import {
   isEntryFormat,
-  keysAlreadyNamed,
+  keysAlreadyPresentError,
   readRecording,
-  readRecordingOf,
+  readRecordingFromFiles,
   toOperations,
   type HistoryFile,
   type Recording,
-  type TextPieces,
+  type TextChunks,
 } from "../history/index.ts";
-import { answerQuestion, type Clock } from "./answer-question.ts";
-import { findFacts } from "./facts.ts";
+import { runLevelChecks, type Clock } from "./answer-question.ts";
+import { computeReportDetails } from "./facts.ts";
 import { toFaults } from "./faults.ts";
-import type { Judgement } from "./judgement.ts";
-import { placeLevels } from "./place-levels.ts";
-import { placeOperation } from "./place-operations.ts";
-import { expectationOf, findMistakes, levelsFor, type Question } from "./question.ts";
-import { reportReading } from "./reading.ts";
+import type { CheckReport } from "./judgement.ts";
+import { annotateLevels } from "./place-levels.ts";
+import { locateOperation } from "./place-operations.ts";
+import { resolveExpectation, validateCheckOptions, levelsFor, type HistoryCheckOptions } from "./question.ts";
+import { summarizeRecording } from "./reading.ts";
 
 /**
  * Parses a recorded history in any format, checks it against the requested levels, and reports the cause and location
@@ -27,34 +33,34 @@ import { reportReading } from "./reading.ts";
  * clock, the check is limited by step count instead of time. Per-client files are merged into one history (see
  * `historyFilesOf`).
  */
-export function judgeFile(
+export function checkHistoryFile(
   source: OneFile | readonly HistoryFile[],
   file: string,
-  question: Question,
+  question: HistoryCheckOptions,
   clock: Clock | undefined,
-): Result<Judgement, InputError[]> {
-  const mistakes = findMistakes(question);
-  if (mistakes.length > 0) return err(mistakes);
+): Result<CheckReport, InputError[]> {
+  const optionErrors = validateCheckOptions(question);
+  if (optionErrors.length > 0) return err(optionErrors);
   const read = readSource(source, file, question);
   if (!read.ok) return read;
-  const judged = judgeRecording(read.value, file, question, clock);
-  if (!judged.ok || judged.value.verdict !== "invalid" || !UNDELIMITED_FORMATS.has(read.value.format))
-    return judged;
+  const checked = checkRecording(read.value, file, question, clock);
+  if (!checked.ok || checked.value.verdict !== "invalid" || !UNDELIMITED_FORMATS.has(read.value.format))
+    return checked;
   const ends = (isOneFile(source) ? [source] : source.map(({ bytes }) => bytes)).map(lastCharacter);
-  if (ends.every((end) => end === "\n")) return judged;
+  if (ends.every((end) => end === "\n")) return checked;
   if (ends.some((end) => VALUE_CHARACTER.test(end))) {
     const complete = isOneFile(source)
       ? withoutCutLine(source)
       : source.map(({ name, bytes }) => ({ name, bytes: bytesWithoutCutLine(bytes) }));
     const reread = readSource(complete, file, question);
-    const again = reread.ok ? judgeRecording(reread.value, file, question, clock) : reread;
-    if (!again.ok || again.value.verdict !== "invalid") return ok(toUnknown(judged.value));
+    const again = reread.ok ? checkRecording(reread.value, file, question, clock) : reread;
+    if (!again.ok || again.value.verdict !== "invalid") return ok(toUnknown(checked.value));
   }
-  const reading = judged.value.read;
-  return ok({ ...judged.value, read: { ...reading, notes: [...reading.notes, MAY_BE_TRUNCATED] } });
+  const reading = checked.value.read;
+  return ok({ ...checked.value, read: { ...reading, notes: [...reading.notes, MAY_BE_TRUNCATED] } });
 }
 
-type OneFile = string | Uint8Array | TextPieces;
+type OneFile = string | Uint8Array | TextChunks;
 
 function isOneFile(source: OneFile | readonly HistoryFile[]): source is OneFile {
   return typeof source === "string" || source instanceof Uint8Array || "pieces" in source;
@@ -63,10 +69,10 @@ function isOneFile(source: OneFile | readonly HistoryFile[]): source is OneFile 
 function readSource(
   source: OneFile | readonly HistoryFile[],
   file: string,
-  { independent }: Question,
+  { independent }: HistoryCheckOptions,
 ): ReturnType<typeof readRecording> {
   const options = independent === undefined ? {} : { independent };
-  return isOneFile(source) ? readRecording(source, file, options) : readRecordingOf(source, options);
+  return isOneFile(source) ? readRecording(source, file, options) : readRecordingFromFiles(source, options);
 }
 
 /** Formats in which a truncated line can still be a valid entry, such as `read 12` for `read 1234`. */
@@ -118,7 +124,16 @@ function withoutCutLine(source: OneFile): OneFile {
  * Changes a report's violations to `unknown` and drops their evidence, because they depend on a line that may be
  * truncated.
  */
-function toUnknown({ file, model, guess, family, levels, read, faults, operations }: Judgement): Judgement {
+function toUnknown({
+  file,
+  model,
+  guess,
+  family,
+  levels,
+  read,
+  faults,
+  operations,
+}: CheckReport): CheckReport {
   const unknown = { verdict: "unknown", why: DEPENDS_ON_CUT_LINE } as const;
   const results = Object.entries(levels).map(
     ([name, level]) => [name, level.verdict === "invalid" ? unknown : level] as const,
@@ -139,52 +154,59 @@ function toUnknown({ file, model, guess, family, levels, read, faults, operation
   };
 }
 
-function judgeRecording(
+function checkRecording(
   recording: Recording,
   file: string,
-  question: Question,
+  question: HistoryCheckOptions,
   clock: Clock | undefined,
-): Result<Judgement, InputError[]> {
+): Result<CheckReport, InputError[]> {
   const { entries } = recording;
-  if (question.independent === true && !isEntryFormat(recording.format)) return err([keysAlreadyNamed(file)]);
+  if (question.independent === true && !isEntryFormat(recording.format))
+    return err([keysAlreadyPresentError(file)]);
   const operations = toOperations(entries);
-  const expected = expectationOf(question, operations, recording.initial);
+  const expected = resolveExpectation(question, operations, recording.initial);
   if (!expected.ok) return expected;
   const { model, guess, initial } = expected.value;
-  const misfits = fitHistory(file, entries, operations, model);
-  if (misfits.length > 0) return err(misfits);
+  const mismatches = validateHistoryForModel(file, entries, operations, model);
+  if (mismatches.length > 0) return err(mismatches);
   const family = familyOf(operations, model);
   const names = levelsFor(question, family, model);
   if (!names.ok) return names;
-  const answer = answerQuestion({ ...expected.value, operations, names: names.value, question, clock });
-  const { levels, linearization, hints } = answer;
-  const { shouldStop } = answer.limits;
-  const judged = placeLevels(levels, { operations, entries, model, initial: initial ?? null, shouldStop });
-  const facts = findFacts(answer, { operations, entries, model, initial: initial ?? null });
-  const verdict = worstOf(levels);
+  const outcome = runLevelChecks({ ...expected.value, operations, names: names.value, question, clock });
+  const { levels, linearization, hints } = outcome;
+  const { shouldStop } = outcome.limits;
+  const checked = annotateLevels(levels, {
+    operations,
+    entries,
+    model,
+    initial: initial ?? null,
+    shouldStop,
+  });
+  const facts = computeReportDetails(outcome, { operations, entries, model, initial: initial ?? null });
+  const verdict = worstLevelVerdict(levels);
   return ok({
     file,
     verdict,
-    why: whyOf(verdict, levels),
+    why: explainVerdict(verdict, levels),
     model: model.name,
     ...(guess === undefined ? {} : { guess }),
     family,
-    verdicts: Object.fromEntries(Object.entries(judged).map(([name, level]) => [name, level.verdict])),
-    levels: judged,
+    verdicts: Object.fromEntries(Object.entries(checked).map(([name, level]) => [name, level.verdict])),
+    levels: checked,
     ...(levels.anomalies === undefined ? {} : { anomalies: levels.anomalies }),
     hints,
-    read: reportReading(recording, operations, model),
+    read: summarizeRecording(recording, operations, model),
     faults: toFaults(recording.faults),
     ...(question.operations === undefined
       ? {}
-      : { operations: operations.slice(0, question.operations).map((one) => placeOperation(one, entries)) }),
+      : { operations: operations.slice(0, question.operations).map((one) => locateOperation(one, entries)) }),
     ...facts,
     ...(linearization === undefined ? {} : { linearization }),
   });
 }
 
 /** Returns the explanation for a verdict, preferring a level that was checked directly. */
-function whyOf(verdict: LevelResult["verdict"], { results }: LevelsReport): string {
-  const like = Object.values(results).filter((result) => result.verdict === verdict);
-  return (like.find(({ follows }) => follows === undefined) ?? like[0])?.why ?? "";
+function explainVerdict(verdict: LevelResult["verdict"], { results }: LevelsReport): string {
+  const matching = Object.values(results).filter((result) => result.verdict === verdict);
+  return (matching.find(({ follows }) => follows === undefined) ?? matching[0])?.why ?? "";
 }

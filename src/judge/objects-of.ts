@@ -1,10 +1,12 @@
-import { keyText, microOperationsOf, type Operation } from "../history/index.ts";
+import { toKeyString, microOperationsOf, type Operation } from "../history/index.ts";
 
 /**
  * Returns the keys that an operation or its transaction steps access. The key of a single unnamed object is undefined.
  */
 export function objectsOf({ key, input }: Operation): readonly (string | undefined)[] {
-  return key === undefined ? (microOperationsOf(input)?.map(([, name]) => keyText(name)) ?? [key]) : [key];
+  return key === undefined
+    ? (microOperationsOf(input)?.map(([, name]) => toKeyString(name)) ?? [key])
+    : [key];
 }
 
 /** Returns the keys that at least two of the operations access. */

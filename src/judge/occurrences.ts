@@ -1,13 +1,13 @@
 import {
   findBadKeys,
-  initialUnder,
+  initialForKey,
   type AnyModel,
   type BudgetOptions,
   type Initial,
   type LinearizableResult,
   type Staleness,
 } from "../checkers/index.ts";
-import { valueText, type Operation, type Value } from "../history/index.ts";
+import { toCanonicalJson, type Operation, type Value } from "../history/index.ts";
 
 /** The number of occurrences of one kind of violation in a history. */
 export interface FoundOccurrence {
@@ -22,7 +22,7 @@ export interface FoundOccurrence {
   readonly last?: Operation;
 }
 
-interface Violated {
+interface ViolationContext {
   readonly operations: readonly Operation[];
   /** The staleness of each read for which it can be measured. */
   readonly measured: readonly Staleness[];
@@ -33,17 +33,17 @@ interface Violated {
 }
 
 /** Step budget for counting non-linearizable keys. */
-const KEYS_STEPS = 5_000_000;
+const MAX_KEY_COUNT_STEPS = 5_000_000;
 
 /** Counts the violations in a non-transactional history that can be distinguished without a search per instance. */
-export function countInObjects(violated: Violated): FoundOccurrence[] {
-  const { operations, measured, model, initial, linearization, limits } = violated;
+export function countObjectViolations(context: ViolationContext): FoundOccurrence[] {
+  const { operations, measured, model, initial, linearization, limits } = context;
   const stale = measured.filter(({ versions }) => versions > 0).map(({ read }) => read);
   const found = countReads("stale read", stale, measured.length);
   if (measured.length > 0) found.push(...countUnwritten(operations, initial));
   const culprit = linearization?.witness?.culprit;
   if (culprit === undefined || culprit.key === undefined) return found;
-  const { keys, undecided } = findBadKeys(operations, model, { ...limits, maxSteps: KEYS_STEPS });
+  const { keys, undecided } = findBadKeys(operations, model, { ...limits, maxSteps: MAX_KEY_COUNT_STEPS });
   if (keys.length === 0) return found;
   const of = linearization!.partitions - undecided;
   return [...found, { name: "key not linearizable", count: keys.length, of, first: culprit }];
@@ -52,7 +52,10 @@ export function countInObjects(violated: Violated): FoundOccurrence[] {
 function countReads(name: string, reads: readonly Operation[], of: number): FoundOccurrence[] {
   if (reads.length === 0) return [];
   const [first, last] = reads.reduce(
-    ([least, most], read) => [read.index < least.index ? read : least, read.index > most.index ? read : most],
+    ([earliest, latest], read) => [
+      read.index < earliest.index ? read : earliest,
+      read.index > latest.index ? read : latest,
+    ],
     [reads[0]!, reads[0]!],
   );
   return [{ name, count: reads.length, of, first, last }];
@@ -62,8 +65,8 @@ function countReads(name: string, reads: readonly Operation[], of: number): Foun
 function countUnwritten(operations: readonly Operation[], initial: Initial): FoundOccurrence[] {
   if (operations.some(({ f }) => f === "append")) return [];
   const written = new Map<string | undefined, Set<string>>();
-  const atFirst = (key: string | undefined): Set<string> =>
-    new Set([valueText(initialUnder(initial, key)), "null", '""']);
+  const initialValues = (key: string | undefined): Set<string> =>
+    new Set([toCanonicalJson(initialForKey(initial, key)), "null", '""']);
   const reads: Operation[] = [];
   for (const operation of operations) {
     const { f, key, type, input } = operation;
@@ -71,11 +74,11 @@ function countUnwritten(operations: readonly Operation[], initial: Initial): Fou
       if (type === "ok") reads.push(operation);
       continue;
     }
-    const own = written.get(key) ?? atFirst(key);
-    written.set(key, own.add(valueText(f === "cas" ? (input as readonly Value[])[1]! : input)));
+    const own = written.get(key) ?? initialValues(key);
+    written.set(key, own.add(toCanonicalJson(f === "cas" ? (input as readonly Value[])[1]! : input)));
   }
   const unwritten = reads.filter(
-    ({ key, output }) => !(written.get(key) ?? atFirst(key)).has(valueText(output)),
+    ({ key, output }) => !(written.get(key) ?? initialValues(key)).has(toCanonicalJson(output)),
   );
   return countReads("unwritten value", unwritten, reads.length);
 }

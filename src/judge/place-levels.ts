@@ -6,13 +6,13 @@ import {
   type LevelWitness,
 } from "../checkers/index.ts";
 import type { LocatedEntry, Operation, Value } from "../history/index.ts";
-import type { JudgedLevel, JudgedWitness, RightAnswer, WitnessOperation } from "./judgement.ts";
-import { findNeighbours } from "./neighbours.ts";
+import type { ReportedLevel, ReportedWitness, ExpectedReadResult, WitnessOperation } from "./judgement.ts";
+import { findNeighborOperations } from "./neighbours.ts";
 import { sharedObjects } from "./objects-of.ts";
-import { placeOperation } from "./place-operations.ts";
-import { findRightAnswers, onlyWriting, type FoundAnswer } from "./expected-values.ts";
+import { locateOperation } from "./place-operations.ts";
+import { findExpectedValues, restrictToKeyWrites, type ExpectedValueCandidate } from "./expected-values.ts";
 
-interface Judged {
+interface CheckedHistory {
   readonly operations: readonly Operation[];
   readonly entries: readonly LocatedEntry[];
   readonly model: AnyModel;
@@ -21,63 +21,79 @@ interface Judged {
 }
 
 /** Adds source locations and expected read results to the witness of each level. */
-export function placeLevels({ results }: LevelsReport, judged: Judged): Record<string, JudgedLevel> {
+export function annotateLevels(
+  { results }: LevelsReport,
+  checked: CheckedHistory,
+): Record<string, ReportedLevel> {
   // Cache by witness, because a derived level reuses the witness of the level that it follows.
-  const placed = new Map<LevelWitness, readonly WitnessOperation[]>();
-  const placeWitness = (level: string, witness: LevelWitness, isToldElsewhere: boolean): JudgedWitness => {
-    const operations = placed.get(witness) ?? placeOperations(level, witness, judged);
-    placed.set(witness, operations);
-    if (isToldElsewhere) return { ...witness, operations };
-    const near = findNeighbours(witness.operations, judged.operations);
+  const annotated = new Map<LevelWitness, readonly WitnessOperation[]>();
+  const annotateWitness = (
+    level: string,
+    witness: LevelWitness,
+    isReportedElsewhere: boolean,
+  ): ReportedWitness => {
+    const operations = annotated.get(witness) ?? annotateOperations(level, witness, checked);
+    annotated.set(witness, operations);
+    if (isReportedElsewhere) return { ...witness, operations };
+    const near = findNeighborOperations(witness.operations, checked.operations);
     const objects = sharedObjects(witness.operations);
     return {
       ...witness,
       operations,
-      around: near.map((one) => placeOperation(one, judged.entries, objects)),
+      around: near.map((one) => locateOperation(one, checked.entries, objects)),
     };
   };
   return Object.fromEntries(
     Object.entries(results).map(([name, { witness, ...rest }]) => {
       if (witness === undefined) return [name, rest];
       const { follows } = rest;
-      const isToldElsewhere = follows !== undefined && results[follows] !== undefined;
-      return [name, { ...rest, witness: placeWitness(follows ?? name, witness, isToldElsewhere) }];
+      const isReportedElsewhere = follows !== undefined && results[follows] !== undefined;
+      return [name, { ...rest, witness: annotateWitness(follows ?? name, witness, isReportedElsewhere) }];
     }),
   );
 }
 
-function placeOperations(level: string, witness: LevelWitness, judged: Judged): WitnessOperation[] {
-  const answers = findRightAnswers({ level, witness, ...judged });
+function annotateOperations(
+  level: string,
+  witness: LevelWitness,
+  checked: CheckedHistory,
+): WitnessOperation[] {
+  const candidates = findExpectedValues({ level, witness, ...checked });
   const objects = sharedObjects(witness.operations);
   return witness.operations.map((operation) => {
-    const expected = answers.get(operation)?.map((answer) => placeAnswer(answer, judged.entries));
+    const expected = candidates
+      .get(operation)
+      ?.map((candidate) => toExpectedResult(candidate, checked.entries));
     return {
       ...operation,
-      ...placeOperation(operation, judged.entries, objects),
+      ...locateOperation(operation, checked.entries, objects),
       ...(expected === undefined ? {} : { expected }),
     };
   });
 }
 
-function placeAnswer(answer: FoundAnswer, entries: readonly LocatedEntry[]): RightAnswer {
-  const { key, after, isGiven, isRule } = answer;
+function toExpectedResult(
+  candidate: ExpectedValueCandidate,
+  entries: readonly LocatedEntry[],
+): ExpectedReadResult {
+  const { key, after, isGiven, isRule } = candidate;
   return {
     ...(key === undefined ? {} : { key }),
-    text: tellAnswer(answer),
+    text: formatCandidate(candidate),
     ...(isGiven === undefined ? {} : { isGiven }),
     ...(isRule === undefined ? {} : { isRule }),
     ...(after === undefined
       ? {}
-      : { after: placeOperation(key === undefined ? after : onlyWriting(after, key), entries) }),
+      : { after: locateOperation(key === undefined ? after : restrictToKeyWrites(after, key), entries) }),
   };
 }
 
 /** Maximum number of list elements to show. The last ones are shown, because the latest appends matter most. */
-const MOST_ELEMENTS = 6;
+const MAX_SHOWN_ELEMENTS = 6;
 
-function tellAnswer({ value, isList, text }: FoundAnswer): string {
+function formatCandidate({ value, isList, text }: ExpectedValueCandidate): string {
   if (text !== undefined) return text;
   const list = value as readonly Value[];
-  if (!isList || list.length <= MOST_ELEMENTS) return describeValue(value);
-  return `[…, ${list.slice(-MOST_ELEMENTS).map(describeValue).join(", ")}]`;
+  if (!isList || list.length <= MAX_SHOWN_ELEMENTS) return describeValue(value);
+  return `[…, ${list.slice(-MAX_SHOWN_ELEMENTS).map(describeValue).join(", ")}]`;
 }

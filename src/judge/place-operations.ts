@@ -1,18 +1,18 @@
 import { callerName, type LocatedEntry, type Operation } from "../history/index.ts";
-import type { JudgedOperation } from "./judgement.ts";
-import { tellOperation } from "./tell-operation.ts";
+import type { ReportedOperation } from "./judgement.ts";
+import { summarizeOperation } from "./tell-operation.ts";
 
-const NOTHING: ReadonlySet<string | undefined> = new Set();
+const NO_KEYS: ReadonlySet<string | undefined> = new Set();
 
 /**
  * Adds source locations and display text to an operation. The text of a long transaction shows only its steps on
  * `objects`.
  */
-export function placeOperation(
+export function locateOperation(
   operation: Operation,
   entries: readonly LocatedEntry[],
-  objects = NOTHING,
-): JudgedOperation {
+  objects = NO_KEYS,
+): ReportedOperation {
   const { index, process, f, key, type, invokeEntry, completeEntry, invokeUs, completeUs } = operation;
   const invoke = entries[invokeEntry]!;
   const complete = entries[completeEntry];
@@ -23,7 +23,7 @@ export function placeOperation(
     f,
     ...(key === undefined ? {} : { key }),
     type,
-    text: tellOperation(operation, objects),
+    text: summarizeOperation(operation, objects),
     invokeEntry,
     completeEntry,
     invokeLine: invoke.line,

@@ -1,10 +1,10 @@
 import type { InputError, Result } from "../base/index.ts";
 import { err, ok, pushAll } from "../base/index.ts";
 import {
-  findLevels,
+  parseLevelList,
   findModel,
-  initialOf,
-  startWith,
+  resolveInitialValue,
+  withInitialValue,
   type AnyModel,
   type Family,
   type Initial,
@@ -14,7 +14,7 @@ import type { Operation, Value } from "../history/index.ts";
 import { guessModel } from "./guess-model.ts";
 
 /** Serializable options for checking a recorded history. */
-export interface Question {
+export interface HistoryCheckOptions {
   /** Name of the model to check against. Default: inferred from the operations. */
   readonly model?: string;
   /**
@@ -36,18 +36,19 @@ export interface Question {
   readonly operations?: number;
 }
 
-const UNLESS_NAMED: Readonly<Record<Family, string>> = {
+const DEFAULT_LEVELS: Readonly<Record<Family, string>> = {
   objects: "linearizable",
   transactions: "strict-serializable",
 };
 
 /** Returns the errors in the options that do not depend on the history. */
-export function findMistakes({ model, level, initial }: Question): InputError[] {
+export function validateCheckOptions({ model, level, initial }: HistoryCheckOptions): InputError[] {
   const errors: InputError[] = [];
   const named = model === undefined ? undefined : findModel(model);
-  const started = named?.ok === true && initial !== undefined ? startWith(named.value, initial) : named;
+  const started =
+    named?.ok === true && initial !== undefined ? withInitialValue(named.value, initial) : named;
   if (started?.ok === false) errors.push(started.error);
-  const levels = findLevels(level, undefined);
+  const levels = parseLevelList(level, undefined);
   if (!levels.ok) pushAll(errors, levels.error);
   return errors;
 }
@@ -62,8 +63,8 @@ export interface Expectation {
 }
 
 /** Resolves the specified or inferred model and its initial value. */
-export function expectationOf(
-  { model: name, initial }: Question,
+export function resolveExpectation(
+  { model: name, initial }: HistoryCheckOptions,
   operations: readonly Operation[],
   recorded: Value | undefined,
 ): Result<Expectation, InputError[]> {
@@ -71,29 +72,29 @@ export function expectationOf(
   const model = findModel(name ?? guessed!.name);
   if (!model.ok) return err([model.error]);
   const guess = guessed === undefined ? {} : { guess: guessed.why };
-  const given = initial === undefined ? undefined : initialOf(initial, operations, model.value);
+  const given = initial === undefined ? undefined : resolveInitialValue(initial, operations, model.value);
   if (given?.ok === false) return err([given.error]);
   const value = given === undefined ? recorded : given.value;
-  const started = value === undefined ? model : startWith(model.value, value);
+  const started = value === undefined ? model : withInitialValue(model.value, value);
   if (started.ok) return ok({ model: started.value, ...guess, initial: value });
   return initial === undefined ? ok({ model: model.value, ...guess, initial }) : err([started.error]);
 }
 
 /** Returns the names of the requested levels, strongest first. */
 export function levelsFor(
-  { level, staleBy }: Question,
+  { level, staleBy }: HistoryCheckOptions,
   family: Family,
   model: AnyModel,
 ): Result<readonly string[], InputError[]> {
-  if (family === "transactions" && staleBy !== undefined) return err([BOUND_OF_NOTHING]);
-  if (staleBy !== undefined && !holdsOneValue(model)) {
+  if (family === "transactions" && staleBy !== undefined) return err([STALENESS_NOT_APPLICABLE]);
+  if (staleBy !== undefined && !isRegisterLike(model)) {
     const problem = `staleness is defined for registers, and the model is ${model.name}`;
-    return err([{ ...BOUND_OF_NOTHING, problem }]);
+    return err([{ ...STALENESS_NOT_APPLICABLE, problem }]);
   }
-  return findLevels(level ?? UNLESS_NAMED[family], family);
+  return parseLevelList(level ?? DEFAULT_LEVELS[family], family);
 }
 
-const BOUND_OF_NOTHING: InputError = {
+const STALENESS_NOT_APPLICABLE: InputError = {
   file: "--max-staleness",
   line: 0,
   column: 0,
@@ -104,6 +105,6 @@ const BOUND_OF_NOTHING: InputError = {
  * Returns whether the model is a register or a string key-value store, in which a read identifies the write that it
  * observed.
  */
-export function holdsOneValue({ holding, name }: AnyModel): boolean {
+export function isRegisterLike({ holding, name }: AnyModel): boolean {
   return holding !== undefined || name === "kv";
 }

@@ -2,7 +2,7 @@ import type { AnyModel } from "../checkers/index.ts";
 import type { Operation, Recording } from "../history/index.ts";
 
 /** A summary of a parsed history file. */
-export interface ReadingReport {
+export interface ParseSummary {
   readonly format: Recording["format"];
   readonly model: string;
   readonly operations: number;
@@ -18,11 +18,11 @@ export interface ReadingReport {
   readonly endUs?: number;
 }
 
-export function reportReading(
+export function summarizeRecording(
   { format, notes, entries }: Recording,
   operations: readonly Operation[],
   { name }: AnyModel,
-): ReadingReport {
+): ParseSummary {
   const counts = { ok: 0, fail: 0, info: 0 };
   const processes = new Set<number>();
   const keys = new Set<string | undefined>();

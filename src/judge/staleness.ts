@@ -1,7 +1,7 @@
 import { percentile } from "../base/index.ts";
 import type { Staleness } from "../checkers/index.ts";
 
-interface Spread {
+interface Percentiles {
   readonly p50: number;
   readonly p90: number;
   readonly p99: number;
@@ -12,9 +12,9 @@ interface Spread {
 export interface StalenessReport {
   readonly reads: number;
   readonly stale: number;
-  readonly versions: Spread;
+  readonly versions: Percentiles;
   /** Staleness in microseconds. Absent if the history has no timestamps. */
-  readonly us?: Spread;
+  readonly us?: Percentiles;
 }
 
 /**
@@ -26,13 +26,13 @@ export function reportStaleness(all: readonly Staleness[], isTimed: boolean): St
   return {
     reads: all.length,
     stale: all.filter(({ versions }) => versions > 0).length,
-    versions: toSpread(all.map(({ versions }) => versions)),
-    ...(isTimed ? { us: toSpread(all.map(({ us }) => us)) } : {}),
+    versions: toPercentiles(all.map(({ versions }) => versions)),
+    ...(isTimed ? { us: toPercentiles(all.map(({ us }) => us)) } : {}),
   };
 }
 
-function toSpread(values: readonly number[]): Spread {
+function toPercentiles(values: readonly number[]): Percentiles {
   const sorted = values.toSorted((a, b) => a - b);
-  const [p50, p90, p99] = [0.5, 0.9, 0.99].map((share) => percentile(sorted, share));
+  const [p50, p90, p99] = [0.5, 0.9, 0.99].map((quantile) => percentile(sorted, quantile));
   return { p50: p50!, p90: p90!, p99: p99!, max: sorted.at(-1)! };
 }

@@ -1,8 +1,8 @@
 import {
-  keyText,
+  toKeyString,
   microOperationsOf,
   TRANSACTION,
-  valueText,
+  toCanonicalJson,
   type Operation,
   type Value,
 } from "../history/index.ts";
@@ -17,7 +17,7 @@ export interface Version {
 }
 
 /** Number of operations to scan in each direction from a read. */
-const REACH = 10_000;
+const SEARCH_RADIUS = 10_000;
 
 interface Write {
   readonly value: Value;
@@ -36,7 +36,7 @@ export function findVersions(
   operations: readonly Operation[],
   initial: Value,
 ): Version[] {
-  const near = operations.slice(Math.max(0, read.index - REACH), read.index + REACH);
+  const near = operations.slice(Math.max(0, read.index - SEARCH_RADIUS), read.index + SEARCH_RADIUS);
   const end = read.completeEntry < 0 ? Infinity : read.completeEntry;
   const before = near.filter((one) => one.invokeEntry < end && one !== read);
   const writes = before.flatMap((one) => writeOf(one, key) ?? []);
@@ -44,15 +44,15 @@ export function findVersions(
   const newest = certain.reduce((latest, { writer }) => Math.max(latest, writer.invokeEntry), -1);
   const possible = writes.filter(({ writer }) => writer.type !== "ok" || writer.completeEntry > newest);
   const longest = writes.some(({ isAppend }) => isAppend) ? findLongest(near, key) : undefined;
-  const placeOf = ({ value }: Write): number => longest?.places.get(valueText(value)) ?? Infinity;
-  const unread = writes.filter((write) => longest !== undefined && placeOf(write) === Infinity);
-  const places = certain.map(placeOf).filter(Number.isFinite);
-  const settled = places.reduce((most, place) => Math.max(most, place), -1);
+  const positionOf = ({ value }: Write): number => longest?.places.get(toCanonicalJson(value)) ?? Infinity;
+  const unread = writes.filter((write) => longest !== undefined && positionOf(write) === Infinity);
+  const places = certain.map(positionOf).filter(Number.isFinite);
+  const settled = places.reduce((highest, position) => Math.max(highest, position), -1);
   const versions = possible
-    .filter((write) => placeOf(write) >= settled)
+    .filter((write) => positionOf(write) >= settled)
     .reverse()
     .flatMap((write) => toVersion(write, longest, unread.length === 1) ?? []);
-  const isFirst = certain.length === 0 && read.index <= REACH;
+  const isFirst = certain.length === 0 && read.index <= SEARCH_RADIUS;
   const isList = longest !== undefined;
   return isFirst ? [...versions, { value: isList ? [] : initial, after: undefined, isList }] : versions;
 }
@@ -66,7 +66,9 @@ function writeOf(writer: Operation, key: string | undefined): Write | undefined 
   const { f, type, input } = writer;
   if (type === "fail") return undefined;
   if (f === TRANSACTION) {
-    const last = microOperationsOf(input)?.findLast(([step, name]) => step !== "r" && keyText(name) === key);
+    const last = microOperationsOf(input)?.findLast(
+      ([step, name]) => step !== "r" && toKeyString(name) === key,
+    );
     return last === undefined ? undefined : { value: last[2], isAppend: last[0] === "append", writer };
   }
   if (writer.key !== key) return undefined;
@@ -76,24 +78,26 @@ function writeOf(writer: Operation, key: string | undefined): Write | undefined 
 }
 
 /** The longest list that was read, with the index of each element. */
-interface Longest {
+interface LongestRead {
   readonly list: readonly Value[];
   readonly places: ReadonlyMap<string, number>;
 }
 
-function findLongest(operations: readonly Operation[], key: string | undefined): Longest {
+function findLongest(operations: readonly Operation[], key: string | undefined): LongestRead {
   let longest: readonly Value[] = [];
   for (const { f, key: own, type, output } of operations) {
     if (type !== "ok") continue;
     const reads =
       f === TRANSACTION
-        ? (microOperationsOf(output) ?? []).filter(([step, name]) => step === "r" && keyText(name) === key)
+        ? (microOperationsOf(output) ?? []).filter(
+            ([step, name]) => step === "r" && toKeyString(name) === key,
+          )
         : [];
     const values = f === TRANSACTION ? reads.map(([, , value]) => value) : own === key ? [output] : [];
     for (const value of values)
       if (Array.isArray(value) && value.length > longest.length) longest = value as readonly Value[];
   }
-  return { list: longest, places: new Map(longest.map((element, at) => [valueText(element), at])) };
+  return { list: longest, places: new Map(longest.map((element, at) => [toCanonicalJson(element), at])) };
 }
 
 /**
@@ -102,13 +106,13 @@ function findLongest(operations: readonly Operation[], key: string | undefined):
  */
 function toVersion(
   { value, isAppend, writer }: Write,
-  longest: Longest | undefined,
+  longest: LongestRead | undefined,
   isOnlyUnread: boolean,
 ): Version | undefined {
   if (!isAppend) return { value, after: writer, isList: false };
   const { list, places } = longest!;
-  const place = places.get(valueText(value));
-  if (place === undefined && !isOnlyUnread) return undefined;
-  const whole = place === undefined ? [...list, value] : list.slice(0, place + 1);
+  const position = places.get(toCanonicalJson(value));
+  if (position === undefined && !isOnlyUnread) return undefined;
+  const whole = position === undefined ? [...list, value] : list.slice(0, position + 1);
   return { value: whole, after: writer, isList: true };
 }

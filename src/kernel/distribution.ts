@@ -41,19 +41,19 @@ export type Distribution =
   | { readonly kind: "sum"; readonly parts: readonly Distribution[] };
 
 /** Samples a nonnegative delay in whole microseconds. This is the only point where samples are rounded. */
-export function drawUs(distribution: Distribution, random: RandomStream): number {
+export function sampleUs(distribution: Distribution, random: RandomStream): number {
   if (distribution.kind === "constant") return Math.round(distribution.us);
-  return wholeUs(draw(distribution, random));
+  return roundAndClampUs(draw(distribution, random));
 }
 
 /** Rounds a sample to whole microseconds and clamps it between 0 and `LONGEST_US`. */
-function wholeUs(us: number): number {
+function roundAndClampUs(us: number): number {
   // Equivalent to Math.round here, but avoids its branch, which is unpredictable for random inputs.
-  return us >= 0.5 ? Math.min(Math.floor(us + 0.5), LONGEST_US) : 0;
+  return us >= 0.5 ? Math.min(Math.floor(us + 0.5), MAX_SAMPLE_US) : 0;
 }
 
 /** Cap on samples from heavy tails, in microseconds (about 11 days). */
-const LONGEST_US = 1e12;
+const MAX_SAMPLE_US = 1e12;
 
 function draw(distribution: Distribution, random: RandomStream): number {
   switch (distribution.kind) {
@@ -91,7 +91,7 @@ function drawSum(parts: readonly Distribution[], random: RandomStream): number {
 }
 
 /** Returns the smallest possible sample, in microseconds. */
-export function leastUs(distribution: Distribution): number {
+export function minSampleUs(distribution: Distribution): number {
   switch (distribution.kind) {
     case "constant":
       return distribution.us;
@@ -102,9 +102,9 @@ export function leastUs(distribution: Distribution): number {
     case "percentiles":
       return distribution.points[0]![1];
     case "mix":
-      return Math.min(...distribution.parts.map(([, part]) => leastUs(part)));
+      return Math.min(...distribution.parts.map(([, part]) => minSampleUs(part)));
     case "sum":
-      return distribution.parts.reduce((total, part) => total + leastUs(part), 0);
+      return distribution.parts.reduce((total, part) => total + minSampleUs(part), 0);
     default:
       return 0;
   }
@@ -183,8 +183,8 @@ export const DISTRIBUTION_FORMS: readonly string[] = [
   "1ms + exponential(1ms)",
 ];
 
-const LONGEST_TEXT = 20_000;
-const DEEPEST = 8;
+const MAX_TEXT_LENGTH = 20_000;
+const MAX_DEPTH = 8;
 
 /** Parsers by distribution name. `depth` is the current nesting depth. */
 const PARSERS: Readonly<Record<string, (args: readonly string[], depth: number) => Parsed>> = {
@@ -201,7 +201,7 @@ const PARSERS: Readonly<Record<string, (args: readonly string[], depth: number) 
   lognormal: (args) => withShape(args, (medianUs, sigma) => ({ kind: "lognormal", medianUs, sigma })),
   pareto: (args) =>
     !hasPower()
-      ? refuse("pareto needs more than is loaded")
+      ? parseError("pareto needs more than is loaded")
       : withShape(args, (scaleUs, shape) => ({ kind: "pareto", scaleUs, shape })),
   percentiles: parsePercentiles,
   mix: parseMix,
@@ -210,17 +210,17 @@ const PARSERS: Readonly<Record<string, (args: readonly string[], depth: number) 
 /** Parses a distribution in the syntax described on {@link Distribution}. Errors list the accepted forms. */
 export function parseDistribution(text: string | number): Parsed {
   const trimmed = String(text).trim();
-  if (trimmed.length > LONGEST_TEXT)
-    return refuse(`the distribution has more than ${LONGEST_TEXT} characters`);
+  if (trimmed.length > MAX_TEXT_LENGTH)
+    return parseError(`the distribution has more than ${MAX_TEXT_LENGTH} characters`);
   return parseTerm(trimmed, 0);
 }
 
 function parseTerm(text: string, depth: number): Parsed {
-  if (depth > DEEPEST) return refuse(`the distribution has more than ${DEEPEST} levels`);
-  const terms = splitOutside(text, "+");
+  if (depth > MAX_DEPTH) return parseError(`the distribution has more than ${MAX_DEPTH} levels`);
+  const terms = splitTopLevel(text, "+");
   if (terms.length > 1) return collect(terms, depth, (parts) => ({ kind: "sum", parts }));
   const call = /^([a-zA-Z]+)\s*\((.*)\)$/s.exec(text);
-  if (call !== null) return parseCall(call[1]!, splitOutside(call[2]!, ","), depth);
+  if (call !== null) return parseCall(call[1]!, splitTopLevel(call[2]!, ","), depth);
   if (text.includes("..")) return PARSERS["uniform"]!(text.split(".."), depth);
   return withDurations([text], 1, ([us]) => ({ kind: "constant", us: us! }));
 }
@@ -228,11 +228,11 @@ function parseTerm(text: string, depth: number): Parsed {
 function parseCall(name: string, args: readonly string[], depth: number): Parsed {
   const parser = Object.hasOwn(PARSERS, name) ? PARSERS[name] : undefined;
   if (parser !== undefined) return parser(args, depth);
-  const place = { file: "", line: 0, column: 0 };
+  const location = { file: "", line: 0, column: 0 };
   const names = Object.keys(PARSERS);
   const completion = names.find((known) => known.startsWith(name.toLowerCase()));
-  const { problem, nearest = completion } = unknownName(place, "distribution", name, names);
-  return refuse(nearest === undefined ? problem : `${problem}; did you mean "${nearest}"?`);
+  const { problem, nearest = completion } = unknownName(location, "distribution", name, names);
+  return parseError(nearest === undefined ? problem : `${problem}; did you mean "${nearest}"?`);
 }
 
 function withDurations(
@@ -240,23 +240,24 @@ function withDurations(
   count: number,
   build: (us: readonly number[]) => Distribution,
 ): Parsed {
-  if (args.length !== count) return refuse(`${count} durations expected, found ${args.length}`);
+  if (args.length !== count) return parseError(`${count} durations expected, found ${args.length}`);
   const values: number[] = [];
   for (const arg of args) {
     const us = parseExactDuration(arg.trim());
-    if (!us.ok) return refuse(us.error.problem);
-    if (us.value < 0) return refuse(`the duration "${shorten(arg.trim())}" is negative`);
+    if (!us.ok) return parseError(us.error.problem);
+    if (us.value < 0) return parseError(`the duration "${shorten(arg.trim())}" is negative`);
     values.push(us.value);
   }
   const built = build(values);
-  if (built.kind === "uniform" && built.highUs < built.lowUs) return refuse("the range runs backwards");
+  if (built.kind === "uniform" && built.highUs < built.lowUs) return parseError("the range runs backwards");
   return ok(built);
 }
 
 function withShape(args: readonly string[], build: (us: number, shape: number) => Distribution): Parsed {
-  if (args.length !== 2) return refuse(`a duration and a number expected, found ${args.length} values`);
+  if (args.length !== 2) return parseError(`a duration and a number expected, found ${args.length} values`);
   const shape = Number(args[1]);
-  if (!(shape > 0 && shape < 1e6)) return refuse(`"${shorten(args[1]!.trim())}" is not a positive number`);
+  if (!(shape > 0 && shape < 1e6))
+    return parseError(`"${shorten(args[1]!.trim())}" is not a positive number`);
   return withDurations([args[0]!], 1, ([us]) => build(us!, shape));
 }
 
@@ -266,15 +267,16 @@ function parsePercentiles(args: readonly string[]): Parsed {
     const match = /^p([\d.]+)\s*=(.+)$/s.exec(arg.trim());
     const us = match === null ? undefined : parseExactDuration(match[2]!.trim());
     if (match === null || us === undefined || !us.ok)
-      return refuse(`"${shorten(arg.trim())}" is not a percentile`);
+      return parseError(`"${shorten(arg.trim())}" is not a percentile`);
     points.push([Number(match[1]), us.value]);
   }
   for (let index = 1; index < points.length; index++) {
-    const rises = points[index]![0] > points[index - 1]![0] && points[index]![1] >= points[index - 1]![1];
-    if (!rises) return refuse("percentiles must rise from one to the next");
+    const isIncreasing =
+      points[index]![0] > points[index - 1]![0] && points[index]![1] >= points[index - 1]![1];
+    if (!isIncreasing) return parseError("percentiles must rise from one to the next");
   }
   if (points.length < 2 || points[0]![0] !== 0 || points[points.length - 1]![0] !== 100) {
-    return refuse("percentiles must reach from p0 to p100");
+    return parseError("percentiles must reach from p0 to p100");
   }
   return ok({ kind: "percentiles", points });
 }
@@ -283,14 +285,14 @@ function parseMix(args: readonly string[], depth: number): Parsed {
   const parts: [number, Distribution][] = [];
   for (const arg of args) {
     const match = /^([\d.]+)\s*%(.+)$/s.exec(arg.trim());
-    if (match === null) return refuse(`"${shorten(arg.trim())}" has no weight in %`);
+    if (match === null) return parseError(`"${shorten(arg.trim())}" has no weight in %`);
     const part = parseTerm(match[2]!.trim(), depth + 1);
     if (!part.ok) return part;
     parts.push([Number(match[1]) / 100, part.value]);
   }
   const total = parts.reduce((sum, [weight]) => sum + weight, 0);
   if (!(Math.abs(total - 1) <= 1e-6))
-    return refuse(`the weights add up to ${formatPercent(total)}, not 100%`);
+    return parseError(`the weights add up to ${formatPercent(total)}, not 100%`);
   return ok({ kind: "mix", parts });
 }
 
@@ -309,7 +311,7 @@ function collect(
 }
 
 /** Splits `text` at each separator that is outside parentheses. */
-function splitOutside(text: string, separator: string): string[] {
+function splitTopLevel(text: string, separator: string): string[] {
   const parts: string[] = [];
   let depth = 0;
   let start = 0;
@@ -326,6 +328,6 @@ function splitOutside(text: string, separator: string): string[] {
   return parts;
 }
 
-function refuse(problem: string): Parsed {
+function parseError(problem: string): Parsed {
   return err({ problem, accepted: DISTRIBUTION_FORMS });
 }

@@ -223,7 +223,7 @@ export class EventQueue {
   }
 
   /** Visits every pending slot in unspecified order. The visitor must not modify the queue. */
-  forEachWaiting(visit: (slot: number) => void): void {
+  forEachPending(visit: (slot: number) => void): void {
     for (let index = this.#runHead; index < this.#runTail; index++) visit(this.#run[index]!);
     for (const head of this.#heads) {
       for (let slot = head; slot !== NONE; slot = this.#next[slot]!) visit(slot);
@@ -233,7 +233,7 @@ export class EventQueue {
   /** Returns the pending slots that satisfy `isWanted`, in pop order. */
   waiting(isWanted: (slot: number) => boolean = () => true): number[] {
     const slots: number[] = [];
-    this.forEachWaiting((slot) => {
+    this.forEachPending((slot) => {
       if (isWanted(slot)) slots.push(slot);
     });
     return slots.sort((a, b) => this.time[a]! - this.time[b]! || this.sequence[a]! - this.sequence[b]!);
@@ -243,7 +243,7 @@ export class EventQueue {
   snapshot(): QueueSnapshot {
     // No sort is needed. The events due at `nowUs` are in the run, which is visited first and is already sorted.
     const slots: number[] = [];
-    this.forEachWaiting((slot) => slots.push(slot));
+    this.forEachPending((slot) => slots.push(slot));
     const words = new Int32Array(slots.length * WORDS);
     slots.forEach((slot, index) => {
       words[index * WORDS] = this.kind[slot]!;
@@ -495,18 +495,18 @@ export class EventQueue {
   #grow(): void {
     const from = this.#capacity;
     const to = from * 2;
-    this.time = grown(this.time, new Float64Array(to));
-    this.sequence = grown(this.sequence, new Float64Array(to));
-    this.since = grown(this.since, new Float64Array(to));
-    this.kind = grown(this.kind, new Uint8Array(to));
-    this.node = grown(this.node, new Uint16Array(to));
-    this.peer = grown(this.peer, new Uint16Array(to));
-    this.tag = grown(this.tag, new Uint16Array(to));
-    this.extra = grown(this.extra, new Int32Array(to));
-    this.cause = grown(this.cause, new Uint32Array(to));
-    this.#bucketOf = grown(this.#bucketOf, new Uint8Array(to).fill(FREE));
-    this.#next = grown(this.#next, new Int32Array(to));
-    this.#previous = grown(this.#previous, new Int32Array(to));
+    this.time = copyInto(this.time, new Float64Array(to));
+    this.sequence = copyInto(this.sequence, new Float64Array(to));
+    this.since = copyInto(this.since, new Float64Array(to));
+    this.kind = copyInto(this.kind, new Uint8Array(to));
+    this.node = copyInto(this.node, new Uint16Array(to));
+    this.peer = copyInto(this.peer, new Uint16Array(to));
+    this.tag = copyInto(this.tag, new Uint16Array(to));
+    this.extra = copyInto(this.extra, new Int32Array(to));
+    this.cause = copyInto(this.cause, new Uint32Array(to));
+    this.#bucketOf = copyInto(this.#bucketOf, new Uint8Array(to).fill(FREE));
+    this.#next = copyInto(this.#next, new Int32Array(to));
+    this.#previous = copyInto(this.#previous, new Int32Array(to));
     this.#capacity = to;
   }
 }
@@ -521,7 +521,7 @@ function lowestBit(mask: number): number {
   return 31 - Math.clz32(mask & -mask);
 }
 
-function grown<T extends Float64Array | Int32Array | Uint32Array | Uint16Array | Uint8Array>(
+function copyInto<T extends Float64Array | Int32Array | Uint32Array | Uint16Array | Uint8Array>(
   from: T,
   to: T,
 ): T {

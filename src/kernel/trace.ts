@@ -182,8 +182,8 @@ export class Trace {
     );
   }
 
-  #word(index: number, place: number): number {
-    return this.#chunk(index).words[(index & CHUNK_MASK) * WORDS + place]!;
+  #word(index: number, wordIndex: number): number {
+    return this.#chunk(index).words[(index & CHUNK_MASK) * WORDS + wordIndex]!;
   }
 
   #chunk(index: number): Chunk {

@@ -30,16 +30,16 @@ const normalY = Float64Array.from(normalX, (x) => exp(-0.5 * x * x));
 
 /** Samples the exponential distribution with mean 1. */
 export function drawExponential(random: RandomStream): number {
-  let beyond = 0;
+  let tailOffset = 0;
   for (;;) {
     const scaled = random() * LAYERS;
     const layer = scaled | 0;
     const x = random() * exponentialX[layer]!;
-    if (x < exponentialX[layer + 1]!) return beyond + x;
+    if (x < exponentialX[layer + 1]!) return tailOffset + x;
     if (layer === 0) {
-      beyond += EXPONENTIAL.tail;
-    } else if (isUnder(exponentialY, layer, random(), exp(-x))) {
-      return beyond + x;
+      tailOffset += EXPONENTIAL.tail;
+    } else if (isUnderCurve(exponentialY, layer, random(), exp(-x))) {
+      return tailOffset + x;
     }
   }
 }
@@ -52,7 +52,7 @@ export function drawNormal(random: RandomStream): number {
     const x = (2 * random() - 1) * normalX[layer]!;
     if (Math.abs(x) < normalX[layer + 1]!) return x;
     if (layer === 0) return drawNormalTail(random, x < 0);
-    if (isUnder(normalY, layer, random(), exp(-0.5 * x * x))) return x;
+    if (isUnderCurve(normalY, layer, random(), exp(-0.5 * x * x))) return x;
   }
 }
 
@@ -65,7 +65,7 @@ function drawNormalTail(random: RandomStream, negative: boolean): number {
   }
 }
 
-function isUnder(heights: Float64Array, layer: number, uniform: number, density: number): boolean {
+function isUnderCurve(heights: Float64Array, layer: number, uniform: number, density: number): boolean {
   const lower = heights[layer]!;
   return lower + uniform * (heights[layer + 1]! - lower) < density;
 }

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { parseDuration } from "../base/index.ts";
 import type { Value } from "../history/index.ts";
-import { check, type CheckOptions, type Judgement, type RecordedEntry } from "../judge/index.ts";
+import { checkHistory as checkEntries, type CheckOptions, type CheckReport, type RecordedEntry } from "../judge/index.ts";
 import { positiveDuration } from "../runtime/index.ts";
 import { invalid, parseOptions } from "./options.ts";
 
@@ -40,9 +40,9 @@ const shape = {
 export function checkHistory(
   history: readonly RecordedEntry[] | string | Uint8Array,
   options: CheckHistoryOptions = {},
-): Judgement {
+): CheckReport {
   const { model, consistency, maxStaleness, initial, independent, timeLimit } = parseOptions(shape, options);
-  return check(history, model, consistency, {
+  return checkEntries(history, model, consistency, {
     ...(maxStaleness === undefined ? {} : { staleBy: toStalenessBound(maxStaleness) }),
     ...(initial === undefined ? {} : { initial }),
     ...(independent === undefined ? {} : { independent }),

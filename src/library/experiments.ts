@@ -3,8 +3,8 @@ import { err } from "../base/index.ts";
 import * as z from "zod";
 import {
   asThresholdErrors,
-  BoundarySearch,
-  CheapestSearch,
+  ThresholdSearch,
+  Optimizer,
   conditionSettings,
   CONFIDENCE,
   JobRunner,
@@ -13,23 +13,23 @@ import {
   planOptimization,
   planThreshold,
   provenanceOf,
-  readCondition,
-  readValues,
+  parseSearchCondition,
+  parseValueList,
   readySweep,
   RESERVED_BY_CONDITION,
   RunWarnings,
-  USUAL_PRECISION,
-  USUAL_RUNS,
-  USUAL_SHARE,
-  type BoundaryResult,
+  DEFAULT_THRESHOLD_PRECISION,
+  DEFAULT_THRESHOLD_RUNS,
+  DEFAULT_THRESHOLD_PROBABILITY,
+  type ThresholdResult as ThresholdSearchResult,
   type CellResult,
-  type CheapestResult,
+  type OptimizeResult as OptimizeSearchResult,
   type Experiment,
   type Provenance,
   type SweepRow,
   type SweepSet,
   type SweepSource,
-  type TriedSetting,
+  type EvaluatedSetting,
   type Variations,
 } from "../experiments/index.ts";
 import { invalid, parseOptions, settingSchema, unwrap, type SettingValue } from "./options.ts";
@@ -92,7 +92,7 @@ export interface ThresholdOptions extends ExperimentOptions {
 }
 
 /** Values are in the unit of the range that was searched. */
-export interface ThresholdResult extends ExperimentResult, BoundaryResult {}
+export interface ThresholdResult extends ExperimentResult, ThresholdSearchResult {}
 
 export interface OptimizeOptions extends ExperimentOptions {
   readonly vary: VariedValues;
@@ -106,11 +106,11 @@ export interface OptimizeOptions extends ExperimentOptions {
   readonly maxRuns?: number;
 }
 
-export interface OptimizeResult extends ExperimentResult, Omit<CheapestResult, "best" | "tried"> {
+export interface OptimizeResult extends ExperimentResult, Omit<OptimizeSearchResult, "best" | "tried"> {
   /** The best combination so far. It is confirmed only if `kind` is `found`. */
-  readonly best?: WithParameters<TriedSetting>;
+  readonly best?: WithParameters<EvaluatedSetting>;
   /** The combinations that were run, in order of cost. */
-  readonly tried: readonly WithParameters<TriedSetting>[];
+  readonly tried: readonly WithParameters<EvaluatedSetting>[];
 }
 
 export const runCountSchema = z.int().min(1).max(MOST_RUNS);
@@ -159,9 +159,9 @@ export async function findThreshold(
       ...experimentShape,
       vary: z.record(z.string(), z.string()),
       condition: z.string(),
-      probability: probabilitySchema.default(USUAL_SHARE),
-      precision: z.number().min(0.0001).max(0.5).default(USUAL_PRECISION),
-      maxRuns: runCountSchema.default(USUAL_RUNS),
+      probability: probabilitySchema.default(DEFAULT_THRESHOLD_PROBABILITY),
+      precision: z.number().min(0.0001).max(0.5).default(DEFAULT_THRESHOLD_PRECISION),
+      maxRuns: runCountSchema.default(DEFAULT_THRESHOLD_RUNS),
     },
     options,
   );
@@ -171,7 +171,7 @@ export async function findThreshold(
   const [parameter, rangeText] = varied;
   const range = parseRange(rangeText);
   if (!range.ok) throw invalid(`vary.${parameter}`, range.error);
-  const condition = readCondition(parsed.condition);
+  const condition = parseSearchCondition(parsed.condition);
   return withScenario(scenario, parsed, function* (source) {
     checkSettings(source, { varied: [parameter], reserved: { ...RESERVED_SEED, ...RESERVED_BY_CONDITION } });
     const question = { ...parsed, vary: [parameter, range.value] as const, set: source.set };
@@ -180,7 +180,7 @@ export async function findThreshold(
     const { plan } = unwrap(
       planned.ok ? planned : err(asThresholdErrors(planned.error, question, condition)),
     );
-    const search = new BoundarySearch(plan);
+    const search = new ThresholdSearch(plan);
     const warnings = yield* runInline(search, measured);
     return { ...provenanceOf(source), ...search.result(), warnings };
   });
@@ -206,7 +206,7 @@ export async function optimize(scenario: ScenarioInput, options: OptimizeOptions
       reserved: { ...RESERVED_SEED, ...RESERVED_BY_CONDITION },
     });
     const planned = unwrap(planOptimization(source, { ...parsed, vary, set: source.set }));
-    const search = new CheapestSearch(planned.plan);
+    const search = new Optimizer(planned.plan);
     const warnings = yield* runInline(search, planned.source);
     const { best, tried, ...result } = search.result();
     return {
@@ -244,7 +244,7 @@ function* runInline(
 function toVariations(vary: Readonly<Record<string, readonly string[] | string>>): Variations {
   return Object.entries(vary).map(([path, values]) => {
     if (typeof values !== "string") return [path, values];
-    const series = readValues(values);
+    const series = parseValueList(values);
     if (!series.ok) throw invalid(`vary.${path}`, series.error);
     return [path, series.value];
   });

@@ -1,6 +1,6 @@
 /** Validates the arguments of library functions, which may be called from untyped JavaScript. */
 import * as z from "zod";
-import { InvalidInputError, seedProblem, unknownName, type InputError, type Result } from "../base/index.ts";
+import { InvalidInputError, validateSeed, unknownName, type InputError, type Result } from "../base/index.ts";
 
 /** A value as it would appear in a scenario, such as `3`, `"50ms"` or `{ timeout: "1s" }`. */
 export type SettingValue = string | number | boolean | null | object;
@@ -14,7 +14,7 @@ export const seedSchema = z
   .union([z.string(), z.number()], { error: "expected a string or a number" })
   .transform(String)
   .superRefine((seed, context) => {
-    const message = seedProblem(seed);
+    const message = validateSeed(seed);
     if (message !== undefined) context.addIssue({ code: "custom", message });
   });
 

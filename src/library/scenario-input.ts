@@ -4,7 +4,7 @@ import * as z from "zod";
 import { InvalidInputError, nearestName, type InputError } from "../base/index.ts";
 import type { SweepSource } from "../experiments/index.ts";
 import {
-  decodeDocument,
+  decodeScenarioFile,
   findSettingConflicts,
   parseScenario,
   type LaterSettings,
@@ -77,7 +77,7 @@ async function resolveInput(input: unknown): Promise<{ readonly file: string; re
   // A scenario in YAML has a key, a brace or a line break, and a name has none.
   if (typeof input === "string")
     return /:\s|[\n{]/.test(input) ? { file: UNNAMED, text: input } : readBundled(input);
-  if (input instanceof Uint8Array) return { file: UNNAMED, text: unwrap(decodeDocument(input, UNNAMED)) };
+  if (input instanceof Uint8Array) return { file: UNNAMED, text: unwrap(decodeScenarioFile(input, UNNAMED)) };
   if (!isPlainObject(input))
     throw invalid(UNNAMED, "expected the name of a bundled scenario, YAML text or bytes, or a plain object");
   try {

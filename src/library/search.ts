@@ -1,18 +1,18 @@
 /** Library functions that search for violations. */
 import * as z from "zod";
 import {
-  documentText,
-  Exploration,
-  Fuzz,
+  formatScenarioYaml,
+  ModelChecker,
+  Fuzzer,
   modelCheckVerdict,
   propertiesToFuzz,
   RESERVED_BY_FUZZ,
   runFuzzJob,
   shrinkFailure,
-  subjectOf,
+  fuzzTargetOf,
   TrialRunner,
   whyInconclusive,
-  type ExplorationResult,
+  type ModelCheckResult as ModelCheckerResult,
   type Failure,
 } from "../experiments/index.ts";
 import type { Verdict } from "../scenario/index.ts";
@@ -71,7 +71,7 @@ export interface ModelCheckOptions extends ScenarioOptions {
   readonly maxStates?: number;
 }
 
-export interface ModelCheckResult extends ExplorationResult {
+export interface ModelCheckResult extends ModelCheckerResult {
   readonly verdict: Verdict;
   /** The shortest violating execution, as a scenario in YAML. */
   readonly counterexample?: string;
@@ -95,10 +95,10 @@ export async function fuzz(scenario: ScenarioInput, options: FuzzOptions = {}): 
       ...RESERVED_BY_FUZZ,
       seed: "each trial has its own seed; use the seed option for another search",
     };
-    const subject = subjectOf(parseSource(source, { reserved }));
+    const subject = fuzzTargetOf(parseSource(source, { reserved }));
     const properties = propertiesToFuzz(subject);
     if (!properties.ok) throw invalid(source.file, properties.error);
-    const search = new Fuzz({
+    const search = new Fuzzer({
       subject,
       seed: parsed.seed,
       runs: parsed.maxRuns,
@@ -146,7 +146,7 @@ export async function modelCheck(
   );
   return withScenario(scenario, parsed, function* (source) {
     const loaded = parseSource(source);
-    const exploration = new Exploration(loaded);
+    const exploration = new ModelChecker(loaded);
     const limits = { states: parsed.maxStates, bytes: loaded.limits.memoryBytes };
     let ended;
     while ((ended = exploration.advanceWithin(limits)) === undefined) yield;
@@ -161,5 +161,5 @@ export async function modelCheck(
 }
 
 function toCounterexample({ properties, why, atUs, data, isSmallest }: Failure): Counterexample {
-  return { properties, why, atUs, scenario: documentText(data), isSmallest };
+  return { properties, why, atUs, scenario: formatScenarioYaml(data), isSmallest };
 }

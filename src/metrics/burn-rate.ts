@@ -28,17 +28,15 @@ export const BURN_ALERTS: readonly BurnAlert[] = [
 ];
 
 /** The availability target for clients that do not set `slo`. */
-const USUAL_OBJECTIVE = 0.999;
+const DEFAULT_SLO = 0.999;
 
 /** Returns the strictest of the clients' SLOs, as the fraction of operations that must succeed. */
-export function strictestObjective(named: readonly (number | undefined)[]): number {
-  return named.length === 0
-    ? USUAL_OBJECTIVE
-    : Math.max(...named.map((objective) => objective ?? USUAL_OBJECTIVE));
+export function strictestSlo(slos: readonly (number | undefined)[]): number {
+  return slos.length === 0 ? DEFAULT_SLO : Math.max(...slos.map((objective) => objective ?? DEFAULT_SLO));
 }
 
 /** Cumulative counts of successful and failed requests since the start of the run, in time order. */
-export interface Answers {
+export interface ResponseCounts {
   readonly timesUs: readonly number[];
   readonly good: readonly number[];
   readonly bad: readonly number[];
@@ -48,7 +46,7 @@ export interface Answers {
  * Builds `Answers` from the samples of a client group. Late in a run, samples are far apart, so each 100 ms in which a request
  * completes gets a row, too. Calls must be in time order.
  */
-export class AnswerSeries implements Answers {
+export class ResponseCountSeries implements ResponseCounts {
   readonly timesUs: number[] = [];
   readonly good: number[] = [];
   readonly bad: number[] = [];
@@ -84,7 +82,7 @@ export class AnswerSeries implements Answers {
 }
 
 /** Returns the request rate per µs that a group had before the run, as known at the row `at`. Calls must be in time order. */
-export type PriorRate = (answers: Answers, at: number) => number;
+export type PriorRate = (answers: ResponseCounts, at: number) => number;
 
 /** An outage begins when this many more requests have failed than `HEALTHY_FAILURE_RATE` allows (a CUSUM test). */
 const OUTAGE_FAILURES = 4;
@@ -176,10 +174,14 @@ export interface Firing {
 }
 
 /** Returns the alert firings for an SLO (0.999 for 99.9%), in time order. */
-export function firingsOf(answers: Answers, objective: number, priorRate: PriorRate): readonly Firing[] {
-  const watch = new BurnWatch(answers, objective, priorRate);
-  watch.extend();
-  return watch.firings;
+export function findAlertFirings(
+  responses: ResponseCounts,
+  objective: number,
+  priorRate: PriorRate,
+): readonly Firing[] {
+  const monitor = new BurnRateMonitor(responses, objective, priorRate);
+  monitor.extend();
+  return monitor.firings;
 }
 
 /**
@@ -188,49 +190,49 @@ export function firingsOf(answers: Answers, objective: number, priorRate: PriorR
  * A run is shorter than the alert windows, so requests are assumed to have arrived at the prior rate before it, and all
  * to have succeeded.
  */
-export class BurnWatch {
+export class BurnRateMonitor {
   /** The firings so far, in time order. */
   readonly firings: Firing[] = [];
-  readonly #answers: Answers;
+  readonly #answers: ResponseCounts;
   readonly #objective: number;
   readonly #priorRate: PriorRate;
   /** The index in `firings` of each alert that is currently firing. */
   readonly #on = new Map<BurnAlert, number>();
   #seen = 0;
 
-  constructor(answers: Answers, objective: number, priorRate: PriorRate) {
+  constructor(responses: ResponseCounts, objective: number, priorRate: PriorRate) {
     this.#priorRate = priorRate;
-    this.#answers = answers;
+    this.#answers = responses;
     this.#objective = objective;
   }
 
   /** Processes the rows added since the last call. */
   extend(): void {
     for (; this.#seen < this.#answers.timesUs.length; this.#seen++)
-      for (const alert of BURN_ALERTS) this.#look(alert, this.#seen);
+      for (const alert of BURN_ALERTS) this.#evaluate(alert, this.#seen);
   }
 
-  #look(alert: BurnAlert, at: number): void {
+  #evaluate(alert: BurnAlert, at: number): void {
     const timeUs = this.#answers.timesUs[at]!;
     const limit = alert.burnRate * (1 - this.#objective);
     const priorPerUs = this.#priorRate(this.#answers, at);
-    const isOn = [alert.longUs, alert.shortUs].every(
-      (spanUs) => failedShare(this.#answers, at, spanUs, priorPerUs) >= limit,
+    const isFiring = [alert.longUs, alert.shortUs].every(
+      (spanUs) => failureRatio(this.#answers, at, spanUs, priorPerUs) >= limit,
     );
-    const place = this.#on.get(alert);
-    if (isOn && place === undefined) {
+    const firingIndex = this.#on.get(alert);
+    if (isFiring && firingIndex === undefined) {
       this.#on.set(alert, this.firings.length);
       this.firings.push({ alert, fromUs: timeUs, toUs: Infinity });
-    } else if (!isOn && place !== undefined) {
+    } else if (!isFiring && firingIndex !== undefined) {
       this.#on.delete(alert);
-      this.firings[place] = { ...this.firings[place]!, toUs: timeUs };
+      this.firings[firingIndex] = { ...this.firings[firingIndex]!, toUs: timeUs };
     }
   }
 }
 
 /** Returns the fraction of requests that failed in the `spanUs` before row `at`. */
-function failedShare(
-  { timesUs, good, bad }: Answers,
+function failureRatio(
+  { timesUs, good, bad }: ResponseCounts,
   at: number,
   spanUs: number,
   priorPerUs: number,

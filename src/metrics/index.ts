@@ -1,12 +1,12 @@
 export {
-  AnswerSeries,
+  ResponseCountSeries,
   BURN_ALERTS,
-  BurnWatch,
-  firingsOf,
+  BurnRateMonitor,
+  findAlertFirings,
   priorRateOf,
   type PriorRate,
-  strictestObjective,
-  type Answers,
+  strictestSlo,
+  type ResponseCounts,
   type Firing,
 } from "./burn-rate.ts";
 export {
@@ -81,7 +81,7 @@ export {
   type RequestSeries,
   type RequestTotals,
 } from "./request-log.ts";
-export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
+export { isSuccess, RunMetrics, type TallyScope, type Tally } from "./run-metrics.ts";
 export {
   countInFlight,
   describeImpact,
@@ -95,7 +95,7 @@ export {
   lastCompletionUs,
   latencyError,
   oldestStartUs,
-  usualDurationUs,
+  typicalMaxDurationUs,
 } from "./recovery/requests.ts";
 export { findNormalLatencies, mayHaveSlowSeries, withoutSeriesTested } from "./recovery/slow-series.ts";
 export { AFTERMATH_US, formatSpan, isClearlyFewer } from "./recovery/trend.ts";

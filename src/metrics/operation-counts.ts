@@ -1,6 +1,6 @@
 import { addHistogram, createHistogram, recordValue, type Histogram } from "../base/index.ts";
 import type { RecordedEntry } from "../runtime/index.ts";
-import { isAnswer } from "../history/index.ts";
+import { hasDefiniteResult } from "../history/index.ts";
 
 /** Operation counts by outcome, as plain data. `ok + fail + info ≤ begun`, and the difference is still in flight. */
 export interface OperationCounts {
@@ -30,7 +30,7 @@ export function countEntry(counts: CountsByKind, entry: Entry, latencyUs: number
   else if (type === "ok") kind.ok++;
   else if (type === "fail") kind.fail++;
   else kind.info++;
-  if (isAnswer(entry)) recordValue(kind.latency, latencyUs);
+  if (hasDefiniteResult(entry)) recordValue(kind.latency, latencyUs);
 }
 
 /** Returns the counts for the operation `f`, or the total over all operations if `f` is omitted. */

@@ -1,6 +1,6 @@
 import { assert, clone, createHistogram, DenseMap, recordValue, type Histogram } from "../base/index.ts";
 import type { EventKind, NodeId, Observer, RecordedEntry } from "../runtime/index.ts";
-import { isAnswer } from "../history/index.ts";
+import { hasDefiniteResult } from "../history/index.ts";
 import { countEntry, type CountsByKind } from "./operation-counts.ts";
 import { recordEnd, recordStart, seriesOf, type RequestLog } from "./request-log.ts";
 import { RunSeries, type SavedSeries, type Series } from "./run-series.ts";
@@ -9,7 +9,7 @@ import { RunSeries, type SavedSeries, type Series } from "./run-series.ts";
  * Selects the operations invoked in `fromUs` ≤ t < `toUs` by the given clients, or by all clients if `clients` is
  * omitted.
  */
-export interface Part {
+export interface TallyScope {
   readonly fromUs: number;
   readonly toUs: number;
   readonly clients?: ReadonlySet<NodeId>;
@@ -17,7 +17,7 @@ export interface Part {
 
 /** The counts for the operations that a scope selects, regardless of when they completed. */
 export interface Tally {
-  readonly part: Part;
+  readonly part: TallyScope;
   readonly counts: CountsByKind;
   requests: RequestCounts;
 }
@@ -43,10 +43,10 @@ const UPDATE = "update";
 
 /** Whether the last entry of a request reports success. A cas that found another value succeeds by itself, but not as an update. */
 export function isSuccess(entry: Pick<Entry, "type" | "error" | "update">): boolean {
-  return entry.update === undefined ? isAnswer(entry) : entry.type === "ok";
+  return entry.update === undefined ? hasDefiniteResult(entry) : entry.type === "ok";
 }
 
-interface Saved {
+interface RunMetricsCheckpoint {
   readonly series: SavedSeries | undefined;
   readonly tallies: readonly CountsByKind[];
   readonly requests: readonly RequestCounts[];
@@ -87,12 +87,12 @@ export class RunMetrics implements Observer {
    * @param nodes - Number of nodes for the time series, or 0 to record no series.
    * @param groups - Client group of each node, for the request log. Nodes without an entry form the group "".
    */
-  constructor(nodes: number, parts: readonly Part[] = [], groups: readonly string[] = []) {
+  constructor(nodes: number, parts: readonly TallyScope[] = [], groups: readonly string[] = []) {
     this.#groups = groups;
     this.#series = nodes === 0 ? undefined : new RunSeries(nodes);
-    const all: readonly Part[] = [{ fromUs: 0, toUs: Infinity }, ...parts];
+    const all: readonly TallyScope[] = [{ fromUs: 0, toUs: Infinity }, ...parts];
     this.tallies = all
-      .filter((part, index) => all.findIndex((other) => isSame(part, other)) === index)
+      .filter((part, index) => all.findIndex((other) => isSameScope(part, other)) === index)
       .map((part) => ({
         part,
         counts: new Map(),
@@ -116,42 +116,42 @@ export class RunMetrics implements Observer {
   }
 
   /** Returns the tally for a scope, or undefined if the scope was not registered before the run. */
-  tallyOf(wanted: Part): Tally | undefined {
-    return this.tallies.find(({ part }) => isSame(part, wanted));
+  tallyOf(wanted: TallyScope): Tally | undefined {
+    return this.tallies.find(({ part }) => isSameScope(part, wanted));
   }
 
   onSend(timeUs: number, from: NodeId, to: NodeId): void {
     this.#series?.onSend(timeUs, from, to);
   }
 
-  onArrival(timeUs: number, from: NodeId, to: NodeId, fate: EventKind): void {
-    this.#series?.onArrival(timeUs, from, to, fate);
+  onArrival(timeUs: number, from: NodeId, to: NodeId, outcome: EventKind): void {
+    this.#series?.onArrival(timeUs, from, to, outcome);
   }
 
   onEntry(timeUs: number, client: NodeId, entry: Entry): void {
     const { type, process, f } = entry;
-    const underWay = f === "read" ? this.#reads : this.#updates;
-    let beganUs = timeUs;
+    const inFlight = f === "read" ? this.#reads : this.#updates;
+    let invokedUs = timeUs;
     if (type === "invoke") {
-      underWay.set(process, timeUs);
+      inFlight.set(process, timeUs);
       if (f !== "read") this.writers.add(client);
     } else {
-      const since = underWay.get(process);
+      const since = inFlight.get(process);
       assert(since !== undefined, "a process completes an operation that it has not begun");
-      beganUs = since;
-      underWay.delete(process);
+      invokedUs = since;
+      inFlight.delete(process);
       if (f !== "read" && type !== "fail") this.#lastUpdateUs = timeUs;
     }
-    const latencyUs = timeUs - beganUs;
+    const latencyUs = timeUs - invokedUs;
     this.#series?.onEntry(timeUs, client, entry, latencyUs);
     // An indexed loop, because an iterator would cost as much as the counting itself.
     for (let index = 0; index < this.tallies.length; index++) {
       const { part, counts } = this.tallies[index]!;
-      if (beganUs <= this.#lastStartUs && includes(part, client, beganUs))
+      if (invokedUs <= this.#lastStartUs && includes(part, client, invokedUs))
         countEntry(counts, entry, latencyUs);
     }
     const { update } = entry;
-    if (update === undefined) this.#countRequest(timeUs, client, entry, beganUs);
+    if (update === undefined) this.#countRequest(timeUs, client, entry, invokedUs);
     else if (update.position === "first") {
       this.#updateStarts.set(update.id, timeUs);
       this.#countRequest(timeUs, client, entry, timeUs);
@@ -194,11 +194,11 @@ export class RunMetrics implements Observer {
    */
   get lastUpdateUs(): number {
     let lastUs = this.#lastUpdateUs;
-    for (const beganUs of this.#updates.values()) lastUs = Math.max(lastUs, beganUs);
+    for (const invokedUs of this.#updates.values()) lastUs = Math.max(lastUs, invokedUs);
     return lastUs;
   }
 
-  checkpoint(): Saved {
+  checkpoint(): RunMetricsCheckpoint {
     return {
       series: this.#series?.checkpoint(),
       tallies: this.tallies.map(({ counts }) => clone(counts)),
@@ -215,7 +215,7 @@ export class RunMetrics implements Observer {
   /** Restores a checkpoint. The scopes must be the same as in the saved run. */
   restore(saved: unknown): void {
     const { series, tallies, requests, log, updateStarts, reads, updates, lastUpdateUs, writers } =
-      saved as Saved;
+      saved as RunMetricsCheckpoint;
     assert(tallies.length === this.tallies.length, "a run goes on with other parts than it was saved with");
     if (series !== undefined) this.#series?.restore(series);
     this.tallies.forEach((tally, index) => {
@@ -240,11 +240,11 @@ function countSuccess(requests: RequestCounts, latencyUs: number, { spent }: Ent
   else for (let part = 0; part < spent.length; part++) spentUs[part] = (spentUs[part] ?? 0) + spent[part]!;
 }
 
-function includes({ fromUs, toUs, clients }: Part, client: NodeId, timeUs: number): boolean {
+function includes({ fromUs, toUs, clients }: TallyScope, client: NodeId, timeUs: number): boolean {
   return timeUs >= fromUs && timeUs < toUs && clients?.has(client) !== false;
 }
 
-function isSame(one: Part, other: Part): boolean {
+function isSameScope(one: TallyScope, other: TallyScope): boolean {
   const [ours, theirs] = [one.clients, other.clients];
   if (one.fromUs !== other.fromUs || one.toUs !== other.toUs || ours?.size !== theirs?.size) return false;
   return ours === undefined || Array.from(ours).every((id) => theirs!.has(id));

@@ -19,7 +19,7 @@ export interface Series {
   /** The bins in time order. Bins without any message or operation are omitted. */
   readonly bins: readonly Bin[];
   /**
-   * Directed links in the order of their first message, up to `MOST_LINKS`. This limit does not affect the per-node
+   * Directed links in the order of their first message, up to `MAX_LINKS`. This limit does not affect the per-node
    * counts.
    */
   readonly links: readonly (readonly [from: NodeId, to: NodeId])[];
@@ -32,11 +32,11 @@ export const NODE_COLUMNS = 5;
 /** The column of `Bin.nodes` for each entry type. */
 const COLUMN_OF = { invoke: 1, ok: 2, fail: 3, info: 4 } as const;
 
-const MOST_LINKS = 2_048;
-const MOST_BINS = 512;
+const MAX_LINKS = 2_048;
+const MAX_BINS = 512;
 /** The limit on rows across all bins. With many links, there are fewer bins. */
-const MOST_ROWS = 262_144;
-const FIRST_WIDTH_US = 5_000;
+const MAX_ROWS = 262_144;
+const INITIAL_WIDTH_US = 5_000;
 
 /** The checkpointed state of a series. */
 export interface SavedSeries {
@@ -51,7 +51,7 @@ export class RunSeries {
   #links: (readonly [from: NodeId, to: NodeId])[] = [];
   /** The row of each link, keyed by `from * nodes + to`. */
   readonly #rowOf = new Map<number, number>();
-  #mostBins = MOST_BINS;
+  #maxBins = MAX_BINS;
 
   constructor(nodes: number) {
     this.#nodes = nodes;
@@ -61,19 +61,19 @@ export class RunSeries {
       nodes: new Uint32Array(nodes * NODE_COLUMNS),
       operations: new Map(),
     });
-    this.#bins = new TimeBins({ create, join: joinBins }, FIRST_WIDTH_US);
+    this.#bins = new TimeBins({ create, join: joinBins }, INITIAL_WIDTH_US);
     this.#limitBins();
   }
 
   onSend(timeUs: number, from: NodeId, to: NodeId): void {
-    const bin = this.#bins.at(timeUs, this.#mostBins);
+    const bin = this.#bins.at(timeUs, this.#maxBins);
     bin.nodes[from * NODE_COLUMNS]!++;
     this.#countFlow(bin, from, to, 0);
   }
 
-  onArrival(timeUs: number, from: NodeId, to: NodeId, fate: EventKind): void {
-    const column = fate === EventKind.deliver ? 1 : fate - EventKind.dropLoss + 2;
-    this.#countFlow(this.#bins.at(timeUs, this.#mostBins), from, to, column);
+  onArrival(timeUs: number, from: NodeId, to: NodeId, outcome: EventKind): void {
+    const column = outcome === EventKind.deliver ? 1 : outcome - EventKind.dropLoss + 2;
+    this.#countFlow(this.#bins.at(timeUs, this.#maxBins), from, to, column);
   }
 
   onEntry(
@@ -82,7 +82,7 @@ export class RunSeries {
     entry: Pick<RecordedEntry, "type" | "f" | "error">,
     latencyUs: number,
   ): void {
-    const bin = this.#bins.at(timeUs, this.#mostBins);
+    const bin = this.#bins.at(timeUs, this.#maxBins);
     bin.nodes[client * NODE_COLUMNS + COLUMN_OF[entry.type]]!++;
     countEntry(bin.operations, entry, latencyUs);
   }
@@ -113,13 +113,13 @@ export class RunSeries {
     if (row < 0) return;
     const at = row * FLOW_COLUMNS + column;
     if (at >= bin.flows.length)
-      bin.flows = grown(bin.flows, Math.max(at + FLOW_COLUMNS, bin.flows.length * 2));
+      bin.flows = resizeCounts(bin.flows, Math.max(at + FLOW_COLUMNS, bin.flows.length * 2));
     bin.flows[at]!++;
   }
 
   /** Allocates a row for a new link and returns it, or -1 if there are too many links. */
   #addLink(from: NodeId, to: NodeId): number {
-    if (this.#links.length === MOST_LINKS) return -1;
+    if (this.#links.length === MAX_LINKS) return -1;
     const row = this.#rows;
     this.#links.push([from, to]);
     this.#rowOf.set(from * this.#nodes + to, row);
@@ -128,7 +128,7 @@ export class RunSeries {
   }
 
   #limitBins(): void {
-    this.#mostBins = Math.min(MOST_BINS, Math.floor(MOST_ROWS / this.#rows));
+    this.#maxBins = Math.min(MAX_BINS, Math.floor(MAX_ROWS / this.#rows));
   }
 }
 
@@ -145,12 +145,12 @@ function joinBins(earlier: Bin, later: Bin): Bin {
 }
 
 function sumOf(one: Uint32Array, other: Uint32Array): Uint32Array {
-  const sum = grown(one, Math.max(one.length, other.length));
+  const sum = resizeCounts(one, Math.max(one.length, other.length));
   for (let index = 0; index < other.length; index++) sum[index]! += other[index]!;
   return sum;
 }
 
-function grown(counts: Uint32Array, length: number): Uint32Array {
+function resizeCounts(counts: Uint32Array, length: number): Uint32Array {
   const copy = new Uint32Array(length);
   copy.set(counts);
   return copy;

@@ -13,7 +13,7 @@ export interface TimeBin {
 }
 
 /** Creates and merges bins, which must be plain data. */
-interface Content<B> {
+interface BinFactory<B> {
   create(startUs: number): B;
   /** Returns a new bin with the contents of both. Does not modify the arguments. */
   join(earlier: B, later: B): B;
@@ -29,18 +29,18 @@ export class TimeBins<B extends TimeBin> {
   current: B;
   #endUs: number;
   #closed: AppendList<B> = createAppendList();
-  readonly #content: Content<B>;
+  readonly #content: BinFactory<B>;
 
-  constructor(content: Content<B>, firstWidthUs: number) {
+  constructor(content: BinFactory<B>, initialWidthUs: number) {
     this.#content = content;
-    this.widthUs = firstWidthUs;
-    this.#endUs = firstWidthUs;
+    this.widthUs = initialWidthUs;
+    this.#endUs = initialWidthUs;
     this.current = content.create(0);
   }
 
   /** Returns the bin for `timeUs`, which must not decrease between calls. The bin limit must be at least 2. */
-  at(timeUs: number, most: number): B {
-    if (timeUs >= this.#endUs) this.#open(timeUs, most);
+  at(timeUs: number, maxBins: number): B {
+    if (timeUs >= this.#endUs) this.#open(timeUs, maxBins);
     return this.current;
   }
 
@@ -60,8 +60,8 @@ export class TimeBins<B extends TimeBin> {
     this.#endUs = current.startUs + widthUs;
   }
 
-  #open(timeUs: number, most: number): void {
-    while (timeUs >= most * this.widthUs) this.#double();
+  #open(timeUs: number, maxBins: number): void {
+    while (timeUs >= maxBins * this.widthUs) this.#double();
     const startUs = Math.floor(timeUs / this.widthUs) * this.widthUs;
     if (startUs > this.current.startUs) {
       pushTo(this.#closed, this.current);

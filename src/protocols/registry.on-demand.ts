@@ -12,11 +12,11 @@ export let protocols: typeof whole.protocols = {
   raft: createProgramEntry(raft, raftOptions, raftProblems),
 };
 
-let isWhole = false;
+let isFullyLoaded = false;
 
 export const loadProtocols: typeof whole.loadProtocols = async () => {
-  if (isWhole) return false;
+  if (isFullyLoaded) return false;
   ({ protocols } = await import("./registry.ts"));
-  isWhole = true;
+  isFullyLoaded = true;
   return true;
 };

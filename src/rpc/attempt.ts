@@ -1,14 +1,20 @@
 import type { ClientRequest, ClientResponse, Value } from "../runtime/index.ts";
-import type { Call, EndedCall } from "./call.ts";
-import type { Caller, Route } from "./caller.ts";
+import type { Call, CallResult } from "./call.ts";
+import type { RpcClient, Route } from "./caller.ts";
 import { createRequest } from "./request.ts";
 
 /** Sends the next attempt of a call to its current node and starts the timeout. Returns the call's session. */
-export function attempt(caller: Caller, place: number, call: Call, route: Route, nowUs: number): number {
+export function sendPlainAttempt(
+  caller: RpcClient,
+  slot: number,
+  call: Call,
+  route: Route,
+  nowUs: number,
+): number {
   const { ctx } = route;
   const { timeoutUs, deadlineUs, hasToken } = caller.options;
   const { tenant, priority } = call.origin ?? caller.options;
-  const leftUs = call.sinceUs + deadlineUs - nowUs;
+  const remainingUs = call.sinceUs + deadlineUs - nowUs;
   if (call.attempts > 0) {
     (call.earlier ??= []).push({ sentUs: call.sentUs, pausedUs: call.pausedUs });
     caller.resent++;
@@ -16,14 +22,14 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
   call.sentUs = nowUs;
   call.attempts++;
   if (call.isReadOnly) caller.readsSent++;
-  const session = sessionOf(caller, place, route);
+  const session = sessionOf(caller, slot, route);
   const request = createRequest(session, call.id, call.attempts > 1 ? call.attempts : undefined, call);
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== undefined) request.priority = priority;
   if (call.origin?.isResent) request.isResent = true;
-  if (hasToken === true) request.token = caller.tokens.get(place) ?? null;
+  if (hasToken === true) request.token = caller.tokens.get(slot) ?? null;
   ctx.send<ClientRequest>(call.node, request);
-  ctx.setTimer("timeout", Math.max(1, Math.min(timeoutUs, leftUs)), place);
+  ctx.setTimer("timeout", Math.max(1, Math.min(timeoutUs, remainingUs)), slot);
   return session;
 }
 
@@ -36,7 +42,7 @@ export function isSuccess({ outcome, error }: ClientResponse): boolean {
  * Records a response and attributes it to an attempt. A store does not echo the attempt number, so its response is
  * attributed to the latest attempt sent before the response arrived.
  */
-export function tellAnswered(call: Call, response: ClientResponse, nowUs: number): void {
+export function recordCallResponse(call: Call, response: ClientResponse, nowUs: number): void {
   const { attempt: number = 1, spent, isStateless } = response;
   call.timing = response;
   call.isStateless = isStateless === true;
@@ -44,8 +50,8 @@ export function tellAnswered(call: Call, response: ClientResponse, nowUs: number
   if (spent !== undefined) {
     if (number < call.attempts) Object.assign(call, call.earlier![number - 1]);
   } else if (call.sentUs > arrivedUs) {
-    const answered = call.earlier!.findLast(({ sentUs }) => sentUs <= arrivedUs);
-    Object.assign(call, answered);
+    const matched = call.earlier!.findLast(({ sentUs }) => sentUs <= arrivedUs);
+    Object.assign(call, matched);
   }
 }
 
@@ -61,17 +67,17 @@ export function arrivalUs({ queuedUs = 0, cpuUs = 0 }: ClientResponse, nowUs: nu
  * Schedules a retry with backoff when no known node can accept the call. If retries are disabled, ends the call and
  * returns its result.
  */
-export function backOff(caller: Caller, place: number, call: Call, route: Route): EndedCall | undefined {
+export function backOff(caller: RpcClient, slot: number, call: Call, route: Route): CallResult | undefined {
   const { retry, backoffUs } = caller.options;
   caller.hasNeededRetry = true;
-  if (!retry) return giveUp(caller, place, call, "no-leader", route);
+  if (!retry) return abandonCall(caller, slot, call, "no-leader", route);
   const factor = Math.min(16, 1 << Math.min(call.waits, 4));
   caller.hasBackedOff = true;
   call.waits++;
   call.hops = 0;
   call.pausedSinceUs = route.ctx.monotonicTime();
-  route.ctx.cancelTimer("timeout", place);
-  route.ctx.setTimer("backoff", Math.max(1, Math.round(backoffUs * factor * (0.5 + call.jitter))), place);
+  route.ctx.cancelTimer("timeout", slot);
+  route.ctx.setTimer("backoff", Math.max(1, Math.round(backoffUs * factor * (0.5 + call.jitter))), slot);
   return undefined;
 }
 
@@ -79,28 +85,34 @@ export function backOff(caller: Caller, place: number, call: Call, route: Route)
  * Ends a call without a definite response. A redirect covers only one copy of one attempt, and another copy may already
  * be in a log, so only a read is known to have had no effect.
  */
-export function giveUp(caller: Caller, place: number, call: Call, error: string, route: Route): EndedCall {
-  return endCall(caller, place, call, call.isReadOnly ? "fail" : "info", call.value, error, route);
+export function abandonCall(
+  caller: RpcClient,
+  slot: number,
+  call: Call,
+  error: string,
+  route: Route,
+): CallResult {
+  return endCall(caller, slot, call, call.isReadOnly ? "fail" : "info", call.value, error, route);
 }
 
 /** Removes a call and returns its result. Frees its session for reuse unless the outcome is indeterminate. */
 export function endCall(
-  caller: Caller,
-  place: number,
+  caller: RpcClient,
+  slot: number,
   call: Call,
-  type: EndedCall["type"],
+  type: CallResult["type"],
   value: Value,
   error: string | undefined,
   route: Route,
-): EndedCall {
-  route.ctx.cancelTimer("timeout", place);
-  if (call.waits > 0) route.ctx.cancelTimer("backoff", place);
-  caller.calls.delete(place);
-  if (type === "info") caller.tokens.delete(place);
-  else caller.idle.push(place);
-  return { session: sessionOf(caller, place, route), call, type, value, error };
+): CallResult {
+  route.ctx.cancelTimer("timeout", slot);
+  if (call.waits > 0) route.ctx.cancelTimer("backoff", slot);
+  caller.calls.delete(slot);
+  if (type === "info") caller.tokens.delete(slot);
+  else caller.idle.push(slot);
+  return { session: sessionOf(caller, slot, route), call, type, value, error };
 }
 
-export function sessionOf({ options }: Caller, place: number, { callers }: Route): number {
-  return options.index + place * callers;
+export function sessionOf({ options }: RpcClient, slot: number, { callers }: Route): number {
+  return options.index + slot * callers;
 }

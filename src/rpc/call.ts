@@ -1,7 +1,7 @@
 import type { ClientResponse, NodeId, Operation, Value } from "../runtime/index.ts";
 
 /** Per-call options. */
-export interface Manner {
+export interface CallOptions {
   /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
   readonly isReadOnly: boolean;
   /** Whether the program generated the operation randomly. False for scripted and operator calls. */
@@ -13,11 +13,11 @@ export interface Manner {
   /** A random number in [0, 1), drawn with the operation. Determines the call's backoff jitter. */
   readonly jitter: number;
   /** The upstream request's context, if a service makes this call on behalf of a request. */
-  readonly origin?: Origin | undefined;
+  readonly origin?: RequestContext | undefined;
 }
 
 /** The context that a downstream call inherits from its upstream request. */
-export interface Origin {
+export interface RequestContext {
   readonly tenant?: string | undefined;
   readonly priority?: number | undefined;
   /** The upstream deadline on the monotonic clock, in microseconds. Used only by policies that propagate deadlines. */
@@ -27,10 +27,10 @@ export interface Origin {
 }
 
 /** The context of a background call, such as a flush, that retries a failed call. */
-export const RESENT: Origin = { untilUs: Infinity, isResent: true };
+export const RETRY_CONTEXT: RequestContext = { untilUs: Infinity, isResent: true };
 
 /** An operation in flight. */
-export interface Call extends Operation, Omit<Manner, "node"> {
+export interface Call extends Operation, Omit<CallOptions, "node"> {
   readonly id: number;
   /** The start time on the monotonic clock, in microseconds. */
   readonly sinceUs: number;
@@ -57,7 +57,7 @@ export interface Call extends Operation, Omit<Manner, "node"> {
   /**
    * Earlier attempts, oldest first. With a policy, these are the failed attempts. They may still receive a response.
    */
-  earlier: Sent[] | undefined;
+  earlier: AttemptTiming[] | undefined;
   /** The timing data from the response. */
   timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;
   /** See `ClientResponse.isStateless`. */
@@ -65,7 +65,7 @@ export interface Call extends Operation, Omit<Manner, "node"> {
 }
 
 /** The timing of an attempt that was retried. */
-type Sent = Pick<Call, "sentUs" | "pausedUs">;
+type AttemptTiming = Pick<Call, "sentUs" | "pausedUs">;
 
 /**
  * The result of a finished call.
@@ -75,7 +75,7 @@ type Sent = Pick<Call, "sentUs" | "pausedUs">;
  * - `info`: the outcome is indeterminate. The caller abandoned a write because no node responded or every node
  *   redirected it.
  */
-export interface EndedCall {
+export interface CallResult {
   /** The call's session. It is free for reuse unless the outcome is indeterminate. */
   readonly session: number;
   readonly call: Call;

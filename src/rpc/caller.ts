@@ -8,14 +8,22 @@ import type {
   Operation,
   Value,
 } from "../runtime/index.ts";
-import { attempt, backOff, endCall, giveUp, isSuccess, sessionOf, tellAnswered } from "./attempt.ts";
-import type { Call, EndedCall, Manner } from "./call.ts";
+import {
+  sendPlainAttempt,
+  backOff,
+  endCall,
+  abandonCall,
+  isSuccess,
+  sessionOf,
+  recordCallResponse,
+} from "./attempt.ts";
+import type { Call, CallResult, CallOptions } from "./call.ts";
 import { guarded } from "./policies.ts";
 import type { CallPolicy } from "./policy/call-policy.ts";
-import type { Layers } from "./policy/layers.ts";
-import { firstNode, forgetNode, learn, nextNode, type Target } from "./target.ts";
+import type { PolicyState } from "./policy/layers.ts";
+import { firstNode, forgetNode, setLeaderHint, nextNode, type Target } from "./target.ts";
 
-export interface CallerOptions {
+export interface RpcClientOptions {
   /** The index among the system's callers, in [0, callers). */
   readonly index: number;
   /**
@@ -54,8 +62,8 @@ export interface CallerOptions {
  * the pairs executes it at most once. A session has one call in flight at a time and is retired after an indeterminate
  * outcome.
  */
-export interface Caller {
-  options: CallerOptions;
+export interface RpcClient {
+  options: RpcClientOptions;
   /** The number of calls started. It is also the id of the latest call, so ids increase within every session. */
   begun: number;
   /** The number of attempts after the first of each call, including those that follow a redirect. Counted when sent. */
@@ -67,7 +75,7 @@ export interface Caller {
   late: number;
   /** Whether a call or an update has waited for `backoffUs`. */
   hasBackedOff: boolean;
-  /** Whether `CallerOptions.retry` has been consulted for a call or an update. */
+  /** Whether `RpcClientOptions.retry` has been consulted for a call or an update. */
   hasNeededRetry: boolean;
   /**
    * The number of sessions used. Each is a process in the history, and the k-th has the number `index + k * callers`.
@@ -86,7 +94,7 @@ export interface Caller {
   /** The latest token of each session, by slot. */
   readonly tokens: PersistentMap<number, Value>;
   /** The policy state. Set only if the caller has a policy. */
-  layers?: Layers;
+  layers?: PolicyState;
 }
 
 /** The subset of `Context` that a caller needs. A program with several callers gives each its own timers. */
@@ -102,10 +110,14 @@ export interface Route {
 }
 
 /** The timers that a caller uses. Its program must declare them and forward them to `onCallTimer`. */
-export const CALLER_TIMERS: readonly string[] = ["timeout", "backoff"];
+export const RPC_TIMERS: readonly string[] = ["timeout", "backoff"];
 
-export function createCaller(options: CallerOptions, replicas: Route["replicas"], nowUs = 0): Caller {
-  const caller: Caller = {
+export function createRpcClient(
+  options: RpcClientOptions,
+  replicas: Route["replicas"],
+  nowUs = 0,
+): RpcClient {
+  const caller: RpcClient = {
     options,
     begun: 0,
     resent: 0,
@@ -127,14 +139,19 @@ export function createCaller(options: CallerOptions, replicas: Route["replicas"]
 }
 
 /** Starts a call and returns its session. */
-export function beginCall(caller: Caller, operation: Operation, manner: Manner, route: Route): number {
-  const place = caller.idle.pop() ?? caller.processes++;
+export function beginCall(
+  caller: RpcClient,
+  operation: Operation,
+  callOptions: CallOptions,
+  route: Route,
+): number {
+  const slot = caller.idle.pop() ?? caller.processes++;
   if (caller.layers !== undefined) {
-    guarded.begin(caller, place, operation, manner, route);
-    return sessionOf(caller, place, route);
+    guarded.begin(caller, slot, operation, callOptions, route);
+    return sessionOf(caller, slot, route);
   }
   const { f, key, value, operationId } = operation;
-  const { isReadOnly, isDrawn, jitter, origin } = manner;
+  const { isReadOnly, isDrawn, jitter, origin } = callOptions;
   const nowUs = route.ctx.monotonicTime();
   // This is a hot path. Listing the fields is about 100 times faster than an object spread.
   const call: Call = {
@@ -147,7 +164,7 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
     sinceUs: nowUs,
     jitter,
     isDrawn,
-    node: firstNode(caller, route, isReadOnly, manner.node),
+    node: firstNode(caller, route, isReadOnly, callOptions.node),
     attempts: 0,
     hops: 0,
     waits: 0,
@@ -160,8 +177,8 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
     isStateless: false,
     origin,
   };
-  caller.calls.set(place, call);
-  return attempt(caller, place, call, route, nowUs);
+  caller.calls.set(slot, call);
+  return sendPlainAttempt(caller, slot, call, route, nowUs);
 }
 
 /**
@@ -169,25 +186,25 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
  * call.
  */
 export function onResponse(
-  caller: Caller,
+  caller: RpcClient,
   from: NodeId,
   response: ClientResponse,
   route: Route,
-): EndedCall | undefined {
-  const place = (response.session - caller.options.index) / route.callers;
-  const call = caller.calls.get(place);
+): CallResult | undefined {
+  const slot = (response.session - caller.options.index) / route.callers;
+  const call = caller.calls.get(slot);
   if (call === undefined || call.id !== response.id) {
     if (isSuccess(response)) caller.late++;
     return undefined;
   }
-  if (caller.layers !== undefined) return guarded.onResponse(caller, place, call, from, response, route);
+  if (caller.layers !== undefined) return guarded.onResponse(caller, slot, call, from, response, route);
   const { outcome, error, token } = response;
-  if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(place, token);
+  if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(slot, token);
   if (isSuccess(response)) caller.timely++;
-  if (outcome === "redirect") return onRedirect(caller, place, call, from, response, route);
-  if (outcome === "info") return giveUp(caller, place, call, error ?? "unknown", route);
+  if (outcome === "redirect") return onRedirect(caller, slot, call, from, response, route);
+  if (outcome === "info") return abandonCall(caller, slot, call, error ?? "unknown", route);
   if (outcome === "ok" || error === undefined) {
-    learn(caller, from);
+    setLeaderHint(caller, from);
     // Most stores deduplicate attempts, but a service does not, so a failed `cas` may have observed another of its own
     // attempts.
     if (
@@ -195,14 +212,14 @@ export function onResponse(
       call.attempts > 1 &&
       (response.spent !== undefined || response.executesRetries === true)
     )
-      return giveUp(caller, place, call, "unknown", route);
-    tellAnswered(call, response, route.ctx.monotonicTime());
+      return abandonCall(caller, slot, call, "unknown", route);
+    recordCallResponse(call, response, route.ctx.monotonicTime());
     const value = outcome === "ok" ? (response.value ?? call.value) : call.value;
-    return endCall(caller, place, call, outcome, value, undefined, route);
+    return endCall(caller, slot, call, outcome, value, undefined, route);
   }
   if (call.isReadOnly || call.attempts === 1)
-    return endCall(caller, place, call, "fail", call.value, error, route);
-  return call.node === from ? backOff(caller, place, call, route) : undefined;
+    return endCall(caller, slot, call, "fail", call.value, error, route);
+  return call.node === from ? backOff(caller, slot, call, route) : undefined;
 }
 
 /**
@@ -210,47 +227,47 @@ export function onResponse(
  * redirect loops.
  */
 function onRedirect(
-  caller: Caller,
-  place: number,
+  caller: RpcClient,
+  slot: number,
   call: Call,
   from: NodeId,
   { leader, token }: ClientResponse,
   route: Route,
-): EndedCall | undefined {
+): CallResult | undefined {
   if (call.node !== from) return undefined;
-  learn(caller, leader);
-  const isPointless = leader === from && token === undefined;
-  if (leader === undefined || isPointless || call.hops >= 2 || caller.options.target === "named")
-    return backOff(caller, place, call, route);
+  setLeaderHint(caller, leader);
+  const isSelfRedirect = leader === from && token === undefined;
+  if (leader === undefined || isSelfRedirect || call.hops >= 2 || caller.options.target === "named")
+    return backOff(caller, slot, call, route);
   call.hops++;
   call.node = leader;
-  attempt(caller, place, call, route, route.ctx.monotonicTime());
+  sendPlainAttempt(caller, slot, call, route, route.ctx.monotonicTime());
   return undefined;
 }
 
-/** Handles one of `CALLER_TIMERS`, whose key is the session slot. Returns the call's result if the timer ends it. */
+/** Handles one of `RPC_TIMERS`, whose key is the session slot. Returns the call's result if the timer ends it. */
 export function onCallTimer(
-  caller: Caller,
+  caller: RpcClient,
   name: string,
-  place: number,
+  slot: number,
   route: Route,
-): EndedCall | undefined {
-  const call = caller.calls.get(place);
+): CallResult | undefined {
+  const call = caller.calls.get(slot);
   if (call === undefined) return undefined;
-  if (caller.layers !== undefined) return guarded.onTimer(caller, name, place, call, route);
+  if (caller.layers !== undefined) return guarded.onTimer(caller, name, slot, call, route);
   const nowUs = route.ctx.monotonicTime();
-  const isLate = nowUs >= call.sinceUs + caller.options.deadlineUs;
+  const isPastDeadline = nowUs >= call.sinceUs + caller.options.deadlineUs;
   if (name === "backoff") {
-    if (isLate) return giveUp(caller, place, call, "no-leader", route);
+    if (isPastDeadline) return abandonCall(caller, slot, call, "no-leader", route);
     call.node = caller.hint ?? nextNode(caller, route, call);
   } else {
     forgetNode(caller, route, call.node);
-    caller.hasNeededRetry ||= !isLate;
-    if (!caller.options.retry || isLate) return giveUp(caller, place, call, "timed-out", route);
+    caller.hasNeededRetry ||= !isPastDeadline;
+    if (!caller.options.retry || isPastDeadline) return abandonCall(caller, slot, call, "timed-out", route);
     call.node = nextNode(caller, route, call);
     call.hops = 0;
   }
-  attempt(caller, place, call, route, nowUs);
+  sendPlainAttempt(caller, slot, call, route, nowUs);
   // Add the backoff only after the previous attempt has been saved. If that attempt gets a late response, this backoff
   // did not delay it.
   if (name === "backoff") call.pausedUs += nowUs - call.pausedSinceUs;
@@ -264,34 +281,34 @@ export function onCallTimer(
  * Returns the calls that end because retries are disabled. The request may have arrived before the disconnect, so the
  * outcome of a write is indeterminate.
  */
-export function onDisconnect(caller: Caller, node: NodeId, route: Route): readonly EndedCall[] {
+export function onDisconnect(caller: RpcClient, node: NodeId, route: Route): readonly CallResult[] {
   if (caller.layers !== undefined) return guarded.onDisconnect(caller, node, route);
   forgetNode(caller, route, node);
-  const ended: EndedCall[] = [];
-  for (const [place, call] of caller.calls) {
+  const ended: CallResult[] = [];
+  for (const [slot, call] of caller.calls) {
     // A call in backoff has no timeout timer and is not waiting for a response.
-    if (call.node !== node || !route.ctx.cancelTimer("timeout", place)) continue;
+    if (call.node !== node || !route.ctx.cancelTimer("timeout", slot)) continue;
     const next = nextNode(caller, route, call);
     caller.hasNeededRetry = true;
     if (!caller.options.retry) {
-      ended.push(giveUp(caller, place, call, "disconnected", route));
+      ended.push(abandonCall(caller, slot, call, "disconnected", route));
     } else if (next === node || call.hops + 1 >= route.replicas.length) {
-      backOff(caller, place, call, route);
+      backOff(caller, slot, call, route);
     } else {
       call.hops++;
       call.node = next;
-      attempt(caller, place, call, route, route.ctx.monotonicTime());
+      sendPlainAttempt(caller, slot, call, route, route.ctx.monotonicTime());
     }
   }
   return ended;
 }
 
 /** Returns the cooldowns of a caller's policy at `nowUs`. */
-export function cooldownsOf(caller: Caller, nowUs: number): Cooldown[] {
+export function cooldownsOf(caller: RpcClient, nowUs: number): Cooldown[] {
   return caller.layers === undefined ? [] : guarded.cooldowns(caller, nowUs);
 }
 
 /** Returns the countdowns of a caller's policy. */
-export function countdownsOf(caller: Caller): Countdown[] {
+export function countdownsOf(caller: RpcClient): Countdown[] {
   return caller.layers === undefined ? [] : guarded.countdowns(caller);
 }

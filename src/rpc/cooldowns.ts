@@ -1,9 +1,9 @@
 import type { Cooldown, Reaction } from "../runtime/index.ts";
-import type { Caller } from "./caller.ts";
-import { borrowedRequests, isWindowFull, type Limit, type LimitPolicy } from "./policy/limit.ts";
+import type { RpcClient } from "./caller.ts";
+import { borrowedRequests, isWindowFull, type RateLimitState, type RateLimitPolicy } from "./policy/limit.ts";
 
 /** Whether a caller's policy reacts to the outcomes of earlier calls. */
-export function isAdaptiveCaller({ options: { policy } }: Caller): boolean {
+export function isAdaptiveCaller({ options: { policy } }: RpcClient): boolean {
   return (
     (policy?.retryBudget ?? policy?.circuitBreaker ?? policy?.adaptiveThrottling ?? policy?.rateLimit) !==
     undefined
@@ -11,7 +11,7 @@ export function isAdaptiveCaller({ options: { policy } }: Caller): boolean {
 }
 
 /** Returns the reactions of a caller's circuit breaker and rate limit. */
-export function reactionsOf({ layers, options: { policy } }: Caller): Reaction[] {
+export function reactionsOf({ layers, options: { policy } }: RpcClient): Reaction[] {
   const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.rateLimit);
   if (layers?.breaker === undefined) return reactions;
   const outageUs = policy!.circuitBreaker!.openDurationUs[0]!;
@@ -27,7 +27,10 @@ export function reactionsOf({ layers, options: { policy } }: Caller): Reaction[]
 }
 
 /** Returns the reaction of rate limits that block their callers. */
-export function limitReactions(limits: Iterable<Limit>, policy: LimitPolicy | undefined): Reaction[] {
+export function limitReactions(
+  limits: Iterable<RateLimitState>,
+  policy: RateLimitPolicy | undefined,
+): Reaction[] {
   const all = Array.from(limits);
   if (policy === undefined || policy.blockDurationUs === 0 || all.length === 0) return [];
   const count = all.reduce((sum, { blocks }) => sum + blocks, 0);
@@ -35,7 +38,7 @@ export function limitReactions(limits: Iterable<Limit>, policy: LimitPolicy | un
 }
 
 /** Returns the start time of each call in flight, in microseconds. */
-export function outstandingOf({ calls }: Caller): number[] {
+export function outstandingOf({ calls }: RpcClient): number[] {
   return Array.from(calls.values(), ({ sinceUs }) => sinceUs);
 }
 
@@ -43,7 +46,7 @@ export function outstandingOf({ calls }: Caller): number[] {
  * Returns the name of a reserve that a caller has partly spent: a retry budget that is neither nearly full nor
  * exhausted.
  */
-export function spentReserveOf({ layers, options: { policy } }: Caller): string | undefined {
+export function spentReserveOf({ layers, options: { policy } }: RpcClient): string | undefined {
   if (layers === undefined || policy?.retryBudget === undefined) return undefined;
   const { maxTokens: maxTokens, retryCost, threshold } = policy.retryBudget;
   // In a steady state, the balance stays within a few retries of its upper or its lower bound.
@@ -53,7 +56,7 @@ export function spentReserveOf({ layers, options: { policy } }: Caller): string 
 }
 
 /** Returns the number of calls that a caller has sent in excess of the sustained rate of its rate limit. */
-export function callerBurst({ layers, options: { policy } }: Caller, nowUs: number): number {
+export function callerBurst({ layers, options: { policy } }: RpcClient, nowUs: number): number {
   return layers?.limit === undefined ? 0 : borrowedRequests(layers.limit, policy!.rateLimit!, nowUs);
 }
 
@@ -68,8 +71,8 @@ const MAX_BORROWED_REQUESTS = 10;
  * or may soon be.
  */
 export function limitCooldowns(
-  limits: Iterable<Limit>,
-  policy: LimitPolicy | undefined,
+  limits: Iterable<RateLimitState>,
+  policy: RateLimitPolicy | undefined,
   nowUs: number,
 ): Cooldown[] {
   if (policy === undefined) return [];

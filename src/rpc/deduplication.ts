@@ -26,7 +26,7 @@ interface Entry extends Pick<ClientRequest, "operationId" | "session" | "id"> {
 
 const FILE = "idempotency keys";
 /** Expired entries are released in batches of this size. */
-const BATCH = 1_024;
+const COMPACTION_BATCH = 1_024;
 
 /** Creates a window. After a restart, restores the keys from `durable` with their original expiration times. */
 export function createWindow(lifetimeUs: number, durable?: Durable): DeduplicationWindow {
@@ -56,7 +56,7 @@ export function findOriginal(
 }
 
 /** Adds the request's idempotency key. If `disk` is given, the key becomes durable with the next sync. */
-export function remember(
+export function addIdempotencyKey(
   window: DeduplicationWindow,
   { operationId, session, id }: ClientRequest,
   nowUs: number,
@@ -67,7 +67,7 @@ export function remember(
   pushTo(entries, entry);
   window.byOperation.set(operationId, entry);
   disk?.append(FILE, entry);
-  if (oldest < (entries.fold?.count ?? 0) + BATCH) return;
+  if (oldest < (entries.fold?.count ?? 0) + COMPACTION_BATCH) return;
   foldList(entries, oldest, null);
   disk?.fold(FILE, oldest, null);
 }

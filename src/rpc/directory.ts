@@ -1,5 +1,5 @@
-import type { Context, Message, MessageLook, NodeId } from "../runtime/index.ts";
-import type { Caller } from "./caller.ts";
+import type { Context, Message, MessageStyle, NodeId } from "../runtime/index.ts";
+import type { RpcClient } from "./caller.ts";
 
 /** A request to be notified of the node to call, both now and whenever it changes. */
 export interface Subscribe extends Message {
@@ -7,14 +7,14 @@ export interface Subscribe extends Message {
 }
 
 /** An announcement of the node to call. Sent in response to `Subscribe` and on every change. */
-export interface Named extends Message {
+export interface DiscoveryUpdate extends Message {
   readonly kind: "Named";
   readonly node: NodeId;
   /** The configuration number. The announcement with the highest number wins. */
   readonly configuration: number;
 }
 
-export const DIRECTORY_MESSAGES: Readonly<Record<"Subscribe" | "Named", MessageLook>> = {
+export const DISCOVERY_MESSAGES: Readonly<Record<"Subscribe" | "Named", MessageStyle>> = {
   Subscribe: { family: "other" },
   Named: { family: "other", reply: true },
 };
@@ -22,14 +22,14 @@ export const DIRECTORY_MESSAGES: Readonly<Record<"Subscribe" | "Named", MessageL
 /**
  * The subscription renewal interval, in microseconds. Renewal covers restarts of a discovery node and lost messages.
  */
-export const RENEW_US = 10_000_000;
+export const RESUBSCRIBE_INTERVAL_US = 10_000_000;
 
 export function subscribe(directory: readonly NodeId[], ctx: Context): void {
   for (const node of directory) ctx.send<Subscribe>(node, { kind: "Subscribe" });
 }
 
 /** Directs new calls to the announced node. Calls in flight switch to it on their next attempt. */
-export function onNamed(caller: Caller, { node, configuration }: Named): void {
+export function onDiscoveryUpdate(caller: RpcClient, { node, configuration }: DiscoveryUpdate): void {
   if (configuration < (caller.configuration ?? 0)) return;
   caller.configuration = configuration;
   caller.hint = node;

@@ -1,23 +1,23 @@
 import type { ClientReply, Context, NodeId, Operation, PendingUpdate } from "../runtime/index.ts";
-import type { EndedCall, Origin } from "./call.ts";
+import type { CallResult, RequestContext } from "./call.ts";
 import {
   beginCall,
-  createCaller,
+  createRpcClient,
   onCallTimer,
   onDisconnect,
   onResponse,
   type CallContext,
-  type Caller,
+  type RpcClient,
   type Route,
 } from "./caller.ts";
 import type { CallPolicy } from "./policy/call-policy.ts";
-import { callsBefore, firstSession, MOST_SYSTEMS, SESSION_STEP } from "./sessions.ts";
+import { initialCallId, firstSession, MAX_DOWNSTREAM_SYSTEMS, SESSION_STEP } from "./sessions.ts";
 
 /** The configuration of a downstream system that a node calls. */
-export interface Called {
+export interface DownstreamConfig {
   /** The system's key under `services`. */
   readonly to: string;
-  /** The index among the node's downstream systems, in [0, `MOST_SYSTEMS`). */
+  /** The index among the node's downstream systems, in [0, `MAX_DOWNSTREAM_SYSTEMS`). */
   readonly index: number;
   readonly policy?: CallPolicy | undefined;
 }
@@ -25,13 +25,13 @@ export interface Called {
 /** A downstream system and the node's calls to it. */
 export interface Downstream {
   readonly to: string;
-  readonly caller: Caller;
+  readonly caller: RpcClient;
   /** Maps the session slot of each call to the handle of its upstream request. */
   readonly madeFor: number[];
 }
 
 export function createDownstream(
-  { to, index, policy: own }: Called,
+  { to, index, policy: own }: DownstreamConfig,
   common: CallPolicy | undefined,
   ctx: Context,
 ): Downstream {
@@ -46,69 +46,82 @@ export function createDownstream(
     retry: true,
     ...(policy === undefined ? {} : { policy, canCancel: ctx.cancels(to) }),
   };
-  const caller = createCaller(options, ctx.resolve(to), ctx.monotonicTime());
-  caller.begun = callsBefore(ctx.monotonicTime());
+  const caller = createRpcClient(options, ctx.resolve(to), ctx.monotonicTime());
+  caller.begun = initialCallId(ctx.monotonicTime());
   return { to, caller, madeFor: [] };
 }
 
 /** Calls a downstream system on behalf of an upstream request, passing on the request's context if it has one. */
-export function callFor(
-  all: readonly Downstream[],
-  { index }: Pick<Called, "index">,
+export function callDownstream(
+  downstreams: readonly Downstream[],
+  { index }: Pick<DownstreamConfig, "index">,
   place: number,
   operation: Operation,
-  origin: Origin | undefined,
+  origin: RequestContext | undefined,
   ctx: Context,
 ): void {
-  const { caller, madeFor } = all[index]!;
+  const { caller, madeFor } = downstreams[index]!;
   const isReadOnly = operation.f === "read";
-  const manner = { isReadOnly, isDrawn: false, node: ctx.random(), jitter: ctx.random(), origin };
-  const session = beginCall(caller, operation, manner, routeTo(all, index, ctx));
-  madeFor[placeOf(caller, session)] = place;
+  const callOptions = { isReadOnly, isDrawn: false, node: ctx.random(), jitter: ctx.random(), origin };
+  const session = beginCall(caller, operation, callOptions, routeTo(downstreams, index, ctx));
+  madeFor[slotOf(caller, session)] = place;
 }
 
 /** Handles a downstream response. Returns undefined if it does not end a call. */
-export function onDownstreamAnswer(
-  all: readonly Downstream[],
+export function onDownstreamResponse(
+  downstreams: readonly Downstream[],
   from: NodeId,
   reply: ClientReply,
   ctx: Context,
-): Answered | undefined {
-  const index = (-1 - reply.session) % MOST_SYSTEMS;
-  const one = all[index];
-  return one === undefined
+): DownstreamResult | undefined {
+  const index = (-1 - reply.session) % MAX_DOWNSTREAM_SYSTEMS;
+  const downstream = downstreams[index];
+  return downstream === undefined
     ? undefined
-    : answered(one, onResponse(one.caller, from, reply, routeTo(all, index, ctx)));
+    : toDownstreamResult(
+        downstream,
+        onResponse(downstream.caller, from, reply, routeTo(downstreams, index, ctx)),
+      );
 }
 
 /** Handles a timer of a downstream call. The timer's `key` encodes both the system and the session slot. */
 export function onDownstreamTimer(
-  all: readonly Downstream[],
+  downstreams: readonly Downstream[],
   name: string,
   key: number,
   ctx: Context,
-): Answered | undefined {
-  const index = key % all.length;
-  const one = all[index]!;
-  return answered(one, onCallTimer(one.caller, name, (key - index) / all.length, routeTo(all, index, ctx)));
+): DownstreamResult | undefined {
+  const index = key % downstreams.length;
+  const downstream = downstreams[index]!;
+  return toDownstreamResult(
+    downstream,
+    onCallTimer(
+      downstream.caller,
+      name,
+      (key - index) / downstreams.length,
+      routeTo(downstreams, index, ctx),
+    ),
+  );
 }
 
 /** Handles a lost connection to a node and returns the calls that end as a result. */
 export function onDownstreamDisconnect(
-  all: readonly Downstream[],
+  downstreams: readonly Downstream[],
   node: NodeId,
   ctx: Context,
-): readonly Answered[] {
-  return all.flatMap((one, index) => {
-    const route = routeTo(all, index, ctx);
+): readonly DownstreamResult[] {
+  return downstreams.flatMap((downstream, index) => {
+    const route = routeTo(downstreams, index, ctx);
     if (!route.replicas.includes(node)) return [];
-    return onDisconnect(one.caller, node, route).map((ended) => answered(one, ended)!);
+    return onDisconnect(downstream.caller, node, route).map((ended) =>
+      toDownstreamResult(downstream, ended)!,
+    );
   });
 }
 
 /** Returns the operation of each call in flight, which may still be retried. */
-export function callsInProgress(all: readonly Downstream[]): PendingUpdate[] {
-  return all.flatMap(({ to, caller }) =>
+export function callsInProgress(downstreams: readonly Downstream[]): PendingUpdate[] {
+  return downstreams.flatMap(({ to, caller }) =>
     Array.from(caller.calls.values(), ({ f, key, value, operationId }) => ({
       f,
       key,
@@ -120,16 +133,19 @@ export function callsInProgress(all: readonly Downstream[]): PendingUpdate[] {
 }
 
 /** A finished call and the handle of its upstream request. */
-export interface Answered {
+export interface DownstreamResult {
   readonly place: number;
-  readonly call: EndedCall;
+  readonly call: CallResult;
 }
 
-function answered({ caller, madeFor }: Downstream, ended: EndedCall | undefined): Answered | undefined {
-  return ended === undefined ? undefined : { place: madeFor[placeOf(caller, ended.session)]!, call: ended };
+function toDownstreamResult(
+  { caller, madeFor }: Downstream,
+  ended: CallResult | undefined,
+): DownstreamResult | undefined {
+  return ended === undefined ? undefined : { place: madeFor[slotOf(caller, ended.session)]!, call: ended };
 }
 
-function placeOf({ options }: Caller, session: number): number {
+function slotOf({ options }: RpcClient, session: number): number {
   return (session - options.index) / SESSION_STEP;
 }
 
@@ -140,24 +156,24 @@ function placeOf({ options }: Caller, session: number): number {
 const routes: (readonly Route[] | undefined)[] = [];
 const contexts: (Context | undefined)[] = [];
 
-function routeTo(all: readonly Downstream[], index: number, ctx: Context): Route {
+function routeTo(downstreams: readonly Downstream[], index: number, ctx: Context): Route {
   if (contexts[ctx.self] !== ctx) {
     contexts[ctx.self] = ctx;
-    routes[ctx.self] = createRoutes(all, ctx);
+    routes[ctx.self] = createRoutes(downstreams, ctx);
   }
   return routes[ctx.self]![index]!;
 }
 
-function createRoutes(all: readonly Downstream[], ctx: Context): readonly Route[] {
-  return all.map(({ to }, place) => ({
-    ctx: new CallsContext(ctx, all.length, place),
+function createRoutes(downstreams: readonly Downstream[], ctx: Context): readonly Route[] {
+  return downstreams.map(({ to }, place) => ({
+    ctx: new ScopedCallContext(ctx, downstreams.length, place),
     replicas: ctx.resolve(to),
     callers: SESSION_STEP,
   }));
 }
 
 /** A context that gives each of a node's callers its own timer keys. */
-class CallsContext implements CallContext {
+class ScopedCallContext implements CallContext {
   readonly #ctx: Context;
   readonly #callers: number;
   readonly #index: number;

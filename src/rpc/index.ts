@@ -1,5 +1,5 @@
 export { isSuccess } from "./attempt.ts";
-export { RESENT, type EndedCall, type Manner, type Origin } from "./call.ts";
+export { RETRY_CONTEXT, type CallResult, type CallOptions, type RequestContext } from "./call.ts";
 export * from "./caller.ts";
 export {
   callerBurst,
@@ -10,18 +10,18 @@ export {
   spentReserveOf,
   outstandingOf,
 } from "./cooldowns.ts";
-export { createWindow, findOriginal, remember, type DeduplicationWindow } from "./deduplication.ts";
+export { createWindow, findOriginal, addIdempotencyKey, type DeduplicationWindow } from "./deduplication.ts";
 export {
-  callFor,
+  callDownstream,
   callsInProgress,
   createDownstream,
-  onDownstreamAnswer,
+  onDownstreamResponse,
   onDownstreamDisconnect,
   onDownstreamTimer,
-  type Answered,
+  type DownstreamResult,
   type Downstream,
 } from "./downstream.ts";
-export { callsBefore, isSessionOf, MOST_SYSTEMS, placeOf, sessionAt } from "./sessions.ts";
+export { initialCallId, isSessionOf, MAX_DOWNSTREAM_SYSTEMS, sessionSlot, sessionAt } from "./sessions.ts";
 export { recordArrival, saturationOf } from "./saturation.ts";
 export { createRequest } from "./request.ts";
 export * from "./time-parts.ts";
@@ -29,9 +29,9 @@ export type { Target } from "./target.ts";
 export * from "./directory.ts";
 export { callPolicy, guarded, loadPolicies } from "./policies.ts";
 export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
-export { borrowedRequests, createLimit, passLimit, retryAfterUs, type Limit } from "./policy/limit.ts";
+export { borrowedRequests, createRateLimitState, rateLimitAllows, retryAfterUs, type RateLimitState } from "./policy/limit.ts";
 export { rateLimit, type RateLimit } from "./policy/limit-fields.ts";
-export { drawFor } from "./policy/draw.ts";
-export { retryWaitUs } from "./policy/retry.ts";
+export { callRandom } from "./policy/draw.ts";
+export { retryBackoffUs } from "./policy/retry.ts";
 export { PRESETS as policyPresets } from "./policy/presets.ts";
 export { findPreset, override, type Versioned } from "./preset.ts";

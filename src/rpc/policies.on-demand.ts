@@ -8,11 +8,11 @@ export let guarded: typeof whole.guarded;
 
 export const callPolicy = z
   .unknown()
-  .transform((written, context) => {
-    const read = policies?.callPolicy.safeParse(written);
-    if (read?.success === true) return read.data;
+  .transform((input, context) => {
+    const parsed = policies?.callPolicy.safeParse(input);
+    if (parsed?.success === true) return parsed.data;
     // The placeholder issue is never displayed, because it occurs only before `loadPolicies` has run.
-    context.issues.push(...((read?.error.issues ?? [{ code: "custom", path: [] }]) as never[]));
+    context.issues.push(...((parsed?.error.issues ?? [{ code: "custom", path: [] }]) as never[]));
     return z.NEVER;
   })
   // Used for the scenario's JSON Schema, which is generated after all modules have loaded.

@@ -7,7 +7,7 @@ import {
   onGuardedTimer,
 } from "./policy/guarded-caller.ts";
 import { layerCooldowns, layerCountdowns } from "./policy/layer-cooldowns.ts";
-import { createLayers } from "./policy/layers.ts";
+import { createPolicyState } from "./policy/layers.ts";
 import { untriggeredLayers } from "./policy/untriggered-layers.ts";
 
 /** The entry point for call policies. The web app's engine replaces this module with `policies.on-demand.ts`. */
@@ -15,7 +15,7 @@ export { callPolicy } from "./policy/schema.ts";
 
 /** The functions that handle calls when a caller has a policy. */
 export const guarded = {
-  createLayers,
+  createLayers: createPolicyState,
   begin: beginGuarded,
   changePolicy,
   onResponse: onGuardedResponse,

@@ -30,15 +30,15 @@ export function findPreset<P extends Versioned>(
 }
 
 /** Merges two sets of settings, with the second taking precedence. Nested objects are merged one level deep. */
-export function override<T extends object>(under: T, over: T): T {
-  const joined = { ...under } as Record<string, unknown>;
-  for (const [key, value] of Object.entries(over)) {
-    const before = joined[key];
-    joined[key] = isGroup(before) && isGroup(value) ? { ...before, ...value } : value;
+export function override<T extends object>(base: T, overrides: T): T {
+  const merged = { ...base } as Record<string, unknown>;
+  for (const [key, value] of Object.entries(overrides)) {
+    const before = merged[key];
+    merged[key] = isPlainObject(before) && isPlainObject(value) ? { ...before, ...value } : value;
   }
-  return joined as T;
+  return merged as T;
 }
 
-function isGroup(value: unknown): value is Record<string, unknown> {
+function isPlainObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

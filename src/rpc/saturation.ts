@@ -1,5 +1,5 @@
 import type { Saturation } from "../runtime/index.ts";
-import type { Caller } from "./caller.ts";
+import type { RpcClient } from "./caller.ts";
 
 /** Random arrivals rarely form a queue this long: in M/M/1, 10% of arrivals see one at a utilization of 81%. */
 const LONG_QUEUE = 10;
@@ -11,6 +11,6 @@ export function recordArrival(saturation: Saturation, waiting: number): void {
 }
 
 /** Returns the saturation of a caller's bulkhead, or undefined if the caller has no policy. */
-export function saturationOf({ layers }: Caller): Saturation | undefined {
+export function saturationOf({ layers }: RpcClient): Saturation | undefined {
   return layers && { ...layers.saturation, heldBack: layers.saturation.heldBack + layers.counts.bulkhead };
 }

@@ -6,7 +6,7 @@ import type { NodeId } from "../runtime/index.ts";
  * Services call other systems through sessions, as clients do. Their session ids count down from -1 to avoid those of
  * clients. There is one for each combination of node, downstream system and concurrent call.
  */
-export const MOST_SYSTEMS = 16;
+export const MAX_DOWNSTREAM_SYSTEMS = 16;
 
 /** The difference between the session ids of consecutive call slots. */
 export const SESSION_STEP = -65_536;
@@ -15,25 +15,25 @@ export const SESSION_STEP = -65_536;
  * Returns the initial value of a node's call counter. A store remembers call ids across the node's restarts and drops
  * any that are not higher. The current time is high enough, because each call takes more than a microsecond.
  */
-export function callsBefore(nowUs: number): number {
+export function initialCallId(nowUs: number): number {
   return Math.max(0, nowUs);
 }
 
 /** Returns the session id of slot 0 for a node's calls to its `index`-th system. */
 export function firstSession(node: NodeId, index: number): number {
-  return -1 - (node * MOST_SYSTEMS + index);
+  return -1 - (node * MAX_DOWNSTREAM_SYSTEMS + index);
 }
 
-export function sessionAt(node: NodeId, index: number, place: number): number {
-  return firstSession(node, index) + place * SESSION_STEP;
+export function sessionAt(node: NodeId, index: number, slot: number): number {
+  return firstSession(node, index) + slot * SESSION_STEP;
 }
 
 /** Returns the slot of a session that belongs to a node's `index`-th system. */
-export function placeOf(session: number, node: NodeId, index: number): number {
+export function sessionSlot(session: number, node: NodeId, index: number): number {
   return (session - firstSession(node, index)) / SESSION_STEP;
 }
 
 /** Whether a session belongs to the calls that a node makes to other systems. */
 export function isSessionOf(node: NodeId, session: number): boolean {
-  return session < 0 && Math.floor(((-1 - session) % SESSION_STEP) / MOST_SYSTEMS) === node;
+  return session < 0 && Math.floor(((-1 - session) % SESSION_STEP) / MAX_DOWNSTREAM_SYSTEMS) === node;
 }

@@ -1,6 +1,6 @@
 import type { NodeId } from "../runtime/index.ts";
 import type { Call } from "./call.ts";
-import type { Caller, Route } from "./caller.ts";
+import type { RpcClient, Route } from "./caller.ts";
 
 /**
  * The strategy for choosing the first node of a call.
@@ -14,13 +14,18 @@ import type { Caller, Route } from "./caller.ts";
 export type Target = "leader-hint" | "random" | "sticky" | "named" | NodeId;
 
 /** Returns the node for the first attempt. `random`, in [0, 1), selects one if the target does not determine it. */
-export function firstNode(caller: Caller, { replicas }: Route, isReadOnly: boolean, random: number): NodeId {
+export function firstNode(
+  caller: RpcClient,
+  { replicas }: Route,
+  isReadOnly: boolean,
+  random: number,
+): NodeId {
   const target = targetOf(caller, isReadOnly);
   if (typeof target === "number") return target;
   if (target === "sticky") return replicas[caller.home]!;
   if (target === "named") return caller.hint ?? replicas[0]!;
-  const any = replicas[Math.floor(random * replicas.length)]!;
-  return target === "random" ? any : (caller.hint ?? any);
+  const randomReplica = replicas[Math.floor(random * replicas.length)]!;
+  return target === "random" ? randomReplica : (caller.hint ?? randomReplica);
 }
 
 /**
@@ -28,7 +33,7 @@ export function firstNode(caller: Caller, { replicas }: Route, isReadOnly: boole
  * in [0, 1). Skips replicas in `excluded` unless there are no others.
  */
 export function nextNode(
-  caller: Caller,
+  caller: RpcClient,
   { replicas }: Route,
   { node, isReadOnly }: Call,
   random = 0,
@@ -49,16 +54,16 @@ export function nextNode(
 }
 
 /** Updates the leader hint. With target `named`, only discovery can change it. */
-export function learn(caller: Caller, node: NodeId | undefined): void {
+export function setLeaderHint(caller: RpcClient, node: NodeId | undefined): void {
   if (caller.options.target !== "named") caller.hint = node;
 }
 
 /** Stops using an unresponsive node as the leader hint or the home replica. */
-export function forgetNode(caller: Caller, { replicas }: Route, node: NodeId): void {
-  if (caller.hint === node) learn(caller, undefined);
+export function forgetNode(caller: RpcClient, { replicas }: Route, node: NodeId): void {
+  if (caller.hint === node) setLeaderHint(caller, undefined);
   if (replicas[caller.home] === node) caller.home = (caller.home + 1) % replicas.length;
 }
 
-function targetOf({ options: { target, reads } }: Caller, isReadOnly: boolean): Target {
+function targetOf({ options: { target, reads } }: RpcClient, isReadOnly: boolean): Target {
   return isReadOnly ? (reads ?? target) : target;
 }

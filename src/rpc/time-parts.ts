@@ -5,7 +5,7 @@ import type { Call } from "./call.ts";
  * The index of each component in a latency breakdown. The components are sequential and add up to the total latency. Of
  * parallel calls, only the one on the critical path counts.
  */
-export const TIME_PART = {
+export const LATENCY_COMPONENT = {
   queue: 0,
   service: 1,
   network: 2,
@@ -16,42 +16,42 @@ export const TIME_PART = {
 } as const;
 
 /** The latency by component, in microseconds. */
-export type TimeParts = number[];
+export type LatencyBreakdown = number[];
 
-export function createTimeParts(queueUs = 0): TimeParts {
+export function createLatencyBreakdown(queueUs = 0): LatencyBreakdown {
   return [queueUs, 0, 0, 0, 0, 0, 0];
 }
 
 /** Adds the latency of a call that completed at `nowUs`. */
-export function addCall(
-  sum: TimeParts,
+export function addCallLatency(
+  sum: LatencyBreakdown,
   { sinceUs, sentUs, pausedUs, pooledUs, timing }: Call,
   nowUs: number,
 ): void {
-  sum[TIME_PART.backoff]! += pausedUs;
-  sum[TIME_PART["pool-wait"]]! += pooledUs;
-  sum[TIME_PART.retry]! += sentUs - sinceUs - pausedUs - pooledUs;
-  addAnswer(sum, nowUs - sentUs, timing);
+  sum[LATENCY_COMPONENT.backoff]! += pausedUs;
+  sum[LATENCY_COMPONENT["pool-wait"]]! += pooledUs;
+  sum[LATENCY_COMPONENT.retry]! += sentUs - sinceUs - pausedUs - pooledUs;
+  addRoundTrip(sum, nowUs - sentUs, timing);
 }
 
 /**
  * Adds the round-trip time of one request. A service reports its own breakdown, and the remainder is network time. A
  * store does not, so its time includes the network.
  */
-export function addAnswer(sum: TimeParts, tookUs: number, timing: Call["timing"]): void {
+export function addRoundTrip(sum: LatencyBreakdown, roundTripUs: number, timing: Call["timing"]): void {
   const { spent, queuedUs = 0, cpuUs = 0 } = timing ?? {};
-  sum[TIME_PART.queue]! += queuedUs;
-  sum[TIME_PART.service]! += cpuUs;
-  let wayUs = tookUs - queuedUs - cpuUs;
+  sum[LATENCY_COMPONENT.queue]! += queuedUs;
+  sum[LATENCY_COMPONENT.service]! += cpuUs;
+  let remainderUs = roundTripUs - queuedUs - cpuUs;
   if (spent === undefined) {
-    sum[TIME_PART.store]! += wayUs;
+    sum[LATENCY_COMPONENT.store]! += remainderUs;
     return;
   }
   for (let part = 0; part < spent.length; part++) {
     sum[part]! += spent[part]!;
-    wayUs -= spent[part]!;
+    remainderUs -= spent[part]!;
   }
-  sum[TIME_PART.network]! += wayUs;
+  sum[LATENCY_COMPONENT.network]! += remainderUs;
 }
 
 /**
@@ -64,7 +64,7 @@ export function withReceiverTime(
 ): readonly number[] {
   if (queuedUs === undefined) return time;
   const sum = time.slice();
-  sum[TIME_PART.queue]! += queuedUs;
-  sum[TIME_PART.service]! += cpuUs;
+  sum[LATENCY_COMPONENT.queue]! += queuedUs;
+  sum[LATENCY_COMPONENT.service]! += cpuUs;
   return sum;
 }

@@ -13,23 +13,23 @@ import { readClock } from "./node/clock.ts";
 import { ConnectionTable, type ConnectionsCheckpoint } from "./network/connection-table.ts";
 import { sendConnected } from "./network/connections.ts";
 import type { DiskSpec } from "./node/disk.ts";
-import { next } from "./dispatch.ts";
+import { dispatchNextEvent } from "./dispatch.ts";
 import { markCopy } from "./network/duplicates.ts";
 import { EventKind } from "./event-kind.ts";
 import type { PlannedFault } from "./faults/fault.ts";
 import { FAULT_SEQUENCES, planFaults, replanFaults, scheduleFault } from "./faults/fault-schedule.ts";
 import { Groups } from "./groups.ts";
-import type { TrackedLevel } from "./recording/gauges.ts";
+import type { TrackedGauge } from "./recording/gauges.ts";
 import { restart } from "./node/lifecycle.ts";
 import { Monitors, type Violation } from "./monitors.ts";
 import { hasConnections, Network, type NetworkCheckpoint, type NetworkSpec } from "./network/network.ts";
 import { loadNode, Node, saveNode, type NodeSpec, type NodeState } from "./node/node.ts";
 import type { NodeContext } from "./program/node-context.ts";
 import type { Message, NodeId } from "./program/program.ts";
-import { Recorder, type Note, type Recorded, type RecordedEntry } from "./recording/recorder.ts";
+import { Recorder, type Note, type RecorderCheckpoint, type RecordedEntry } from "./recording/recorder.ts";
 import type { Observer, Recording } from "./recording/recording.ts";
 import { countOffered, Samples, type Sampling, type SavedSamples } from "./recording/samples.ts";
-import { Standstill, type SavedStandstill } from "./livelock-detector.ts";
+import { LivelockDetector, type LivelockCheckpoint } from "./livelock-detector.ts";
 import { TagTable } from "./tag-table.ts";
 import { registerAll } from "./node/timers.ts";
 
@@ -51,7 +51,7 @@ export interface ClusterSpec {
   /** Sampling options. They affect neither the run nor its fingerprint. */
   readonly sampling?: Sampling | undefined;
   /** Applies only if all measures are sampled. Does not affect the run. */
-  readonly trackedLevels?: readonly TrackedLevel[];
+  readonly trackedLevels?: readonly TrackedGauge[];
 }
 
 /**
@@ -66,10 +66,10 @@ export interface Checkpoint {
   readonly network: NetworkCheckpoint;
   readonly connections?: ConnectionsCheckpoint | undefined;
   readonly monitors: ReturnType<Monitors["checkpoint"]>;
-  readonly recorded: Recorded;
+  readonly recorded: RecorderCheckpoint;
   readonly conditionCount: number;
   readonly samples: SavedSamples;
-  readonly standstill: SavedStandstill;
+  readonly standstill: LivelockCheckpoint;
 }
 
 /**
@@ -106,24 +106,24 @@ export class Cluster {
    */
   readonly #names = (id: NodeId): string => this.nodes[id]?.name ?? "nobody";
   #byName: ReadonlyMap<string, Node> | undefined;
-  readonly #standstill = new Standstill();
+  readonly #livelockDetector = new LivelockDetector();
 
   /** @param template - The cluster of another run, which differs at most in its fault schedule. */
-  private constructor(spec: ClusterSpec, kernel: Kernel, recording?: Recording, like?: Cluster) {
-    const drawing = like?.kernel.streams === kernel.streams ? like : undefined;
+  private constructor(spec: ClusterSpec, kernel: Kernel, recording?: Recording, template?: Cluster) {
+    const streamSource = template?.kernel.streams === kernel.streams ? template : undefined;
     this.spec = spec;
     this.kernel = kernel;
     this.connections = hasConnections(spec.network) ? new ConnectionTable() : undefined;
-    this.tags = like?.tags ?? new TagTable(spec.nodes, this.connections !== undefined);
+    this.tags = template?.tags ?? new TagTable(spec.nodes, this.connections !== undefined);
     this.recorder = new Recorder(kernel, recording);
     this.arrivals = this.recorder.arrivals;
     this.observer = this.recorder.observer;
-    this.#groups = like === undefined ? new Groups(spec.nodes) : like.#groups;
-    this.nodes = this.#createNodes(drawing);
+    this.#groups = template === undefined ? new Groups(spec.nodes) : template.#groups;
+    this.nodes = this.#createNodes(streamSource);
     this.contexts = this.nodes.map(({ context }) => context);
     this.samples = new Samples(this.nodes, spec.sampling, spec.trackedLevels);
-    this.network = drawing?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));
-    this.monitors = new Monitors(spec, this.#names, like?.monitors);
+    this.network = streamSource?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));
+    this.monitors = new Monitors(spec, this.#names, template?.monitors);
     this.isWatched = this.monitors.count > 0;
   }
 
@@ -131,10 +131,10 @@ export class Cluster {
    * Creates the nodes. `streamSource` is the cluster of an earlier run whose random streams this run has taken over. No
    * closure that outlives the constructor may capture it, or each run would retain the previous one.
    */
-  #createNodes(drawing: Cluster | undefined): Node[] {
+  #createNodes(streamSource: Cluster | undefined): Node[] {
     const { streams } = this.kernel;
     return this.spec.nodes.map((spec, id) => {
-      const before = drawing?.nodes[id];
+      const before = streamSource?.nodes[id];
       const stream = before?.stream ?? streams.get(`${spec.program.stream ?? "timer"}:${spec.name}`);
       return new Node(this, id, spec, stream, this.#groups, before?.diskStream);
     });
@@ -147,13 +147,13 @@ export class Cluster {
     level: TraceLevel,
     { used, recording }: { readonly used?: Cluster; readonly recording?: Recording } = {},
   ): Cluster {
-    const like = used !== undefined && isAlike(used.spec, spec) ? used : undefined;
-    like?.network.reset();
+    const template = used !== undefined && isAlike(used.spec, spec) ? used : undefined;
+    template?.network.reset();
     const kernel = Kernel.create(seed, level, FAULT_SEQUENCES, {
       used: used?.kernel,
-      isAlike: like !== undefined,
+      isAlike: template !== undefined,
     });
-    const cluster = new Cluster(spec, kernel, recording, like);
+    const cluster = new Cluster(spec, kernel, recording, template);
     planFaults(cluster, -1);
     for (const node of cluster.nodes) {
       cluster.kernel.queue.scheduleRanked(0, node.id - FAULT_SEQUENCES, {
@@ -190,7 +190,7 @@ export class Cluster {
     cluster.recorder.restore(checkpoint.recorded);
     cluster.conditionCount = checkpoint.conditionCount;
     cluster.samples.restore(checkpoint.samples);
-    cluster.#standstill.restore(checkpoint.standstill, checkpoint.events);
+    cluster.#livelockDetector.restore(checkpoint.standstill, checkpoint.events);
     registerAll(cluster);
     replanFaults(cluster, checkpoint.timeUs);
     return cluster;
@@ -207,8 +207,8 @@ export class Cluster {
   }
 
   /** The number of events at the current virtual time. Updated only periodically. */
-  get eventsAtOnce(): number {
-    return this.#standstill.atOnce;
+  get eventsAtCurrentTime(): number {
+    return this.#livelockDetector.atOnce;
   }
 
   get history(): AppendList<RecordedEntry> {
@@ -236,9 +236,10 @@ export class Cluster {
     const limitUs = Math.min(untilUs, this.spec.untilUs);
     const { kernel, samples } = this;
     while (kernel.events < maxEvents) {
-      if (next(this, Math.min(limitUs, samples.horizonUs))) {
+      if (dispatchNextEvent(this, Math.min(limitUs, samples.horizonUs))) {
         samples.levels?.afterEvent(this.nowUs);
-        if (kernel.events >= this.#standstill.nextLook) this.#standstill.look(kernel.events, this.nowUs);
+        if (kernel.events >= this.#livelockDetector.nextLook)
+          this.#livelockDetector.checkProgress(kernel.events, this.nowUs);
         continue;
       }
       if (samples.needsOffGrid && samples.horizonUs < limitUs) {
@@ -260,9 +261,9 @@ export class Cluster {
   }
 
   /** Schedules a future fault as if it had been at the given index of the fault schedule from the start. */
-  addFault(planned: PlannedFault, place: number): void {
+  addFault(planned: PlannedFault, planIndex: number): void {
     assert(planned.atUs > this.nowUs, "a fault is planned before it begins");
-    scheduleFault(this, planned, place);
+    scheduleFault(this, planned, planIndex);
   }
 
   checkpoint(): Checkpoint {
@@ -277,7 +278,7 @@ export class Cluster {
       recorded: this.recorder.checkpoint(),
       conditionCount: this.conditionCount,
       samples: this.samples.checkpoint(),
-      standstill: this.#standstill.checkpoint(),
+      standstill: this.#livelockDetector.checkpoint(),
     };
   }
 
@@ -326,14 +327,14 @@ export class Cluster {
   }
 
   /** Checks a replica's state against its group's invariants after an event. */
-  watch(node: Node): void {
+  checkInvariants(node: Node): void {
     if (node.isReplica && this.isWatched) this.monitors.check(node, this.kernel);
   }
 
   send(from: NodeId, to: NodeId, message: Message): void {
     const { kind } = message;
     const tag = this.tags.ofMessage(kind);
-    if (tag === 0 || this.nodes[to] === undefined) throw this.#badSend(from, to, message);
+    if (tag === 0 || this.nodes[to] === undefined) throw this.#invalidSendError(from, to, message);
     countOffered(this.nodes[to], message);
     const { program } = this.nodes[from]!;
     const sizeBytes = program.sizeBytes === undefined ? 100 : program.sizeBytes(message);
@@ -361,7 +362,7 @@ export class Cluster {
     this.observer?.onSend(queue.nowUs, from, to);
   }
 
-  #badSend(from: NodeId, to: NodeId, message: Message): Error {
+  #invalidSendError(from: NodeId, to: NodeId, message: Message): Error {
     const program = this.nodes[from]!.program.name;
     const what =
       this.nodes[to] === undefined

@@ -1,13 +1,13 @@
 import type { Cluster } from "./cluster.ts";
-import { numberIn } from "./network/connection-table.ts";
+import { connectionIdOf } from "./network/connection-table.ts";
 import { answer, hearOfDisconnect, receivePacket } from "./network/connections.ts";
 import { eventCpuUs } from "./node/cpu-queue.ts";
 import { completeSync, format } from "./node/disk.ts";
 import { ARRIVED, EventKind, kindOf, PROCESSED } from "./event-kind.ts";
 import { applyFault } from "./faults/fault-effects.ts";
 import type { FaultPayload } from "./faults/fault-schedule.ts";
-import { answerHeartbeat, isHeartbeat } from "./program/heartbeat.ts";
-import { recordFate } from "./network/message-outcome.ts";
+import { respondToHeartbeat, isHeartbeat } from "./program/heartbeat.ts";
+import { recordMessageOutcome } from "./network/message-outcome.ts";
 import { DropReason } from "./network/network.ts";
 import type { Node } from "./node/node.ts";
 import type { Message, NodeId } from "./program/program.ts";
@@ -27,7 +27,7 @@ import { markUsed } from "./faults/unused-faults.ts";
  * Pops and handles one event that is due by `untilUs`. Returns false if there is none. An event that is deferred counts
  * as handled.
  */
-export function next(cluster: Cluster, untilUs: number): boolean {
+export function dispatchNextEvent(cluster: Cluster, untilUs: number): boolean {
   const queue = cluster.kernel.queue;
   const slot = queue.pop(untilUs);
   if (slot < 0) return false;
@@ -56,9 +56,9 @@ export function next(cluster: Cluster, untilUs: number): boolean {
     cluster.network.conditions.length === 0 &&
     !isHeartbeat(payload as Message)
   ) {
-    recordFate(cluster, kind, nodeId, peer, tag, cause, payload);
+    recordMessageOutcome(cluster, kind, nodeId, peer, tag, cause, payload);
     context.program.onMessage(context.state, peer, payload as Message, context);
-    if (cluster.isWatched) cluster.watch(cluster.nodes[nodeId]!);
+    if (cluster.isWatched) cluster.checkInvariants(cluster.nodes[nodeId]!);
     return true;
   }
   const node = cluster.nodes[nodeId]!;
@@ -67,12 +67,12 @@ export function next(cluster: Cluster, untilUs: number): boolean {
   const arrivalUs = hasWaited ? queue.since[slot]! : queue.nowUs;
   countCpuRequest(node, kind, payload, -1);
   if (kind !== EventKind.deliver) unregister(cluster, node, slot, kind, tag, extra);
-  if (numberIn(extra) > 0 && (kind === EventKind.deliver || kind === EventKind.disconnect)) {
+  if (connectionIdOf(extra) > 0 && (kind === EventKind.deliver || kind === EventKind.disconnect)) {
     const packet = { slot, kind, node: nodeId, peer, tag, extra, cause, payload };
     if (receivePacket(cluster, cluster.connections!, packet)) return true;
   }
   if (node.status === "paused" || (node.costUs > 0 && (kind & PROCESSED) === 0)) {
-    if (hasToWait(cluster, node, kind, peer, tag, extra, cause, payload, arrivalUs)) return true;
+    if (deferIfBusy(cluster, node, kind, peer, tag, extra, cause, payload, arrivalUs)) return true;
   }
   handle(cluster, kind, node, peer, tag, extra, cause, payload);
   if (hasWaited) cluster.kernel.trace.recordWait(queue.nowUs - arrivalUs);
@@ -94,12 +94,12 @@ function handle(
   const kind = kindOf(queued);
   switch (kind) {
     case EventKind.deliver: {
-      const fate = fateOf(cluster, queued, node, peer, extra);
-      recordFate(cluster, fate, node.id, peer, tag, cause, payload);
-      if (fate !== EventKind.deliver) return;
-      if (numberIn(extra) > 0) answer(cluster, cluster.connections!, peer, node.id, extra);
+      const outcome = messageOutcomeOf(cluster, queued, node, peer, extra);
+      recordMessageOutcome(cluster, outcome, node.id, peer, tag, cause, payload);
+      if (outcome !== EventKind.deliver) return;
+      if (connectionIdOf(extra) > 0) answer(cluster, cluster.connections!, peer, node.id, extra);
       const message = payload as Message;
-      if (isHeartbeat(message)) answerHeartbeat(node, peer, message);
+      if (isHeartbeat(message)) respondToHeartbeat(node, peer, message);
       else if (wasHeld(message)) deliverHeld(node, peer, message, cluster);
       else node.program.onMessage(node.state, peer, message, context);
       break;
@@ -127,7 +127,7 @@ function handle(
         format(node.disk, node.program.formatDisk(node.spec.options, context));
       node.state = node.program.init(node.spec.options, context);
   }
-  cluster.watch(node);
+  cluster.checkInvariants(node);
 }
 
 function deliverHeld(node: Node, from: NodeId, message: Message, { contexts, nowUs }: Cluster): void {
@@ -138,7 +138,7 @@ function deliverHeld(node: Node, from: NodeId, message: Message, { contexts, now
  * Returns the outcome of a message that arrives now or has already arrived, as the event kind under which it is
  * recorded.
  */
-function fateOf(
+function messageOutcomeOf(
   { network }: Cluster,
   queued: number,
   node: Node,
@@ -156,7 +156,7 @@ function fateOf(
 }
 
 /** Defers the event if its node is paused or it needs CPU time. Returns true if it was deferred. */
-function hasToWait(
+function deferIfBusy(
   cluster: Cluster,
   node: Node,
   kind: number,
@@ -170,7 +170,7 @@ function hasToWait(
   if (node.status === "down" || kind === EventKind.start) return false;
   let queued = kind;
   if (kind === EventKind.deliver) {
-    if (fateOf(cluster, kind, node, peer, extra) !== EventKind.deliver) return false;
+    if (messageOutcomeOf(cluster, kind, node, peer, extra) !== EventKind.deliver) return false;
     queued |= ARRIVED;
     if (node.status === "paused" || node.busyUntilUs > cluster.nowUs) countDelayed(node, payload as Message);
   } else if (kind === EventKind.disconnect) {

@@ -1,10 +1,10 @@
 // Re-exports the types of operations and options, so that programs need to import only this module.
 export {
-  keyText,
+  toKeyString,
   microOperationsOf,
   TRANSACTION,
-  transactionText,
-  valueText,
+  formatTransactionSteps,
+  toCanonicalJson,
   type MicroOperation,
   type Value,
 } from "../history/index.ts";
@@ -46,7 +46,7 @@ export { isRandom, resolveNodes } from "./faults/select-nodes.ts";
 export { stateBytes } from "./recording/state-size.ts";
 export * from "./node/sync-queue.ts";
 export { isUnitFactor } from "./faults/outages.ts";
-export { whyMissed } from "./faults/unused-faults.ts";
+export { explainSkippedFault } from "./faults/unused-faults.ts";
 export { readWorkClock } from "./node/work-clock.ts";
-export type { TrackedLevel } from "./recording/gauges.ts";
+export type { TrackedGauge } from "./recording/gauges.ts";
 export { HEARTBEAT, type HeartbeatReply } from "./program/heartbeat.ts";

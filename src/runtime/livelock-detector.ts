@@ -2,12 +2,12 @@
  * The number of events at one virtual time that indicates a livelock. For scale, an all-to-all exchange among 1,000
  * nodes is a million events.
  */
-const MOST_AT_ONCE = 2_200_000;
+const MAX_EVENTS_PER_INSTANT = 2_200_000;
 
-const LOOK_EVERY = 65_536;
+const CHECK_INTERVAL_EVENTS = 65_536;
 
 /** The checkpointed state of the livelock detector. */
-export interface SavedStandstill {
+export interface LivelockCheckpoint {
   readonly atUs: number;
   readonly eventsBefore: number;
 }
@@ -17,33 +17,33 @@ export interface SavedStandstill {
  * a zero-latency network, or nodes that respond to each other without delay. Such a run would never terminate, because
  * no event is later than its end time.
  */
-export class Standstill {
+export class LivelockDetector {
   /** The event count at which the next check is due. It does not depend on how the run is advanced. */
-  nextLook = LOOK_EVERY;
+  nextLook = CHECK_INTERVAL_EVENTS;
   /** The number of events at the current virtual time, as of the last check. */
   atOnce = 0;
   #atUs = -1;
   #eventsBefore = 0;
 
-  look(events: number, nowUs: number): void {
-    this.nextLook = events - (events % LOOK_EVERY) + LOOK_EVERY;
+  checkProgress(events: number, nowUs: number): void {
+    this.nextLook = events - (events % CHECK_INTERVAL_EVENTS) + CHECK_INTERVAL_EVENTS;
     if (nowUs !== this.#atUs) {
       this.#atUs = nowUs;
       this.#eventsBefore = events;
     }
     this.atOnce = events - this.#eventsBefore;
-    // A last resort. The scenario runner stops such a run much earlier (see `findExceeded`).
-    if (this.atOnce >= MOST_AT_ONCE)
+    // A last resort. The scenario runner stops such a run much earlier (see `findExceededLimit`).
+    if (this.atOnce >= MAX_EVENTS_PER_INSTANT)
       throw new Error(`virtual time stands still: ${this.atOnce} events at ${nowUs} µs`);
   }
 
-  checkpoint(): SavedStandstill {
+  checkpoint(): LivelockCheckpoint {
     return { atUs: this.#atUs, eventsBefore: this.#eventsBefore };
   }
 
-  restore({ atUs, eventsBefore }: SavedStandstill, events: number): void {
+  restore({ atUs, eventsBefore }: LivelockCheckpoint, events: number): void {
     this.#atUs = atUs;
     this.#eventsBefore = eventsBefore;
-    this.nextLook = events - (events % LOOK_EVERY) + LOOK_EVERY;
+    this.nextLook = events - (events % CHECK_INTERVAL_EVENTS) + CHECK_INTERVAL_EVENTS;
   }
 }

@@ -19,18 +19,18 @@ export interface Violation {
   readonly message: string;
 }
 
-interface Watch {
+interface InvariantMonitor {
   readonly name: string;
   readonly invariant: Invariant;
   ghost: unknown;
   broken: boolean;
 }
 
-interface WatchedGroup {
+interface MonitoredGroup {
   readonly replicas: readonly NodeId[];
   /** Set only if all of the program's invariants are checked. */
   readonly checkAll: Program["checkAll"];
-  readonly invariants: readonly Pick<Watch, "name" | "invariant">[];
+  readonly invariants: readonly Pick<InvariantMonitor, "name" | "invariant">[];
 }
 
 /**
@@ -38,15 +38,15 @@ interface WatchedGroup {
  * if it does.
  */
 export function unmetCondition(name: string, nodes: readonly NodeSpec[]): string | undefined {
-  const known = conditions.get(nodes) ?? new Map<string, string | undefined>();
+  const known = unmetConditionCache.get(nodes) ?? new Map<string, string | undefined>();
   if (known.has(name)) return known.get(name);
   const unmet = findUnmet(name, nodes);
-  conditions.set(nodes, known.set(name, unmet));
+  unmetConditionCache.set(nodes, known.set(name, unmet));
   return unmet;
 }
 
 /** Caches the results of `unmetCondition`, because every run of a sweep repeats the same queries. */
-const conditions = new WeakMap<readonly NodeSpec[], Map<string, string | undefined>>();
+const unmetConditionCache = new WeakMap<readonly NodeSpec[], Map<string, string | undefined>>();
 
 function findUnmet(name: string, nodes: readonly NodeSpec[]): string | undefined {
   for (const ids of replicasByGroup(nodes).values()) {
@@ -67,10 +67,10 @@ function findUnmet(name: string, nodes: readonly NodeSpec[]): string | undefined
  */
 export class Monitors {
   violations: Violation[] = [];
-  readonly #groups: readonly WatchedGroup[];
-  readonly #watches: readonly Watch[];
+  readonly #groups: readonly MonitoredGroup[];
+  readonly #watches: readonly InvariantMonitor[];
   /** Indexed by node ID. Empty for clients. */
-  readonly #watchesAt: readonly (readonly Watch[])[];
+  readonly #watchesAt: readonly (readonly InvariantMonitor[])[];
   /** Indexed by node ID. */
   readonly #checkAllAt: readonly Program["checkAll"][];
   readonly #names: NodeNames;
@@ -79,15 +79,15 @@ export class Monitors {
   constructor(
     spec: { readonly nodes: readonly NodeSpec[]; readonly invariants: readonly string[] },
     names: NodeNames,
-    like?: Monitors,
+    template?: Monitors,
   ) {
     this.#names = names;
-    this.#groups = like === undefined ? watchedGroups(spec) : like.#groups;
-    const watches: Watch[] = [];
-    const watchesAt = spec.nodes.map((): readonly Watch[] => []);
+    this.#groups = template === undefined ? monitoredGroups(spec) : template.#groups;
+    const watches: InvariantMonitor[] = [];
+    const watchesAt = spec.nodes.map((): readonly InvariantMonitor[] => []);
     const checkAllAt = spec.nodes.map((): Program["checkAll"] => undefined);
     for (const { replicas, invariants, checkAll } of this.#groups) {
-      const own = invariants.map(({ name, invariant }): Watch => {
+      const own = invariants.map(({ name, invariant }): InvariantMonitor => {
         const ghost = invariant.ghost(spec.nodes.length, replicas.length);
         return { name, invariant, ghost, broken: false };
       });
@@ -123,7 +123,12 @@ export class Monitors {
     }
   }
 
-  #report(watch: Watch, message: string | undefined, node: NodeId, { current: event, queue }: Kernel): void {
+  #report(
+    watch: InvariantMonitor,
+    message: string | undefined,
+    node: NodeId,
+    { current: event, queue }: Kernel,
+  ): void {
     if (message === undefined) return;
     watch.broken = true;
     this.violations.push({ invariant: watch.name, event, timeUs: queue.nowUs, node, message });
@@ -135,7 +140,7 @@ export class Monitors {
   }
 
   checkpoint(): {
-    readonly watches: readonly Pick<Watch, "ghost" | "broken">[];
+    readonly watches: readonly Pick<InvariantMonitor, "ghost" | "broken">[];
     readonly violations: readonly Violation[];
   } {
     return {
@@ -155,13 +160,13 @@ export class Monitors {
 }
 
 /** Returns the invariants to check for each group. All replicas of a group run the same program. */
-function watchedGroups({
+function monitoredGroups({
   nodes,
   invariants: wanted,
 }: {
   readonly nodes: readonly NodeSpec[];
   readonly invariants: readonly string[];
-}): WatchedGroup[] {
+}): MonitoredGroup[] {
   return Array.from(replicasByGroup(nodes).values(), (replicas) => {
     const members = replicas.map((id) => nodes[id]!);
     const { program } = members[0]!;

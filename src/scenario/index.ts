@@ -1,4 +1,4 @@
-export { findExceeded, LOOK_EVERY, STANDSTILL } from "./run/limits.ts";
+export { findExceededLimit, LIMIT_CHECK_INTERVAL, LIVELOCK_LIMIT } from "./run/limits.ts";
 export { appendFault } from "./edit/append-fault.ts";
 export type { CheckResult } from "./evaluate/checks.ts";
 export { convergingCopies, copiesOf, copiesWith, type Copy } from "./evaluate/copies.ts";
@@ -10,34 +10,34 @@ export { compile } from "./compile/compile.ts";
 export { countingOnly } from "./compile/recording.ts";
 export type { ScenarioDocument } from "./schema/scenario-schema.ts";
 export { divergeUs, type SeededScenario } from "./run/diverge.ts";
-export { moveFault, muteFault, removeFault, replaceFault } from "./edit/edit-faults.ts";
+export { moveFault, setFaultDisabled, removeFault, replaceFault } from "./edit/edit-faults.ts";
 export { ENGINE } from "./engine.ts";
 export type { RoleCount, StateCondition } from "./schema/model-check-schema.ts";
 export { toOperation } from "./compile/fault-plan.ts";
-export { flowText } from "./edit/flow-text.ts";
-export { isInstant } from "./compile/planned-order.ts";
+export { formatFlowYaml } from "./edit/flow-text.ts";
+export { hasInstantFsync } from "./compile/planned-order.ts";
 export { dataOf, editData } from "./edit/edit-data.ts";
-export { addNode, forgetPlaces, placeNode, removeNode } from "./edit/edit-cluster.ts";
-export { scenarioJsonSchema, scenarioSchemaText } from "./schema/editor-schema.ts";
+export { addNode, resetNodePositions, setNodePosition, removeNode } from "./edit/edit-cluster.ts";
+export { scenarioJsonSchema, serializeScenarioSchema } from "./schema/editor-schema.ts";
 export { forwardedUpdates } from "./evaluate/forwarded-updates.ts";
 export { historyModelOf } from "./evaluate/history-model.ts";
 export { scenarioReference } from "./schema/reference.ts";
-export { interestingMoment, type RunMoment } from "./evaluate/key-events.ts";
+export { findKeyEvent, type RunPosition } from "./evaluate/key-events.ts";
 export {
   countOperations,
   isDone,
-  judge,
-  type Judgement,
-  type JudgeOptions,
+  evaluateRun,
+  type RunReport,
+  type EvaluateOptions,
 } from "./evaluate/evaluate-run.ts";
-export { meetingsOf } from "./run/meetings.ts";
+export { faultMessagePairs } from "./run/meetings.ts";
 export type { Metric, Unit } from "./metrics/metric.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";
-export { isYesOrNo, maxOfMetric, unitOfMetric } from "./metrics/metric-request.ts";
+export { isBooleanMetric, maxOfMetric, unitOfMetric } from "./metrics/metric-request.ts";
 export { hasTimeout, policyPresets, type CallPolicy } from "../rpc/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
-export { loadRest } from "./parse/load-rest.ts";
-export { RAISE_BUDGET } from "./metrics/recovery/extra-run.ts";
+export { loadLazyModules } from "./parse/load-rest.ts";
+export { RAISE_LIMITS_ADVICE } from "./metrics/recovery/extra-run.ts";
 export { laterRequests } from "./metrics/recovery/follow-up.ts";
 export {
   drainingBurst,
@@ -53,16 +53,16 @@ export {
 export { disturbancesOf, sparePeriodsOf } from "./metrics/recovery/disturbances.ts";
 export { loadPlansOf } from "./metrics/recovery/load-plan.ts";
 export { findMetric, metrics } from "./metrics/registry.ts";
-export { missedReasons } from "./metrics/skipped-faults.ts";
+export { skippedFaultReasons } from "./metrics/skipped-faults.ts";
 export {
-  firstMissedEntry,
-  missedFaults,
-  type MissedEntry,
-  type MissedFault,
+  firstSkippedEntry,
+  findSkippedFaults,
+  type SkippedFaultEntry,
+  type SkippedFault,
 } from "./evaluate/skipped-faults.ts";
 export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
 export { parsePath, valueAtPath, withValueAt } from "./parse/source-location.ts";
-export { plannedFaults, type MarkedFault } from "./compile/planned-faults.ts";
+export { plannedFaults, type TimelineFault } from "./compile/planned-faults.ts";
 export {
   createRun,
   createRunWithFaults,
@@ -88,11 +88,11 @@ export {
   type ClientLoadPlan,
 } from "../metrics/index.ts";
 export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
-export { replayCommand, RunBug } from "./run/internal-error.ts";
+export { replayCommand, InternalError } from "./run/internal-error.ts";
 export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";
 export { knownPaths, schemasAt, type JsonSchema } from "./schema/schema-walk.ts";
 export { standaloneText } from "./edit/standalone-text.ts";
-export { answersClients } from "./validate/program.ts";
+export { programServesClients } from "./validate/program.ts";
 export {
   findIgnoredParts,
   findSettingConflicts,
@@ -104,8 +104,8 @@ export { settablePaths, type SettingText } from "./settings/settings.ts";
 export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
 export { calledReplicas, hasNoStore } from "./topology/stores.ts";
 export { callsBetween, clientGroupsOf, systemsOf } from "./topology/systems.ts";
-export { storeFacts } from "./topology/store-facts.ts";
-export { verify, type Verification } from "./run/check-determinism.ts";
+export { storeCapabilities } from "./topology/store-facts.ts";
+export { checkDeterminism, type DeterminismReport } from "./run/check-determinism.ts";
 export { describeShortRun, findClosedLoopBeat, findSlowCycle, type CycleOptions } from "./topology/cycles.ts";
 export { namesInUse, systemsInUse } from "./topology/call-graph.ts";
 export { nodesIn } from "./metrics/recovery/outages.ts";
@@ -114,7 +114,7 @@ export { metricWarningsOf } from "./warnings/metric-warnings.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";
 export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { loadYamlParser } from "./parse/yaml-parser.ts";
-export { decodeDocument } from "./parse/yaml-text.ts";
+export { decodeScenarioFile } from "./parse/yaml-text.ts";
 export {
   labelOfCheck,
   reportedChecks,

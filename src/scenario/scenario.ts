@@ -1,4 +1,4 @@
-import type { Claim, ClaimElsewhere } from "./claims/claim.ts";
+import type { Claim, VariantClaim } from "./claims/claim.ts";
 import type { ScenarioDocument } from "./schema/scenario-schema.ts";
 import type { MetricRequest } from "./metrics/metric-request.ts";
 import type { SettingText } from "./settings/settings.ts";
@@ -43,7 +43,7 @@ export interface Scenario {
   /** The claims that apply to the current settings. */
   readonly claims: readonly Claim[];
   /** The claims that apply to other settings. */
-  readonly claimsElsewhere: readonly ClaimElsewhere[];
+  readonly claimsElsewhere: readonly VariantClaim[];
   readonly params: readonly Param[];
   /** The lesson text. Present only if the caller supplied a function to read it. */
   readonly lesson?: string;

@@ -9,16 +9,19 @@ import {
 } from "../runtime/index.ts";
 
 /** The fields of a response that a service chooses. The rest are copied from the request. */
-export type Answer = Pick<ClientResponse, "outcome" | "value" | "error" | "retryAfterUs" | "isStateless">;
+export type ServiceResponse = Pick<
+  ClientResponse,
+  "outcome" | "value" | "error" | "retryAfterUs" | "isStateless"
+>;
 
 /**
  * Sends a response with a latency breakdown. Unlike `Context.respond`, it allocates no intermediate object, because it
  * is on the hot path.
  */
-export function answer(
+export function respond(
   client: NodeId,
   request: ClientRequest,
-  result: Answer,
+  result: ServiceResponse,
   ctx: Context,
   time?: readonly number[],
 ): void {
@@ -47,7 +50,7 @@ export function answer(
  *
  * @param failedCopies - The copy that has failed so far, by the id of each duplicated request.
  */
-export function isFinalAnswer(failedCopies: Map<number, number>, { id, copy }: ClientReply): boolean {
+export function isFinalResponse(failedCopies: Map<number, number>, { id, copy }: ClientReply): boolean {
   if (copy !== undefined && (failedCopies.get(id) ?? copy) === copy) {
     failedCopies.set(id, copy);
     return false;

@@ -1,16 +1,16 @@
 import {
   borrowedRequests,
-  createLimit,
-  passLimit,
+  createRateLimitState,
+  rateLimitAllows,
   retryAfterUs,
-  type Limit,
+  type RateLimitState,
   type RateLimit,
 } from "../rpc/index.ts";
 import type { ClientRequest, NodeId } from "../runtime/index.ts";
 import { tenantOf } from "./tenant.ts";
 
 /** Rate limit state by tenant. A global limit uses the empty string as its key. */
-export type RateLimiter = Map<string, Limit>;
+export type RateLimiter = Map<string, RateLimitState>;
 
 /**
  * Applies a rate limit to a request. Returns undefined if it is admitted, and otherwise its Retry-After in
@@ -24,14 +24,15 @@ export function checkRate(
   nowUs: number,
 ): number | undefined {
   const key = limit.per === "all" ? "" : tenantOf(client, request);
-  let own = limiter.get(key);
-  if (own === undefined) limiter.set(key, (own = createLimit(limit, nowUs)));
-  return passLimit(own, limit, nowUs) ? undefined : retryAfterUs(own, limit, nowUs);
+  let limitState = limiter.get(key);
+  if (limitState === undefined) limiter.set(key, (limitState = createRateLimitState(limit, nowUs)));
+  return rateLimitAllows(limitState, limit, nowUs) ? undefined : retryAfterUs(limitState, limit, nowUs);
 }
 
 /** Returns the burst allowance in use, in requests, summed over all tenants. */
 export function burstInUse(limiter: RateLimiter, limit: RateLimit | undefined, nowUs: number): number {
   let sum = 0;
-  if (limit !== undefined) for (const own of limiter.values()) sum += borrowedRequests(own, limit, nowUs);
+  if (limit !== undefined)
+    for (const limitState of limiter.values()) sum += borrowedRequests(limitState, limit, nowUs);
   return sum;
 }

@@ -2,32 +2,32 @@
  * A slab allocator. Items are addressed by integer handles, which timers and calls can refer to and which are reused
  * after removal. Plain data.
  */
-export interface Places<T> {
+export interface Slab<T> {
   /** Items by handle. Undefined for a free handle. */
   readonly at: (T | undefined)[];
   /** A stack of free handles. */
   readonly free: number[];
 }
 
-export function createPlaces<T>(): Places<T> {
+export function createSlab<T>(): Slab<T> {
   return { at: [], free: [] };
 }
 
 /** Inserts an item and returns its handle. */
-export function putIn<T>(places: Places<T>, thing: T): number {
-  const place = places.free.pop() ?? places.at.length;
-  places.at[place] = thing;
-  return place;
+export function slabInsert<T>(slab: Slab<T>, item: T): number {
+  const handle = slab.free.pop() ?? slab.at.length;
+  slab.at[handle] = item;
+  return handle;
 }
 
-export function takeOut<T>(places: Places<T>, place: number): T {
-  const thing = places.at[place]!;
-  places.at[place] = undefined;
-  places.free.push(place);
-  return thing;
+export function slabRemove<T>(slab: Slab<T>, handle: number): T {
+  const item = slab.at[handle]!;
+  slab.at[handle] = undefined;
+  slab.free.push(handle);
+  return item;
 }
 
 /** Returns the number of items. */
-export function sizeOf({ at, free }: Places<unknown>): number {
+export function slabSize({ at, free }: Slab<unknown>): number {
   return at.length - free.length;
 }

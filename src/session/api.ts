@@ -59,13 +59,13 @@ export interface SessionApi {
   /** Returns the time series (`RunInfo.measures`) computed so far, starting at sample index `from`. */
   samples(from: number, branch?: number): Promise<SampleRows>;
   /** Evaluates checks, claims and metrics on the run so far. The results are final once the run is done. */
-  judge(branch?: number): Promise<Judgement>;
+  judge(branch?: number): Promise<RunReport>;
   /** Returns the causes of a check's violation in chronological order, or an empty list if no event exhibits it. */
   story(of: Pick<CheckView, "event" | "witness">, branch?: number): Promise<readonly StoryLine[]>;
   /** Returns the requests that a client sent for an operation, in order. */
-  attempts(of: AttemptsOf, branch?: number): Promise<readonly AttemptInfo[]>;
+  attempts(of: AttemptsQuery, branch?: number): Promise<readonly AttemptInfo[]>;
   /** Traces an update through all systems, or returns the latest requests for a key. */
-  follow(of: FollowOf, branch?: number): Promise<Followed>;
+  follow(of: FollowQuery, branch?: number): Promise<FollowResult>;
   /** Returns the first event at which two branches differ, or undefined if their computed parts match. */
   divergence(a: number, b: number): Promise<Divergence | undefined>;
   /** Validates a scenario without opening it. Works even if no scenario is open. */
@@ -277,7 +277,7 @@ export interface NodeInfo {
 }
 
 /**
- * A time series of one node: a `SampleColumn`, or the result of a `TrackedLevel` since the previous sample. For
+ * A time series of one node: a `SampleColumn`, or the result of a `TrackedGauge` since the previous sample. For
  * example, `peak queued` is the exact maximum of `queued`.
  */
 export interface MeasureInfo {
@@ -370,7 +370,7 @@ export interface SampleRows {
  * Identifies a client operation by the event that started it. `untilUs` is its completion time, or the end of the
  * computed run.
  */
-export interface AttemptsOf {
+export interface AttemptsQuery {
   readonly event: number;
   readonly process: number;
   readonly node: number;
@@ -392,17 +392,17 @@ export interface AttemptInfo {
   readonly answer?: string;
 }
 
-export interface FollowOf {
+export interface FollowQuery {
   readonly key: string;
   /** The update to follow. Default: all requests for the key. */
   readonly operationId?: number;
   /** The event at which the search for an update starts, or at which the search for a key's requests ends. */
   readonly event: number;
   /** When following an update, the previous result to continue from. */
-  readonly before?: Followed;
+  readonly before?: FollowResult;
 }
 
-export interface Followed {
+export interface FollowResult {
   /** The requests in send order. A stalled node may receive them later. */
   readonly hops: readonly HopInfo[];
   /** The event up to which the trace has been searched, or Infinity if the search is complete. */
@@ -526,7 +526,7 @@ export interface StoryLine {
   readonly text: string;
 }
 
-export interface Judgement {
+export interface RunReport {
   /** A summary of the main result. */
   readonly summary: Summary;
   readonly done: boolean;

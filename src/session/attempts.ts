@@ -7,25 +7,25 @@ import {
   type Cluster,
 } from "../runtime/index.ts";
 import type { Trace } from "../kernel/index.ts";
-import type { AttemptInfo, AttemptsOf } from "./api.ts";
+import type { AttemptInfo, AttemptsQuery } from "./api.ts";
 
 /** How long after a call completes to search for late responses, in microseconds. */
-const LATE_US = 10_000_000;
+const LATE_RESPONSE_WINDOW_US = 10_000_000;
 /** Maximum number of causal steps from a request's arrival at a load balancer to its arrival at the backend. */
-const HOPS = 3;
+const MAX_HOPS = 3;
 
 /**
  * Returns the requests that a client sent for one operation, in order, with their responses. Includes responses that
  * arrived after the operation completed. Requests are matched in the trace by session and call ID.
  */
 export function attemptsOf(
-  { event, process, node, untilUs }: AttemptsOf,
+  { event, process, node, untilUs }: AttemptsQuery,
   cluster: Cluster,
   trace: Trace,
 ): AttemptInfo[] {
   const attempts: { -readonly [key in keyof AttemptInfo]: AttemptInfo[key] }[] = [];
   let id: number | undefined;
-  for (let at = event; at < trace.length && trace.timeUs(at) <= untilUs + LATE_US; at++) {
+  for (let at = event; at < trace.length && trace.timeUs(at) <= untilUs + LATE_RESPONSE_WINDOW_US; at++) {
     const kind = trace.kind(at);
     if (kind !== EventKind.deliver && !isDrop(kind)) continue;
     const isRequest = trace.peer(at) === node;
@@ -39,7 +39,7 @@ export function attemptsOf(
       const number = message.attempt ?? 1;
       if (attempts.some((known) => known.number === number)) continue;
       const isLost = kind !== EventKind.deliver;
-      const to = isLost ? trace.node(at) : takerOf(cluster, trace, at);
+      const to = isLost ? trace.node(at) : findHandlingNode(cluster, trace, at);
       attempts.push({
         number,
         event: at,
@@ -67,12 +67,12 @@ export function attemptsOf(
 }
 
 /** Returns the node that handles a request, following it through a load balancer if there is one. */
-function takerOf(cluster: Cluster, trace: Trace, at: number): number {
+function findHandlingNode(cluster: Cluster, trace: Trace, at: number): number {
   const first = trace.node(at);
   if (cluster.nodes[first]!.program.name !== "load-balancer") return first;
   const reached = new Set([at]);
-  const end = Math.min(trace.length, at + SOON);
-  for (let next = at + 1, hops = 0; next < end && hops < HOPS; next++) {
+  const end = Math.min(trace.length, at + MAX_LOOKAHEAD);
+  for (let next = at + 1, hops = 0; next < end && hops < MAX_HOPS; next++) {
     if (!reached.has(trace.cause(next))) continue;
     if (trace.kind(next) === EventKind.deliver && trace.peer(next) === first) return trace.node(next);
     reached.add(next);
@@ -82,4 +82,4 @@ function takerOf(cluster: Cluster, trace: Trace, at: number): number {
 }
 
 /** Number of records to search for the request that a load balancer forwarded. */
-const SOON = 5_000;
+const MAX_LOOKAHEAD = 5_000;

@@ -99,7 +99,7 @@ export function withValue(
   return [...set.filter(([name]) => name !== path), [path, value]];
 }
 
-export function infoOf(branch: Branch): BranchInfo {
+export function toBranchInfo(branch: Branch): BranchInfo {
   const { id, name, parent, seed, what, done, fingerprint, timeline } = branch;
   return {
     id,

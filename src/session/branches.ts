@@ -4,26 +4,26 @@ import { compile, countingOnly, divergeUs, type Scenario } from "../scenario/ind
 import type { BranchInfo, Change, RunInfo, SavedBranch } from "./api.ts";
 import type * as changes from "./change.ts";
 import type { Recipe } from "./change.ts";
-import { infoOf, isSameRecipe, newBranch, sharedWith, withValue, type Branch } from "./branch.ts";
+import { toBranchInfo, isSameRecipe, newBranch, sharedWith, withValue, type Branch } from "./branch.ts";
 import { Timeline, type TimelineOptions } from "./timeline.ts";
 
 /** Maximum total number of cached events for inactive branches (about 250 MB). */
-const MOST_KEPT_EVENTS = 2_000_000;
+const MAX_CACHED_EVENTS = 2_000_000;
 /** Keeps the tree readable and links quick to open. */
-const MOST_BRANCHES = 100;
+const MAX_BRANCHES = 100;
 /**
  * Maximum cost of restoring a saved tree. Restoring reapplies every change, and a link of a few kB can contain
  * thousands. A change to a short scenario costs 30 and takes 1 to 3 ms. See `effortOf`.
  */
-const MOST_EFFORT = 30_000;
+const MAX_RESTORE_COST = 30_000;
 /** Maximum number of replaced branches, which are reachable only through undo. */
-const MOST_REPLACED = 300;
+const MAX_REPLACED = 300;
 
 /** The functions that apply and describe changes. They are loaded lazily on the first change and passed in. */
-export type Changing = typeof changes;
+export type ChangeFunctions = typeof changes;
 
 /** Limits on the computed runs that a session caches. Tests lower them. */
-export interface Keeping {
+export interface RetentionLimits {
   /** Initial number of events between checkpoints. */
   readonly interval?: number;
   readonly mostKeptEvents?: number;
@@ -42,10 +42,10 @@ export class Branches {
   #next = 1;
   #turn = 0;
 
-  readonly #keeping: Keeping;
+  readonly #keeping: RetentionLimits;
 
-  constructor(recipe: Recipe, set: RunInfo["set"], keeping: Keeping) {
-    this.#keeping = keeping;
+  constructor(recipe: Recipe, set: RunInfo["set"], retention: RetentionLimits) {
+    this.#keeping = retention;
     this.shown = {
       ...newBranch(recipe),
       id: 0,
@@ -77,13 +77,13 @@ export class Branches {
    */
   edit(
     change: Change,
-    { applyChange, changeText, compose, keepsOwnQuestion, subjectOf }: Changing,
+    { applyChange, formatChangeLabel, composeChanges, keepsOwnQuestion, subjectOf }: ChangeFunctions,
   ): Result<{ readonly branch: Branch; readonly keepFrom: number }, readonly InputError[]> {
     const from = this.shown;
     const subject = subjectOf(change, from.scenario);
-    const isSameThing = subject !== undefined && from.subject === subject;
+    const isSameSubject = subject !== undefined && from.subject === subject;
     const amends =
-      isSameThing &&
+      isSameSubject &&
       from.parent !== undefined &&
       !this.#hasChildren(from.id) &&
       !keepsOwnQuestion(change, from, this.get(from.parent)!);
@@ -91,7 +91,7 @@ export class Branches {
     // A text change replaces the branch's earlier changes, so apply it to the parent, as restoring a saved run does.
     const changed = applyChange(change.do === "text" ? parent : from, change);
     if (!changed.ok) return changed;
-    if (!amends && this.listed(this.shown).length >= MOST_BRANCHES) return err([tooMany]);
+    if (!amends && this.listed(this.shown).length >= MAX_BRANCHES) return err([tooManyBranches]);
     if (isSameRecipe(changed.value, from)) return ok({ branch: from, keepFrom: from.id });
     if (isSameRecipe(changed.value, parent)) {
       this.#takeBack(from, parent);
@@ -99,14 +99,14 @@ export class Branches {
     }
     const branch = this.#add(changed.value, {
       parent,
-      changes: amends ? compose(from.changes, change) : [change],
-      what: changeText(change, from, changed.value),
+      changes: amends ? composeChanges(from.changes, change) : [change],
+      what: formatChangeLabel(change, from, changed.value),
       subject,
       before: from.id,
       set: change.do === "set" ? withValue(from.set, change) : from.set,
       isEdited: from.isEdited || (change.do !== "set" && change.do !== "seed"),
     });
-    if (this.#effortOf(this.listed(branch), amends ? from : undefined) > MOST_EFFORT) {
+    if (this.#effortOf(this.listed(branch), amends ? from : undefined) > MAX_RESTORE_COST) {
       this.all.delete(branch.id);
       return err([tooManyChanges]);
     }
@@ -123,22 +123,22 @@ export class Branches {
   addSaved(
     parent: Branch,
     { name, changes }: Pick<SavedBranch, "name" | "changes">,
-    { applyChange, changeText, subjectOf }: Changing,
+    { applyChange, formatChangeLabel, subjectOf }: ChangeFunctions,
   ): Result<Branch, readonly InputError[]> {
-    if (this.listed(this.shown).length >= MOST_BRANCHES) return err([tooMany]);
+    if (this.listed(this.shown).length >= MAX_BRANCHES) return err([tooManyBranches]);
     let recipe: Recipe = parent;
     let what = "";
     let subject: string | undefined;
     let { set, isEdited } = parent;
-    let effort = this.#effortOf(this.listed(this.shown));
+    let cost = this.#effortOf(this.listed(this.shown));
     for (const [index, change] of changes.entries()) {
-      const left = (changes.length - index) * effortOf(recipe);
-      if (effort + left > MOST_EFFORT) return err([tooManyChanges]);
-      effort += effortOf(recipe);
+      const left = (changes.length - index) * changeCost(recipe);
+      if (cost + left > MAX_RESTORE_COST) return err([tooManyChanges]);
+      cost += changeCost(recipe);
       const changed = applyChange(recipe, change);
       if (!changed.ok) return changed;
       subject = subjectOf(change, recipe.scenario);
-      what = changeText(change, recipe, changed.value);
+      what = formatChangeLabel(change, recipe, changed.value);
       if (change.do === "set") set = withValue(set, change);
       else if (change.do !== "seed") isEdited = true;
       recipe = changed.value;
@@ -169,7 +169,7 @@ export class Branches {
       counting: countingFor(branch.scenario),
     });
     branch.timeline = timeline;
-    if (branch.done) while (!timeline.advance(AGAIN));
+    if (branch.done) while (!timeline.advance(RECOMPUTE_BATCH));
     else timeline.advance(branch.reached);
     return timeline;
   }
@@ -180,21 +180,21 @@ export class Branches {
    */
   remove(branch: Branch): void {
     if (branch.parent === undefined) return;
-    const gone = new Set([branch.id]);
+    const removed = new Set([branch.id]);
     // One pass is enough, because children come after their parents.
     for (const other of this.all.values()) {
-      if (other.parent !== undefined && gone.has(other.parent)) gone.add(other.id);
+      if (other.parent !== undefined && removed.has(other.parent)) removed.add(other.id);
     }
     for (const version of this.#versionsBefore(branch)) {
-      if (version !== this.shown) gone.add(version.id);
+      if (version !== this.shown) removed.add(version.id);
       else version.isReplaced = false;
     }
-    if (gone.has(this.shown.id)) this.show(this.get(branch.parent)!);
-    for (const id of gone) this.all.delete(id);
+    if (removed.has(this.shown.id)) this.show(this.get(branch.parent)!);
+    for (const id of removed) this.all.delete(id);
   }
 
   infos(): BranchInfo[] {
-    return this.listed(this.shown).map((branch) => infoOf(branch));
+    return this.listed(this.shown).map((branch) => toBranchInfo(branch));
   }
 
   /** Returns the branches that are visible to the user, always including the active branch and `also`. */
@@ -230,8 +230,7 @@ export class Branches {
     from.isReplaced = true;
     if (from.isNamed) this.rename(branch, from.name);
     const replaced = Array.from(this.all.values()).filter((other) => other.isReplaced);
-    for (const old of replaced.slice(0, Math.max(0, replaced.length - MOST_REPLACED)))
-      this.all.delete(old.id);
+    for (const old of replaced.slice(0, Math.max(0, replaced.length - MAX_REPLACED))) this.all.delete(old.id);
   }
 
   /** Returns the versions that a branch amended, newest first. */
@@ -274,7 +273,7 @@ export class Branches {
   #effortOf(branches: readonly Branch[], replaced?: Branch): number {
     return branches
       .filter((branch) => branch !== replaced)
-      .reduce((sum, branch) => sum + branch.changes.length * effortOf(branch), 0);
+      .reduce((sum, branch) => sum + branch.changes.length * changeCost(branch), 0);
   }
 
   #freeName(wanted: string): string {
@@ -294,10 +293,10 @@ export class Branches {
       .filter((other) => other !== this.shown && other.timeline !== undefined)
       .sort((a, b) => b.usedAt - a.usedAt)
       .slice(1);
-    let kept = 0;
+    let cachedEvents = 0;
     for (const other of others) {
-      kept += other.timeline!.events;
-      if (kept <= (this.#keeping.mostKeptEvents ?? MOST_KEPT_EVENTS)) continue;
+      cachedEvents += other.timeline!.events;
+      if (cachedEvents <= (this.#keeping.mostKeptEvents ?? MAX_CACHED_EVENTS)) continue;
       other.reached = other.timeline!.events;
       other.timeline = undefined;
     }
@@ -312,10 +311,10 @@ function countingFor(scenario: Scenario): TimelineOptions["counting"] {
 }
 
 /** Number of events per step when recomputing an evicted run. */
-const AGAIN = 100_000;
+const RECOMPUTE_BATCH = 100_000;
 
 /** Estimates the cost of one change, which reparses the scenario and compares its fault plan with the previous one. */
-function effortOf({ scenario }: Recipe): number {
+function changeCost({ scenario }: Recipe): number {
   return 30 + scenario.document.faults.length + scenario.text.length / 1_000;
 }
 
@@ -323,14 +322,14 @@ const tooManyChanges: InputError = {
   file: "the branches",
   line: 0,
   column: 0,
-  problem: `the branches have more changes than can be opened again (${MOST_EFFORT / 30} of a short scenario): delete a branch, or open the scenario anew`,
+  problem: `the branches have more changes than can be opened again (${MAX_RESTORE_COST / 30} of a short scenario): delete a branch, or open the scenario anew`,
 };
 
-const tooMany: InputError = {
+const tooManyBranches: InputError = {
   file: "the branches",
   line: 0,
   column: 0,
-  problem: `there are ${MOST_BRANCHES} branches already: delete a branch, or open the scenario anew`,
+  problem: `there are ${MAX_BRANCHES} branches already: delete a branch, or open the scenario anew`,
 };
 
 /** Compiles a branch, adding peak tracking for the gauges that the charts show. Tracking does not affect the run. */

@@ -1,8 +1,15 @@
-import { err, faultWords, ok, settingWords, type InputError, type Result } from "../base/index.ts";
+import {
+  err,
+  formatFaultLabel,
+  ok,
+  formatSettingLabel,
+  type InputError,
+  type Result,
+} from "../base/index.ts";
 import {
   appendFault,
   moveFault,
-  muteFault,
+  setFaultDisabled,
   parseScenario,
   plannedFaults,
   removeFault,
@@ -24,7 +31,7 @@ export function applyChange(
   { scenario, seed }: Recipe,
   change: Change,
 ): Result<Recipe, readonly InputError[]> {
-  if (change.do === "seed") return seeded(scenario, change.seed);
+  if (change.do === "seed") return withSeed(scenario, change.seed);
   const { file, original } = scenario;
   if (change.do === "set") {
     const parsed = parseScenario(scenario.text, file, { set: [[change.path, change.value]], original });
@@ -42,9 +49,9 @@ export function applyChange(
   return ok({ scenario: next, seed: takesSeed ? next.seed : seed });
 }
 
-function seeded(scenario: Scenario, seed: string): Result<Recipe, readonly InputError[]> {
-  const wrong = seedError(seed);
-  return wrong === undefined ? ok({ scenario, seed }) : err([wrong]);
+function withSeed(scenario: Scenario, seed: string): Result<Recipe, readonly InputError[]> {
+  const seedFailure = seedError(seed);
+  return seedFailure === undefined ? ok({ scenario, seed }) : err([seedFailure]);
 }
 
 type TextChange = Exclude<Change, { do: "set" } | { do: "seed" }>;
@@ -58,7 +65,7 @@ function changedText({ text, file }: Scenario, change: TextChange): Result<strin
     case "fault-time":
       return moveFault(text, file, change.fault, change.atUs);
     case "fault-mute":
-      return muteFault(text, file, change.fault, change.muted);
+      return setFaultDisabled(text, file, change.fault, change.muted);
     case "fault-delete":
       return removeFault(text, file, change.fault);
     case "text":
@@ -100,7 +107,7 @@ export function keepsOwnQuestion(change: Change, recipe: Recipe, parent: Recipe)
  * Appends `change` to `changes`, dropping the changes that it supersedes. For example, dragging a slider leaves only
  * the last value.
  */
-export function compose(changes: readonly Change[], change: Change): readonly Change[] {
+export function composeChanges(changes: readonly Change[], change: Change): readonly Change[] {
   if (change.do === "text") return [change];
   const last = changes.at(-1);
   const isReplaced = last?.do === change.do && change.do !== "inject";
@@ -108,20 +115,20 @@ export function compose(changes: readonly Change[], change: Change): readonly Ch
 }
 
 /** Describes a change briefly, such as `crash n3 at 2.1 s` or `loss: 0.1`, given the recipes before and after it. */
-export function changeText(change: Change, before: Recipe, after: Recipe): string {
+export function formatChangeLabel(change: Change, before: Recipe, after: Recipe): string {
   switch (change.do) {
     case "inject":
-      return entryText(after, before.scenario.document.faults.length);
+      return formatFaultEntry(after, before.scenario.document.faults.length);
     case "fault-text":
     case "fault-time":
-      return entryText(after, change.fault);
+      return formatFaultEntry(after, change.fault);
     case "fault-mute":
-      return `${change.muted ? "without" : "with"} ${entryText(before, change.fault)}`;
+      return `${change.muted ? "without" : "with"} ${formatFaultEntry(before, change.fault)}`;
     case "fault-delete":
-      return `without ${entryText(before, change.fault)}`;
+      return `without ${formatFaultEntry(before, change.fault)}`;
     case "set":
       // The question's text is too long for a branch name.
-      return change.path === "predict" ? "another question" : settingWords(change.path, change.value);
+      return change.path === "predict" ? "another question" : formatSettingLabel(change.path, change.value);
     case "seed":
       return `seed ${change.seed}`;
     case "text":
@@ -129,7 +136,9 @@ export function changeText(change: Change, before: Recipe, after: Recipe): strin
   }
 }
 
-function entryText({ scenario, seed }: Recipe, entry: number): string {
+function formatFaultEntry({ scenario, seed }: Recipe, entry: number): string {
   const fault = plannedFaults(scenario, seed).find((planned) => planned.entry === entry);
-  return fault === undefined ? `fault ${entry + 1}` : `${faultWords(fault.text)} at ${fault.atUs / 1e6} s`;
+  return fault === undefined
+    ? `fault ${entry + 1}`
+    : `${formatFaultLabel(fault.text)} at ${fault.atUs / 1e6} s`;
 }

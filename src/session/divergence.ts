@@ -1,19 +1,19 @@
-import { isSame, valueAt } from "../base/index.ts";
+import { isDeepEqual, valueAt } from "../base/index.ts";
 import type { RecordedEntry } from "../runtime/index.ts";
-import { valueText } from "../history/index.ts";
+import { toCanonicalJson } from "../history/index.ts";
 import type { Divergence } from "./api.ts";
 import type { Timeline } from "./timeline.ts";
-import { eventText } from "./words.ts";
+import { formatTraceEvent } from "./words.ts";
 
 /** The prefix in which two runs are known to be equal. Later comparisons resume from its end. */
-export interface Equal {
+export interface CommonPrefix {
   records: number;
   /** Number of history entries. */
   entries: number;
 }
 
 /** Returns the first event at which two runs differ within their computed parts, and advances `equal`. */
-export function divergenceOf(a: Timeline, b: Timeline, equal: Equal): Divergence | undefined {
+export function findBranchDivergence(a: Timeline, b: Timeline, equal: CommonPrefix): Divergence | undefined {
   const left = a.trace;
   const right = b.trace;
   const end = Math.min(left.length, right.length);
@@ -33,12 +33,12 @@ export function divergenceOf(a: Timeline, b: Timeline, equal: Equal): Divergence
  * Finds an event that is the same in both runs but has different outcomes, such as a timeout that only one client
  * retries.
  */
-function historyDivergence(a: Timeline, b: Timeline, equal: Equal): Divergence | undefined {
+function historyDivergence(a: Timeline, b: Timeline, equal: CommonPrefix): Divergence | undefined {
   for (; ; equal.entries++) {
     const [left, right] = [a, b].map(({ frontier }) => valueAt(frontier.history, equal.entries));
     const event = Math.min(left?.event ?? Infinity, right?.event ?? Infinity);
     if (event >= equal.records) return undefined;
-    const [one, other] = [outcomeText(left, event), outcomeText(right, event)];
+    const [one, other] = [formatOutcome(left, event), formatOutcome(right, event)];
     if (one !== other)
       return {
         event,
@@ -49,10 +49,10 @@ function historyDivergence(a: Timeline, b: Timeline, equal: Equal): Divergence |
   }
 }
 
-function outcomeText(entry: RecordedEntry | undefined, event: number): string {
+function formatOutcome(entry: RecordedEntry | undefined, event: number): string {
   if (entry?.event !== event) return "nothing is added to the history";
   const { type, f, key, value } = entry;
-  return `the history records ${type} ${f} ${key === undefined ? "" : `${key} `}${valueText(value)}`;
+  return `the history records ${type} ${f} ${key === undefined ? "" : `${key} `}${toCanonicalJson(value)}`;
 }
 
 function isSameRecord(a: Timeline, b: Timeline, at: number): boolean {
@@ -65,7 +65,7 @@ function isSameRecord(a: Timeline, b: Timeline, at: number): boolean {
     left.peer(at) === right.peer(at) &&
     left.cause(at) === right.cause(at) &&
     a.frontier.tagNames[left.tag(at)] === b.frontier.tagNames[right.tag(at)] &&
-    isSame(left.payload(at), right.payload(at))
+    isDeepEqual(left.payload(at), right.payload(at))
   );
 }
 
@@ -74,5 +74,5 @@ function timeAt({ trace }: Timeline, index: number): number {
 }
 
 function textAt({ frontier, trace }: Timeline, index: number): string {
-  return index < trace.length ? eventText(frontier, trace, index) : "the run is over";
+  return index < trace.length ? formatTraceEvent(frontier, trace, index) : "the run is over";
 }

@@ -63,7 +63,7 @@ export function faultSpansOf(
 /**
  * Computing spans scans all annotations. Above this count, spans are recomputed only after the count has grown by 10%.
  */
-const CHEAP_NOTES = 20_000;
+const THROTTLE_THRESHOLD = 20_000;
 const notesAtUpdate = new WeakMap<Branch["sent"], number>();
 
 /** Returns updated spans for a branch's next progress response, or undefined if the update is throttled. */
@@ -74,7 +74,8 @@ export function updatedSpans(
 ): FaultSpan[] | undefined {
   const { frontier, trace } = timeline;
   const notes = frontier.notes.length;
-  if (!hasStopped && notes > CHEAP_NOTES && notes < 1.1 * (notesAtUpdate.get(sent) ?? 0)) return undefined;
+  if (!hasStopped && notes > THROTTLE_THRESHOLD && notes < 1.1 * (notesAtUpdate.get(sent) ?? 0))
+    return undefined;
   notesAtUpdate.set(sent, notes);
   return faultSpansOf(frontier, trace, (event) => timeline.recordOf(event));
 }

@@ -1,30 +1,30 @@
 import { EventKind, isDrop, type ClientRequest, type ClientResponse } from "../runtime/index.ts";
 import type { Trace } from "../kernel/index.ts";
-import type { Followed, FollowOf, HopInfo } from "./api.ts";
-import { shortText } from "./short-text.ts";
+import type { FollowResult, FollowQuery, HopInfo } from "./api.ts";
+import { formatShortValue } from "./short-text.ts";
 
 /** Maximum number of records to scan per call, which takes a few tens of milliseconds. */
-const MOST_RECORDS = 100_000;
+const MAX_RECORDS = 100_000;
 /** Maximum number of recent requests to return for a key. */
-const MOST_OF_KEY = 16;
+const MAX_REQUESTS_PER_KEY = 16;
 
 type Payload = Partial<ClientRequest & ClientResponse> | undefined;
 type Hop = { -readonly [key in keyof HopInfo]: HopInfo[key] };
 
 /** Returns the requests that carry one update, or the newest requests for a key, each with its response. */
-export function follow({ event, key, operationId, before }: FollowOf, trace: Trace): Followed {
+export function follow({ event, key, operationId, before }: FollowQuery, trace: Trace): FollowResult {
   const isForKey = operationId === undefined;
-  const isMeant = (message: Payload): boolean =>
+  const matches = (message: Payload): boolean =>
     message?.f !== undefined && message.key === key && (isForKey || message.operationId === operationId);
-  const from = isForKey ? firstOfNewest(trace, event, isMeant) : (before?.untilEvent ?? event - 1) + 1;
-  const end = Math.min(trace.length, isForKey ? event + 1 : from + MOST_RECORDS);
+  const from = isForKey ? findWindowStart(trace, event, matches) : (before?.untilEvent ?? event - 1) + 1;
+  const end = Math.min(trace.length, isForKey ? event + 1 : from + MAX_RECORDS);
   const hops = (before?.hops ?? []).map((hop): Hop => ({ ...hop }));
   for (let at = from; at < end; at++) {
     const message = messageAt(trace, at);
     if (message === undefined) continue;
-    if (isMeant(message)) hops.push(hopOf(trace, at, message));
+    if (matches(message)) hops.push(hopOf(trace, at, message));
     else if (message.outcome !== undefined && trace.kind(at) === EventKind.deliver)
-      answer(hops, trace, at, message);
+      attachResponse(hops, trace, at, message);
   }
   return {
     hops: hops.sort((a, b) => a.event - b.event),
@@ -33,12 +33,12 @@ export function follow({ event, key, operationId, before }: FollowOf, trace: Tra
 }
 
 /** Returns the record of the oldest among the most recent matching requests up to `event`. */
-function firstOfNewest(trace: Trace, event: number, isMeant: (message: Payload) => boolean): number {
+function findWindowStart(trace: Trace, event: number, matches: (message: Payload) => boolean): number {
   let first = event;
   let found = 0;
   const last = Math.min(event, trace.length - 1);
-  for (let at = last; at >= 0 && last - at < MOST_RECORDS && found < MOST_OF_KEY; at--) {
-    if (!isMeant(messageAt(trace, at))) continue;
+  for (let at = last; at >= 0 && last - at < MAX_RECORDS && found < MAX_REQUESTS_PER_KEY; at--) {
+    if (!matches(messageAt(trace, at))) continue;
     first = at;
     found++;
   }
@@ -58,13 +58,13 @@ function hopOf(trace: Trace, at: number, { session, id, f, value }: NonNullable<
     to: trace.node(at),
     session: session!,
     id: id!,
-    asks: [f, shortText(value)].filter(Boolean).join(" "),
+    asks: [f, formatShortValue(value)].filter(Boolean).join(" "),
     isLost: trace.kind(at) !== EventKind.deliver,
   };
 }
 
 /** Attaches a response to the oldest matching request that has none, because a server responds to attempts in order. */
-function answer(hops: readonly Hop[], trace: Trace, at: number, message: NonNullable<Payload>): void {
+function attachResponse(hops: readonly Hop[], trace: Trace, at: number, message: NonNullable<Payload>): void {
   const { session, id, outcome, error, value } = message;
   const [from, to] = [trace.node(at), trace.peer(at)];
   const hop = hops.find(
@@ -79,5 +79,5 @@ function answer(hops: readonly Hop[], trace: Trace, at: number, message: NonNull
   if (hop === undefined) return;
   hop.answeredUs = trace.timeUs(at);
   hop.answer =
-    outcome === "ok" && hop.asks === "read" ? `= ${shortText(value) || "null"}` : (error ?? outcome!);
+    outcome === "ok" && hop.asks === "read" ? `= ${formatShortValue(value) || "null"}` : (error ?? outcome!);
 }

@@ -14,7 +14,7 @@ import {
 } from "../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import type { Frame, InFlight, LinkFrame, NodeFrame } from "./api.ts";
-import { cellText, messageText } from "./words.ts";
+import { formatDiskCell, formatMessagePayload } from "./words.ts";
 
 /**
  * Builds a frame from the cluster's current state. `trace` is the run's trace, which supplies the send times of
@@ -117,12 +117,14 @@ function releasedRequests({ kernel: { queue }, nowUs }: Cluster): ReadonlyMap<nu
 }
 
 /** Maximum number of disk cells per node in a frame. A store has one cell per key. */
-const MOST_CELLS = 200;
+const MAX_CELLS = 200;
 
 function diskCells(cluster: Cluster, id: number): NodeFrame["disk"]["cells"] {
   const { cells } = cluster.nodes[id]!.disk;
-  const shown = take(cells.keys(), MOST_CELLS).map((cell) => [cell, cellText(cluster, id, cell)] as const);
-  return cells.size > MOST_CELLS ? [...shown, ["…", `${cells.size} cells in all`]] : shown;
+  const shown = take(cells.keys(), MAX_CELLS).map(
+    (cell) => [cell, formatDiskCell(cluster, id, cell)] as const,
+  );
+  return cells.size > MAX_CELLS ? [...shown, ["…", `${cells.size} cells in all`]] : shown;
 }
 
 /** Returns the pending timers of each node, earliest first. */
@@ -166,7 +168,7 @@ function messagesInFlight(cluster: Cluster, trace: Trace): InFlight[] {
       cause,
       willDrop: willBeDropped(queue.extra[slot]!),
       blocked: cluster.network.isCutOff(from, queue.node[slot]!),
-      text: messageText(cluster, from, queue.payload[slot]),
+      text: formatMessagePayload(cluster, from, queue.payload[slot]),
     });
   }
   return messages;

@@ -10,14 +10,14 @@ export {
   EXPORT_FORMATS,
   exportParts,
   jepsenOmission,
-  joinedParts,
+  joinIntoParts,
   isRunFile,
   readRunFile,
   isTraceTruncated,
   readTraceFile,
-  savedRunShape,
+  savedRunSchema,
   type ExportedFile,
-  type ExportFacts,
+  type ExportInput,
   type ExportFormat,
 } from "./exports/index.ts";
 export * from "./documents.ts";

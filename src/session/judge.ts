@@ -4,17 +4,17 @@ import type { Cluster } from "../runtime/index.ts";
 import {
   describeChecks,
   endOfBaseline,
-  judge,
+  evaluateRun,
   labelOfCheck,
-  LOOK_EVERY,
-  missedFaults,
-  missedReasons,
+  LIMIT_CHECK_INTERVAL,
+  findSkippedFaults,
+  skippedFaultReasons,
   reportedChecks,
   unitOfMetric,
   untriggeredSettings,
   warningsOf,
 } from "../scenario/index.ts";
-import type { Judgement } from "./api.ts";
+import type { RunReport } from "./api.ts";
 import type { Branch } from "./branch.ts";
 
 /**
@@ -24,32 +24,32 @@ import type { Branch } from "./branch.ts";
 const MAX_EXTRA_EVENTS = 10_000_000;
 
 /** Returns the verdicts, metrics and warnings of a branch that has been simulated up to `frontier`. */
-export function judgeBranch(branch: Branch, frontier: Cluster): Judgement {
+export function evaluateBranch(branch: Branch, frontier: Cluster): RunReport {
   let extraEvents = 0;
-  const judged = judge(branch.scenario, frontier, {
+  const evaluation = evaluateRun(branch.scenario, frontier, {
     countsDiscarded: true,
-    onProgress: () => void (extraEvents += LOOK_EVERY),
+    onProgress: () => void (extraEvents += LIMIT_CHECK_INTERVAL),
     shouldStop: () => extraEvents >= MAX_EXTRA_EVENTS,
     limitName: `the web app's limit of ${MAX_EXTRA_EVENTS / 1e6} million events`,
   });
-  const metrics = judged.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
+  const metrics = evaluation.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
   const says = new Map(describeChecks());
-  const checks = [...reportedChecks(judged.checks), ...(judged.skippedChecks ?? [])].map((check) => ({
+  const checks = [...reportedChecks(evaluation.checks), ...(evaluation.skippedChecks ?? [])].map((check) => ({
     ...check,
     label: labelOfCheck(check),
     says: says.get(check.name) ?? "",
   }));
   const warnings = [
     ...warningsOf(branch.scenario),
-    ...missedFaults(branch.scenario, branch.seed, frontier).map(
+    ...findSkippedFaults(branch.scenario, branch.seed, frontier).map(
       ({ text, timeUs, why }) => `"${text}" at ${formatDuration(timeUs)} had no effect: ${why}.`,
     ),
   ];
-  const missedFaultIds = Array.from(missedReasons(frontier).keys());
-  const untriggered = judged.done ? untriggeredSettings(branch.scenario, frontier, warnings) : [];
-  const baselineEndUs = judged.recovery === undefined ? Infinity : endOfBaseline(frontier);
+  const missedFaultIds = Array.from(skippedFaultReasons(frontier).keys());
+  const untriggered = evaluation.done ? untriggeredSettings(branch.scenario, frontier, warnings) : [];
+  const baselineEndUs = evaluation.recovery === undefined ? Infinity : endOfBaseline(frontier);
   return {
-    ...judged,
+    ...evaluation,
     ...(baselineEndUs < Infinity && { baselineEndUs }),
     checks,
     metrics,

@@ -3,14 +3,14 @@ import { EventKind } from "../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, Trace } from "../kernel/index.ts";
 
 /** Ticks occur ten times per second, or less often if a run would exceed the maximum count. */
-const MOMENT_US = 100_000;
-const MOST_MOMENTS = 20_000;
+const TICK_INTERVAL_US = 100_000;
+const MAX_TICKS = 20_000;
 
 /**
  * A substitute trace for metrics-only runs. It records a tick at regular intervals, so that a run of millions of events
  * still supports playback and seeking. Each tick stores the number of events so far.
  */
-export class Moments {
+export class TickTrace {
   readonly trace: Trace;
   readonly #untilUs: number;
   readonly #stepUs: number;
@@ -20,7 +20,7 @@ export class Moments {
   constructor(untilUs: number, trace = new Trace("full"), events: number[] = []) {
     this.trace = trace;
     this.#untilUs = untilUs;
-    this.#stepUs = Math.max(MOMENT_US, Math.ceil(untilUs / MOST_MOMENTS));
+    this.#stepUs = Math.max(TICK_INTERVAL_US, Math.ceil(untilUs / MAX_TICKS));
     this.#events = events;
   }
 
@@ -44,8 +44,8 @@ export class Moments {
   }
 
   /** Copies the ticks within the first `events` events, for a branch of the same duration that resumes from there. */
-  fork(events: number): Moments {
+  fork(events: number): TickTrace {
     const count = countLeading(this.#events.length, (index) => this.#events[index]! <= events);
-    return new Moments(this.#untilUs, this.trace.fork(count), this.#events.slice(0, count));
+    return new TickTrace(this.#untilUs, this.trace.fork(count), this.#events.slice(0, count));
   }
 }

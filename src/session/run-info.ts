@@ -1,4 +1,4 @@
-import { shellWord } from "../base/index.ts";
+import { shellQuote } from "../base/index.ts";
 import {
   connectionAssumptions,
   hasServices,
@@ -16,7 +16,7 @@ import {
   plannedFaults,
   programs,
   type CallPolicy,
-  type MarkedFault,
+  type TimelineFault,
 } from "../scenario/index.ts";
 import type { BranchInfo, FaultInfo, NodeInfo, RunInfo, TagInfo } from "./api.ts";
 import type { Branch } from "./branch.ts";
@@ -24,7 +24,7 @@ import { editedFileName } from "./run-name.ts";
 import { hasOwnQuestion, isLessonDetached } from "./replaced-scenario.ts";
 
 /** Session-level information about a run that its branch and cluster do not provide. */
-export interface RunFacts {
+export interface RunInfoContext {
   readonly main: Branch;
   readonly questionWrittenFor: RunInfo["questionWrittenFor"];
   readonly file: string;
@@ -37,9 +37,9 @@ export interface RunFacts {
 }
 
 /** Builds the static information about a run for the web app. */
-export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunInfo {
+export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContext): RunInfo {
   const { scenario, seed, set, isEdited, sent } = branch;
-  const { main, ...rest } = facts;
+  const { main, ...rest } = context;
   const groups = clientGroupsOf(scenario.document);
   const groupOf = new Map(groups.flatMap((group) => group.clients.map((name) => [name, group] as const)));
   const [clients, ...others] = groups;
@@ -93,8 +93,8 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     text: scenario.text,
     isEdited,
     set,
-    fileName: fileNameOf(branch, facts.file, facts.branches),
-    command: commandFor(branch, facts),
+    fileName: fileNameOf(branch, context.file, context.branches),
+    command: commandFor(branch, context),
   };
 }
 
@@ -203,32 +203,32 @@ function nodeInfo(
 function tagsOf(cluster: Cluster): TagInfo[] {
   const used = Array.from(new Set(cluster.nodes.map((node) => node.program)));
   return cluster.tagNames.map((name) => {
-    const look = used.map((program) => lookOf(program, name)).find((found) => found !== undefined);
-    return look ?? { name, family: "timer", reply: false };
+    const style = used.map((program) => findTagInfo(program, name)).find((found) => found !== undefined);
+    return style ?? { name, family: "timer", reply: false };
   });
 }
 
-function lookOf(program: Program, name: string): TagInfo | undefined {
-  const look = Object.hasOwn(program.messages, name) ? program.messages[name] : undefined;
-  return look === undefined ? undefined : { name, family: look.family, reply: look.reply === true };
+function findTagInfo(program: Program, name: string): TagInfo | undefined {
+  const style = Object.hasOwn(program.messages, name) ? program.messages[name] : undefined;
+  return style === undefined ? undefined : { name, family: style.family, reply: style.reply === true };
 }
 
 /**
  * Returns the fault plan. A fault that the written scenario does not have at the same time is marked as manually added.
  */
 function faultsOf({ scenario, seed, written }: Branch): FaultInfo[] {
-  const known = new Set(plannedFaults(written.scenario, written.seed).map(signOf));
+  const known = new Set(plannedFaults(written.scenario, written.seed).map(faultKey));
   return plannedFaults(scenario, seed).map((fault) => ({
     ...fault,
-    byHand: fault.entry !== undefined && !known.has(signOf(fault)),
+    byHand: fault.entry !== undefined && !known.has(faultKey(fault)),
   }));
 }
 
-function signOf({ entry, atUs, text }: MarkedFault): string {
+function faultKey({ entry, atUs, text }: TimelineFault): string {
   return `${entry === undefined ? "" : "entry"} ${atUs} ${text}`;
 }
 
-const LONE_MESSAGES = [
+const CONNECTIONLESS_ASSUMPTIONS = [
   "Messages are delayed by independent draws and may overtake each other unless the link is fifo.",
   "No routing, congestion control or connections: a link only delays, loses, duplicates or reorders.",
 ];
@@ -237,7 +237,7 @@ const LONE_MESSAGES = [
 function assumptionsOf(cluster: Cluster): string[] {
   const used = new Set(cluster.nodes.map((node) => node.program));
   return [
-    ...(cluster.connections === undefined ? LONE_MESSAGES : connectionAssumptions()),
+    ...(cluster.connections === undefined ? CONNECTIONLESS_ASSUMPTIONS : connectionAssumptions()),
     "Handling a message takes no processor time unless the scenario or a fault says so.",
     "Disks have no bandwidth or seeks: a write is free, a sync takes its latency.",
     "Nodes fail by stopping, never by lying.",
@@ -249,12 +249,12 @@ function assumptionsOf(cluster: Cluster): string[] {
  * Returns the command that reproduces a branch. An edited scenario needs no `--set` flags, because its text includes
  * the overrides.
  */
-function commandFor(branch: Branch, { file, branches }: RunFacts): string {
+function commandFor(branch: Branch, { file, branches }: RunInfoContext): string {
   const { seed, set, isEdited } = branch;
   if (isEdited)
-    return `npx lightcone run ${shellWord(fileNameOf(branch, file, branches))} --seed ${shellWord(seed)}`;
-  const settings = set.map(([path, value]) => ` --set ${shellWord(`${path}=${value}`)}`).join("");
-  return `npx lightcone run ${shellWord(file)} --seed ${shellWord(seed)}${settings}`;
+    return `npx lightcone run ${shellQuote(fileNameOf(branch, file, branches))} --seed ${shellQuote(seed)}`;
+  const settings = set.map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`).join("");
+  return `npx lightcone run ${shellQuote(file)} --seed ${shellQuote(seed)}${settings}`;
 }
 
 /** Returns the file name for saving the run's scenario. */

@@ -1,11 +1,11 @@
 import { err, ok, type InputError, type Result } from "../base/index.ts";
 import { parseScenario, ENGINE } from "../scenario/index.ts";
 import type { SavedRun, ScenarioSource } from "./api.ts";
-import { Branches, type Keeping } from "./branches.ts";
+import { Branches, type RetentionLimits } from "./branches.ts";
 import { seedError } from "./seed-error.ts";
 
 /** An open run: the source of `main`, and the branch tree. */
-export interface Opened {
+export interface OpenedRun {
   readonly source: ScenarioSource;
   readonly branches: Branches;
   readonly notice?: string;
@@ -13,22 +13,22 @@ export interface Opened {
 
 export function openSource(
   source: ScenarioSource,
-  keeping: Keeping = {},
-): Result<Opened, readonly InputError[]> {
+  retention: RetentionLimits = {},
+): Result<OpenedRun, readonly InputError[]> {
   const { data, set = [] } = source;
   const parsed = parseScenario(source.text, source.file, { set, data });
   if (!parsed.ok) return parsed;
   const scenario = parsed.value;
   const seed = source.seed ?? scenario.seed;
-  const wrong = seedError(seed);
-  if (wrong !== undefined) return err([wrong]);
-  return ok({ source, branches: new Branches({ scenario, seed }, set, keeping) });
+  const seedFailure = seedError(seed);
+  if (seedFailure !== undefined) return err([seedFailure]);
+  return ok({ source, branches: new Branches({ scenario, seed }, set, retention) });
 }
 
 /** Serializes the branch tree. `shown` is the branch to activate when it is restored. */
-export function saveTree({ source, branches }: Opened, shown = branches.shown): SavedRun {
+export function saveTree({ source, branches }: OpenedRun, shown = branches.shown): SavedRun {
   const tree = branches.listed(shown);
-  const placeOf = new Map(tree.map(({ id }, place) => [id, place]));
+  const indexById = new Map(tree.map(({ id }, position) => [id, position]));
   const { main } = branches;
   return {
     lightcone: "run",
@@ -40,9 +40,9 @@ export function saveTree({ source, branches }: Opened, shown = branches.shown): 
     set: source.set ?? [],
     branches: tree.slice(1).map(({ id, name }) => {
       const branch = branches.get(id)!;
-      return { name, parent: placeOf.get(branch.parent!)!, changes: branch.changes };
+      return { name, parent: indexById.get(branch.parent!)!, changes: branch.changes };
     }),
-    shown: placeOf.get(shown.id)!,
+    shown: indexById.get(shown.id)!,
     ...(shown.fingerprint === undefined ? {} : { fingerprint: shown.fingerprint }),
   };
 }

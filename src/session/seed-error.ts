@@ -1,7 +1,7 @@
-import { seedProblem, type InputError } from "../base/index.ts";
+import { validateSeed, type InputError } from "../base/index.ts";
 
 /** Validates a seed that was supplied outside of a scenario file. */
 export function seedError(seed: string): InputError | undefined {
-  const problem = seedProblem(seed);
+  const problem = validateSeed(seed);
   return problem === undefined ? undefined : { file: "the seed", line: 0, column: 0, problem };
 }

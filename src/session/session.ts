@@ -1,17 +1,23 @@
 import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
 import { pendingMessages } from "../runtime/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
-import { ENGINE, findExceeded, loadRest, loadYamlParser, parseScenario } from "../scenario/index.ts";
+import {
+  ENGINE,
+  findExceededLimit,
+  loadLazyModules,
+  loadYamlParser,
+  parseScenario,
+} from "../scenario/index.ts";
 import type {
   AttemptInfo,
-  AttemptsOf,
+  AttemptsQuery,
   Change,
   Divergence,
   EventDetail,
-  Followed,
-  FollowOf,
+  FollowResult,
+  FollowQuery,
   Frame,
-  Judgement,
+  RunReport,
   Progress,
   RunInfo,
   SampleRows,
@@ -19,38 +25,40 @@ import type {
   StoryLine,
 } from "./api.ts";
 import type { Branch } from "./branch.ts";
-import type { Changing, Keeping } from "./branches.ts";
-import type { Equal } from "./divergence.ts";
-import type { ExportFacts } from "./exports/facts.ts";
+import type { ChangeFunctions, RetentionLimits } from "./branches.ts";
+import type { CommonPrefix } from "./divergence.ts";
+import type { ExportInput } from "./exports/facts.ts";
 import type * as FaultSpans from "./fault-spans.ts";
 import { frameOf } from "./frame.ts";
 import { questionWrittenFor } from "./replaced-scenario.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
 import type { Timeline } from "./timeline.ts";
-import { openSource, saveTree, type Opened } from "./saved.ts";
-import { eventDetail, noteText } from "./words.ts";
+import { openSource, saveTree, type OpenedRun } from "./saved.ts";
+import { eventDetail, formatNodeNote } from "./words.ts";
 
-interface Open extends Opened {
+interface SessionState extends OpenedRun {
   /** The known common prefix of each compared pair of branches. */
-  readonly equal: Map<string, Equal>;
+  readonly equal: Map<string, CommonPrefix>;
 }
 
 /** Maximum number of records per response. Copying them takes a few milliseconds. */
-const MOST_RECORDS = 40_000;
+const MAX_RECORDS = 40_000;
 /** Number of events between wall-clock checks. */
-const SLICE = 1_000;
+const EVENTS_PER_SLICE = 1_000;
 
 /**
  * Creates the controller behind the web app. `nowMs` is the wall clock, which only paces `advance`. No result depends
  * on it or on the retention limits.
  */
-export function createSession(nowMs: () => number, keeping: Keeping = {}): SessionApi {
-  let open: Open | undefined;
-  const current = (): Open => {
+export function createSession(nowMs: () => number, retention: RetentionLimits = {}): SessionApi {
+  let open: SessionState | undefined;
+  const current = (): SessionState => {
     if (open === undefined) throw new Error("no scenario is open");
     return open;
   };
-  const begin = (opened: Result<Opened, readonly InputError[]>): Result<RunInfo, readonly InputError[]> => {
+  const begin = (
+    opened: Result<OpenedRun, readonly InputError[]>,
+  ): Result<RunInfo, readonly InputError[]> => {
     if (!opened.ok) return opened;
     open = { ...opened.value, equal: new Map() };
     return ok(infoOf(open, open.branches.shown));
@@ -58,58 +66,61 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
   const shownBranch = (id: number | undefined): Branch => branchOf(current(), id);
   /** Serializes calls in arrival order, even while one of them waits for a scenario's modules to load. */
   let before: Promise<unknown> = Promise.resolve();
-  const answer = <T>(compute: () => T): Promise<Awaited<T>> => before.then(compute) as Promise<Awaited<T>>;
+  const enqueue = <T>(compute: () => T): Promise<Awaited<T>> => before.then(compute) as Promise<Awaited<T>>;
   /** Enqueues a call and blocks later calls until it has finished. */
-  const answerAlone = <T>(compute: () => Promise<T>): Promise<T> => {
-    const answered = before.then(compute);
-    before = answered.catch(() => undefined);
-    return answered;
+  const enqueueExclusive = <T>(compute: () => Promise<T>): Promise<T> => {
+    const pendingResult = before.then(compute);
+    before = pendingResult.catch(() => undefined);
+    return pendingResult;
   };
-  const answerRead = <T>(read: () => MaybeLater<Read<T>>): Promise<Read<T>> =>
-    answerAlone(() => readWithRest(read));
+  const enqueueParse = <T>(read: () => MaybePromise<Read<T>>): Promise<Read<T>> =>
+    enqueueExclusive(() => retryAfterFullLoad(read));
   return {
     async prepare() {
       // Ignore failures. Any call that needs the module imports it again.
       await withParser(import("./change.ts")).catch(() => undefined);
     },
     open: (source) =>
-      answerRead(async () => {
+      enqueueParse(async () => {
         const isRead = source.data !== undefined && (source.set ?? []).length === 0;
         if (!isRead) await loadYamlParser();
-        return begin(openSource(source, keeping));
+        return begin(openSource(source, retention));
       }),
     restore: (saved) =>
-      answerRead(async () => begin((await withParser(import("./open-saved.ts"))).openSaved(saved, keeping))),
-    save: () => answer(() => saveTree(current())),
-    advance: (wallMs, branch) => answerAlone(() => advance(current(), shownBranch(branch), wallMs, nowMs)),
+      enqueueParse(async () =>
+        begin((await withParser(import("./open-saved.ts"))).openSaved(saved, retention)),
+      ),
+    save: () => enqueue(() => saveTree(current())),
+    advance: (wallMs, branch) =>
+      enqueueExclusive(() => advance(current(), shownBranch(branch), wallMs, nowMs)),
     frame: ({ event, hash, branch }) =>
-      answer(() => frameAt(current(), shownBranch(branch), event, hash === true)),
-    event: (index, branch) => answer(() => detailOf(current(), shownBranch(branch), index)),
+      enqueue(() => frameAt(current(), shownBranch(branch), event, hash === true)),
+    event: (index, branch) => enqueue(() => detailOf(current(), shownBranch(branch), index)),
     edit: (change) =>
-      answerRead(async () => edit(current(), change, await withParser(import("./change.ts")))),
-    undo: () => answer(() => goTo(current(), (shown) => current().branches.before(shown))),
-    redo: () => answer(() => goTo(current(), (shown) => current().branches.after(shown))),
-    show: (branch, fresh) => answer(() => show(current(), shownBranch(branch), fresh === true)),
-    info: (branch, fresh) => answer(() => tell(current(), shownBranch(branch), fresh === true)),
-    rename: (branch, name) => answer(() => rename(current(), shownBranch(branch), name)),
-    remove: (branch) => answer(() => remove(current(), shownBranch(branch))),
-    samples: (from, branch) => answer(() => samplesFrom(current(), shownBranch(branch), from)),
-    judge: (branch) => answer(() => judgementOf(current(), shownBranch(branch))),
-    story: (of, branch) => answer(() => story(current(), shownBranch(branch), of)),
-    attempts: (of, branch) => answer(() => attempts(current(), shownBranch(branch), of)),
-    follow: (of, branch) => answer(() => followed(current(), shownBranch(branch), of)),
-    divergence: (a, b) => answer(() => divergence(current(), shownBranch(a), shownBranch(b))),
+      enqueueParse(async () => edit(current(), change, await withParser(import("./change.ts")))),
+    undo: () => enqueue(() => goTo(current(), (shown) => current().branches.before(shown))),
+    redo: () => enqueue(() => goTo(current(), (shown) => current().branches.after(shown))),
+    show: (branch, fresh) => enqueue(() => show(current(), shownBranch(branch), fresh === true)),
+    info: (branch, fresh) => enqueue(() => describeBranch(current(), shownBranch(branch), fresh === true)),
+    rename: (branch, name) => enqueue(() => rename(current(), shownBranch(branch), name)),
+    remove: (branch) => enqueue(() => remove(current(), shownBranch(branch))),
+    samples: (from, branch) => enqueue(() => samplesFrom(current(), shownBranch(branch), from)),
+    judge: (branch) => enqueue(() => evaluate(current(), shownBranch(branch))),
+    story: (of, branch) => enqueue(() => story(current(), shownBranch(branch), of)),
+    attempts: (of, branch) => enqueue(() => attempts(current(), shownBranch(branch), of)),
+    follow: (of, branch) => enqueue(() => followRequests(current(), shownBranch(branch), of)),
+    divergence: (a, b) => enqueue(() => divergence(current(), shownBranch(a), shownBranch(b))),
     async check(text) {
       // The user is editing, so load everything now. The next text may refer to any program and should be validated
       // without delay.
-      const parsed = await answerRead(async () => {
-        await loadRest();
+      const parsed = await enqueueParse(async () => {
+        await loadLazyModules();
         return parseScenario(text, open?.source.file ?? "scenario.yaml");
       });
       return parsed.ok ? [] : parsed.error;
     },
     async exportRun(format, branch) {
-      const facts = await answerAlone(() => factsOf(current(), shownBranch(branch)));
+      const facts = await enqueueExclusive(() => snapshotForExport(current(), shownBranch(branch)));
       const { exportRun } = await withParser(import("./exports/export-run.ts"));
       return exportRun(format, facts);
     },
@@ -123,18 +134,18 @@ async function withParser<T>(part: Promise<T>): Promise<T> {
 }
 
 type Read<T> = Result<T, readonly InputError[]>;
-type MaybeLater<T> = T | Promise<T>;
+type MaybePromise<T> = T | Promise<T>;
 
 /**
  * Runs `read` and, if it fails, retries after loading the remaining modules. The scenario may refer to a program that
  * was not loaded yet.
  */
-async function readWithRest<T>(read: () => MaybeLater<Read<T>>): Promise<Read<T>> {
+async function retryAfterFullLoad<T>(read: () => MaybePromise<Read<T>>): Promise<Read<T>> {
   const first = await read();
-  return first.ok || !(await loadRest()) ? first : read();
+  return first.ok || !(await loadLazyModules()) ? first : read();
 }
 
-function branchOf({ branches }: Open, id: number | undefined): Branch {
+function branchOf({ branches }: SessionState, id: number | undefined): Branch {
   if (id === undefined) return branches.shown;
   const branch = branches.get(id);
   if (branch === undefined) throw new Error(`there is no branch ${id}`);
@@ -144,7 +155,12 @@ function branchOf({ branches }: Open, id: number | undefined): Branch {
 /** Loaded when a run reaches its first fault. */
 let faultSpans: typeof FaultSpans | undefined;
 
-async function advance(open: Open, branch: Branch, wallMs: number, nowMs: () => number): Promise<Progress> {
+async function advance(
+  open: SessionState,
+  branch: Branch,
+  wallMs: number,
+  nowMs: () => number,
+): Promise<Progress> {
   const endMs = nowMs() + Math.min(wallMs, 200);
   const timeline = open.branches.timelineOf(branch);
   const { scenario } = branch;
@@ -154,11 +170,11 @@ async function advance(open: Open, branch: Branch, wallMs: number, nowMs: () => 
     !done &&
     exceeded === undefined &&
     nowMs() < endMs &&
-    timeline.trace.length - branch.sent.records < MOST_RECORDS
+    timeline.trace.length - branch.sent.records < MAX_RECORDS
   ) {
-    const slice = SLICE - (timeline.events % SLICE);
+    const slice = EVENTS_PER_SLICE - (timeline.events % EVENTS_PER_SLICE);
     done = timeline.advance(Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)));
-    if (!done) exceeded = findExceeded(scenario, timeline.frontier);
+    if (!done) exceeded = findExceededLimit(scenario, timeline.frontier);
   }
   const result = progress(branch, done, exceeded);
   if (timeline.frontier.conditionCount === 0) return result;
@@ -176,10 +192,10 @@ function progress(branch: Branch, done: boolean, budget: string | undefined): Pr
   const { sent } = branch;
   const timeline = branch.timeline!;
   const { frontier, trace } = timeline;
-  const columns = trace.columns(sent.records, sent.records + MOST_RECORDS);
-  const notes = placed(timeline, valuesOf(frontier.notes, sent.notes));
+  const columns = trace.columns(sent.records, sent.records + MAX_RECORDS);
+  const notes = mapToRecords(timeline, valuesOf(frontier.notes, sent.notes));
   const history = valuesOf(frontier.history, sent.history);
-  const violations = placed(timeline, frontier.violations.slice(sent.violations));
+  const violations = mapToRecords(timeline, frontier.violations.slice(sent.violations));
   sent.records += columns.count;
   sent.notes += notes.length;
   sent.history += history.length;
@@ -218,16 +234,16 @@ function progress(branch: Branch, done: boolean, budget: string | undefined): Pr
  * In a metrics-only run, replaces each item's event index with its record index and drops the items that have no record
  * yet.
  */
-function placed<T extends { readonly event: number }>(
+function mapToRecords<T extends { readonly event: number }>(
   timeline: Timeline,
-  things: readonly T[],
+  items: readonly T[],
 ): readonly T[] {
-  if (!timeline.isCounted) return things;
-  const known = things.map((thing) => ({ ...thing, event: timeline.recordOf(thing.event) }));
+  if (!timeline.isCounted) return items;
+  const known = items.map((item) => ({ ...item, event: timeline.recordOf(item.event) }));
   return known.filter(({ event }) => event < timeline.trace.length);
 }
 
-function frameAt(open: Open, branch: Branch, event: number, hash: boolean): Frame {
+function frameAt(open: SessionState, branch: Branch, event: number, hash: boolean): Frame {
   const timeline = open.branches.timelineOf(branch);
   const { trace, isCounted } = timeline;
   const records = Math.max(0, Math.min(event + 1, trace.length));
@@ -237,7 +253,7 @@ function frameAt(open: Open, branch: Branch, event: number, hash: boolean): Fram
     : frame;
 }
 
-function detailOf(open: Open, branch: Branch, index: number): EventDetail | undefined {
+function detailOf(open: SessionState, branch: Branch, index: number): EventDetail | undefined {
   const timeline = open.branches.timelineOf(branch);
   const { frontier, trace } = timeline;
   if (!Number.isInteger(index) || index < 0 || index >= trace.length) return undefined;
@@ -245,13 +261,13 @@ function detailOf(open: Open, branch: Branch, index: number): EventDetail | unde
   for (let at = firstNote(frontier.notes, timeline.eventsAt(index)); at < frontier.notes.length; at++) {
     const note = valueAt(frontier.notes, at)!;
     if (timeline.recordOf(note.event) !== index) break;
-    const isOfNobody = note.node === NO_NODE;
-    texts.push(isOfNobody ? note.text : noteText(frontier.nameOf(note.node), note));
+    const hasNoNode = note.node === NO_NODE;
+    texts.push(hasNoNode ? note.text : formatNodeNote(frontier.nameOf(note.node), note));
   }
   return eventDetail(frontier, trace, index, texts);
 }
 
-function samplesFrom(open: Open, branch: Branch, from: number): SampleRows {
+function samplesFrom(open: SessionState, branch: Branch, from: number): SampleRows {
   const { columns, taken, levels } = open.branches.timelineOf(branch).frontier.samples;
   const rows = valuesOf(taken, from);
   const width = columns.length + (levels?.probes.length ?? 0);
@@ -270,42 +286,46 @@ function firstNote(notes: Notes, event: number): number {
 
 type Notes = NonNullable<Branch["timeline"]>["frontier"]["notes"];
 
-function edit(open: Open, change: Change, changing: Changing): Result<RunInfo, readonly InputError[]> {
+function edit(
+  open: SessionState,
+  change: Change,
+  changing: ChangeFunctions,
+): Result<RunInfo, readonly InputError[]> {
   const edited = open.branches.edit(change, changing);
   if (!edited.ok) return edited;
   const { branch, keepFrom } = edited.value;
   return ok(infoOf(open, branch, keepFrom));
 }
 
-function goTo(open: Open, where: (shown: Branch) => Branch | undefined): RunInfo {
+function goTo(open: SessionState, where: (shown: Branch) => Branch | undefined): RunInfo {
   const target = where(open.branches.shown);
   return target === undefined ? infoOf(open, open.branches.shown) : show(open, target, false);
 }
 
-function show(open: Open, branch: Branch, fresh: boolean): RunInfo {
+function show(open: SessionState, branch: Branch, fresh: boolean): RunInfo {
   open.branches.show(branch);
-  return tell(open, branch, fresh);
+  return describeBranch(open, branch, fresh);
 }
 
-function tell(open: Open, branch: Branch, fresh: boolean): RunInfo {
+function describeBranch(open: SessionState, branch: Branch, fresh: boolean): RunInfo {
   if (fresh) branch.sent = { records: 0, notes: 0, history: 0, violations: 0 };
   return infoOf(open, branch);
 }
 
-function rename(open: Open, branch: Branch, name: string): RunInfo {
-  const words = name.trim().slice(0, 80);
-  if (words !== "") open.branches.rename(branch, words);
+function rename(open: SessionState, branch: Branch, name: string): RunInfo {
+  const trimmedName = name.trim().slice(0, 80);
+  if (trimmedName !== "") open.branches.rename(branch, trimmedName);
   return infoOf(open, open.branches.shown);
 }
 
-function remove(open: Open, branch: Branch): RunInfo {
+function remove(open: SessionState, branch: Branch): RunInfo {
   open.branches.remove(branch);
   return infoOf(open, open.branches.shown);
 }
 
 /** Returns the causes of a violation, loading the module on first use. */
 async function story(
-  open: Open,
+  open: SessionState,
   branch: Branch,
   of: Parameters<SessionApi["story"]>[0],
 ): Promise<readonly StoryLine[]> {
@@ -317,27 +337,31 @@ async function story(
   return storyOf(of, { cluster, trace, at: (events) => timeline.at(events) });
 }
 
-async function attempts(open: Open, branch: Branch, of: AttemptsOf): Promise<readonly AttemptInfo[]> {
+async function attempts(
+  open: SessionState,
+  branch: Branch,
+  of: AttemptsQuery,
+): Promise<readonly AttemptInfo[]> {
   const { attemptsOf } = await import("./attempts.ts");
   const { frontier, trace } = open.branches.timelineOf(branch);
   return attemptsOf(of, frontier, trace);
 }
 
-async function followed(open: Open, branch: Branch, of: FollowOf): Promise<Followed> {
+async function followRequests(open: SessionState, branch: Branch, of: FollowQuery): Promise<FollowResult> {
   const { follow } = await import("./follow.ts");
   return follow(of, open.branches.timelineOf(branch).trace);
 }
 
-async function divergence(open: Open, a: Branch, b: Branch): Promise<Divergence | undefined> {
-  const { divergenceOf } = await import("./divergence.ts");
+async function divergence(open: SessionState, a: Branch, b: Branch): Promise<Divergence | undefined> {
+  const { findBranchDivergence } = await import("./divergence.ts");
   const key = `${a.id} ${b.id}`;
   const equal = open.equal.get(key) ?? { records: 0, entries: 0 };
   open.equal.set(key, equal);
   const { branches } = open;
-  return divergenceOf(branches.timelineOf(a), branches.timelineOf(b), equal);
+  return findBranchDivergence(branches.timelineOf(a), branches.timelineOf(b), equal);
 }
 
-function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
+function infoOf(open: SessionState, branch: Branch, keepFrom = branch.id): RunInfo {
   const { branches, source, notice } = open;
   return runInfo(branch, branches.timelineOf(branch).frontier, {
     main: branches.main,
@@ -353,13 +377,13 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
 }
 
 /** Evaluates a branch. The checkers are loaded lazily, because they are not needed until the first run finishes. */
-async function judgementOf(open: Open, branch: Branch): Promise<Judgement> {
-  const { judgeBranch } = await withParser(import("./judge.ts"));
-  return judgeBranch(branch, open.branches.timelineOf(branch).frontier);
+async function evaluate(open: SessionState, branch: Branch): Promise<RunReport> {
+  const { evaluateBranch } = await withParser(import("./judge.ts"));
+  return evaluateBranch(branch, open.branches.timelineOf(branch).frontier);
 }
 
 /** Returns a snapshot of the run for an export. */
-async function factsOf(open: Open, branch: Branch): Promise<ExportFacts> {
+async function snapshotForExport(open: SessionState, branch: Branch): Promise<ExportInput> {
   const { faultSpansOf } = await import("./fault-spans.ts");
   const { snapshotOf } = await import("./exports/facts.ts");
   const { frontier, trace } = open.branches.timelineOf(branch);

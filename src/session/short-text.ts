@@ -1,9 +1,9 @@
-import { valueText, type Value } from "../history/index.ts";
+import { toCanonicalJson, type Value } from "../history/index.ts";
 
-const LONGEST = 60;
+const MAX_LENGTH = 60;
 
 /** Formats and truncates a value for display. Returns an empty string for null or undefined. */
-export function shortText(value: Value | undefined): string {
-  const text = value === null || value === undefined ? "" : valueText(value);
-  return text.length > LONGEST ? `${text.slice(0, LONGEST - 1)}…` : text;
+export function formatShortValue(value: Value | undefined): string {
+  const text = value === null || value === undefined ? "" : toCanonicalJson(value);
+  return text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH - 1)}…` : text;
 }

@@ -1,15 +1,15 @@
-import { addToGroup, faultWords, isLeadingRole, valueAt, valuesOf } from "../base/index.ts";
+import { addToGroup, formatFaultLabel, isLeadingRole, valueAt, valuesOf } from "../base/index.ts";
 import { EventKind, type Cluster, type Note, type RecordedEntry } from "../runtime/index.ts";
-import { TRANSACTION, transactionText } from "../history/index.ts";
+import { TRANSACTION, formatTransactionSteps } from "../history/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import { convergingCopies, copiesOf, copiesWith, type Copy } from "../scenario/index.ts";
 import type { CheckView, StoryLine } from "./api.ts";
 import { lastingFaults } from "./exports/fault-spans.ts";
 import { faultSpansOf } from "./fault-spans.ts";
-import { shortText } from "./short-text.ts";
+import { formatShortValue } from "./short-text.ts";
 
 /** The run in which a violation was found: its recorded data, and access to any past state. */
-export interface ToldRun {
+export interface RecordedRun {
   readonly cluster: Cluster;
   readonly trace: Trace;
   /** Returns the cluster after `events` events. */
@@ -23,9 +23,9 @@ interface Call {
 }
 
 /** Maximum number of lines of each kind. The most recent ones are shown. */
-const MOST_FAULTS = 5;
-const MOST_LEADERS = 4;
-const MOST_CALLS = 6;
+const MAX_FAULTS = 5;
+const MAX_LEADERS = 4;
+const MAX_CALLS = 6;
 
 /** Matches instantaneous faults with a lasting effect: a clock step, or a dropped or delayed message. */
 const LASTING_EFFECT = /^(clock-step|drop-message|delay-message) /;
@@ -39,7 +39,7 @@ const LASTING_EFFECT = /^(clock-step|drop-message|delay-message) /;
  */
 export function storyOf(
   { event, witness = [] }: Pick<CheckView, "event" | "witness">,
-  run: ToldRun,
+  run: RecordedRun,
 ): StoryLine[] {
   const { cluster } = run;
   const end = event ?? cluster.events - 1;
@@ -58,8 +58,8 @@ export function storyOf(
   return [
     ...faultsBetween(run, from, end),
     ...leadersAt(cluster, end),
-    ...calls.slice(-MOST_CALLS).flatMap((call) => callLines(call, run)),
-    ...(event === undefined ? stateLine(cluster, key, end, copies) : stateWhenAnswered(calls, event, run)),
+    ...calls.slice(-MAX_CALLS).flatMap((call) => callLines(call, run)),
+    ...(event === undefined ? stateLine(cluster, key, end, copies) : stateAtResponse(calls, event, run)),
   ].sort((a, b) => a.event - b.event);
 }
 
@@ -75,7 +75,7 @@ function callsOf(entries: readonly RecordedEntry[]): Call[] {
 function differingKey(copies: readonly Copy[]): string | undefined {
   const keys = new Set(copies.flatMap(({ contents }) => Array.from(contents.keys())));
   return Array.from(keys).find((key) => {
-    const held = copiesWith(copies, key).map(({ contents }) => shortText(contents.get(key)));
+    const held = copiesWith(copies, key).map(({ contents }) => formatShortValue(contents.get(key)));
     return new Set(held).size > 1;
   });
 }
@@ -83,20 +83,20 @@ function differingKey(copies: readonly Copy[]): string | undefined {
 /** Returns the most recent updates of a key. */
 function updatesOf(key: string | undefined, { history }: Cluster): Call[] {
   const entries = valuesOf(history).filter((entry) => entry.key === key && entry.f !== "read");
-  return callsOf(entries.slice(-2 * MOST_CALLS));
+  return callsOf(entries.slice(-2 * MAX_CALLS));
 }
 
-function faultsBetween({ cluster, trace }: ToldRun, from: number, to: number): StoryLine[] {
+function faultsBetween({ cluster, trace }: RecordedRun, from: number, to: number): StoryLine[] {
   const lasting = lastingFaults({ cluster, trace, faults: faultSpansOf(cluster, trace) }).filter(
     (span) => span.event <= to && span.endEvent >= from && !LASTING_EFFECT.test(span.text),
   );
-  const moments = valuesOf(cluster.notes).filter(
+  const instantFaults = valuesOf(cluster.notes).filter(
     ({ kind, text, event }) => kind === "fault" && event <= to && LASTING_EFFECT.test(text),
   );
-  return [...lasting.map(({ startUs, event, text }) => ({ timeUs: startUs, event, text })), ...moments]
+  return [...lasting.map(({ startUs, event, text }) => ({ timeUs: startUs, event, text })), ...instantFaults]
     .sort((a, b) => a.event - b.event)
-    .slice(-MOST_FAULTS)
-    .map(({ timeUs, event, text }) => ({ kind: "fault", timeUs, event, text: faultWords(text) }));
+    .slice(-MAX_FAULTS)
+    .map(({ timeUs, event, text }) => ({ kind: "fault", timeUs, event, text: formatFaultLabel(text) }));
 }
 
 /** Returns a line for each node that is a leader at `event`, timed at the start of its leadership. */
@@ -112,7 +112,7 @@ function leadersAt(cluster: Cluster, event: number): StoryLine[] {
   }
   const groupOf = (node: number): string | undefined => cluster.nodes[node]!.spec.group;
   return Array.from(leading.values())
-    .slice(-MOST_LEADERS)
+    .slice(-MAX_LEADERS)
     .map(({ timeUs, event: at, node }, index, all) => ({
       kind: "leader",
       timeUs,
@@ -121,34 +121,34 @@ function leadersAt(cluster: Cluster, event: number): StoryLine[] {
     }));
 }
 
-function callLines({ invoke, answer }: Call, { cluster, trace }: ToldRun): StoryLine[] {
+function callLines({ invoke, answer }: Call, { cluster, trace }: RecordedRun): StoryLine[] {
   const client = cluster.nameOf(invoke.node);
-  const asked: StoryLine = {
+  const requestLine: StoryLine = {
     kind: "call",
     timeUs: invoke.timeUs,
     event: invoke.event,
-    text: `${client} asks: ${callText(invoke)}`,
+    text: `${client} asks: ${formatCall(invoke)}`,
   };
-  if (answer === undefined) return [asked];
+  if (answer === undefined) return [requestLine];
   const replica = trace.kind(answer.event) === EventKind.deliver ? trace.peer(answer.event) : -1;
   const by = replica < 0 ? "" : `${cluster.nameOf(replica)} answers `;
   return [
-    asked,
+    requestLine,
     {
       kind: "call",
       timeUs: answer.timeUs,
       event: answer.event,
-      text: `${by}${client}: ${answerText(invoke, answer)}`,
+      text: `${by}${client}: ${formatResponse(invoke, answer)}`,
     },
   ];
 }
 
 /** Describes the replicas' contents when the response was sent, which is earlier than the client's completion event. */
-function stateWhenAnswered(calls: readonly Call[], event: number, { trace, at }: ToldRun): StoryLine[] {
+function stateAtResponse(calls: readonly Call[], event: number, { trace, at }: RecordedRun): StoryLine[] {
   const key = calls.find(({ answer }) => answer?.event === event)?.invoke.key;
   const cause = trace.cause(event);
-  const answered = cause === NO_CAUSE ? event : cause;
-  return key === undefined ? [] : stateLine(at(answered + 1), key, answered);
+  const responseEvent = cause === NO_CAUSE ? event : cause;
+  return key === undefined ? [] : stateLine(at(responseEvent + 1), key, responseEvent);
 }
 
 /** Describes a key's value on each replica, such as `x = 1 at n1; x = 2 at n2 n3`. */
@@ -161,7 +161,9 @@ function stateLine(
   if (key === undefined) return [];
   const holders = new Map<string, string[]>();
   for (const { name, contents } of copiesWith(copies, key)) {
-    const value = contents.has(key) ? `${key} = ${shortText(contents.get(key))}` : `nothing under ${key}`;
+    const value = contents.has(key)
+      ? `${key} = ${formatShortValue(contents.get(key))}`
+      : `nothing under ${key}`;
     addToGroup(holders, value, name);
   }
   if (holders.size === 0) return [];
@@ -169,15 +171,15 @@ function stateLine(
   return [{ kind: "state", timeUs: cluster.nowUs, event, text }];
 }
 
-function callText({ f, key = "", value }: RecordedEntry): string {
-  if (f === TRANSACTION) return transactionText(value, false);
-  return [f, key, shortText(value)].filter((word) => word !== "").join(" ");
+function formatCall({ f, key = "", value }: RecordedEntry): string {
+  if (f === TRANSACTION) return formatTransactionSteps(value, false);
+  return [f, key, formatShortValue(value)].filter((word) => word !== "").join(" ");
 }
 
-function answerText({ f }: RecordedEntry, { type, value, error = "" }: RecordedEntry): string {
+function formatResponse({ f }: RecordedEntry, { type, value, error = "" }: RecordedEntry): string {
   if (type === "info") return "nothing certain";
   if (type === "fail" && f === "cas" && error === "") return "found another value";
   if (type === "fail") return error === "" ? "refused" : `refused, ${error}`;
-  if (f === TRANSACTION) return transactionText(value, true);
-  return f === "read" ? shortText(value) || "null" : "done";
+  if (f === TRANSACTION) return formatTransactionSteps(value, true);
+  return f === "read" ? formatShortValue(value) || "null" : "done";
 }

@@ -1,16 +1,16 @@
 import { countLeading } from "../base/index.ts";
 import { Cluster, type Checkpoint, type ClusterSpec, type Recording } from "../runtime/index.ts";
 import { Trace } from "../kernel/index.ts";
-import { Moments } from "./moments.ts";
+import { TickTrace } from "./moments.ts";
 
 /**
  * A timeline holds one run: the frontier cluster that simulates ahead, the trace, and periodic checkpoints.
  *
- * A checkpoint is taken every `interval` events. When there are more than `MOST_CHECKPOINTS`, every other one is
+ * A checkpoint is taken every `interval` events. When there are more than `MAX_CHECKPOINTS`, every other one is
  * discarded and the interval doubles. This bounds checkpoint memory, and a seek replays at most `interval` events.
  */
-const FIRST_INTERVAL = 2_048;
-const MOST_CHECKPOINTS = 512;
+const INITIAL_INTERVAL = 2_048;
+const MAX_CHECKPOINTS = 512;
 
 export interface TimelineOptions {
   readonly interval?: number | undefined;
@@ -35,15 +35,15 @@ export class Timeline {
   #isOver = false;
 
   readonly #counting: TimelineOptions["counting"];
-  readonly #moments: Moments | undefined;
+  readonly #moments: TickTrace | undefined;
 
   private constructor(
     spec: ClusterSpec,
     seed: string,
     frontier: Cluster,
     checkpoints: Checkpoint[],
-    { interval = FIRST_INTERVAL, counting }: TimelineOptions,
-    moments = counting === undefined ? undefined : new Moments(spec.untilUs),
+    { interval = INITIAL_INTERVAL, counting }: TimelineOptions,
+    ticks = counting === undefined ? undefined : new TickTrace(spec.untilUs),
   ) {
     this.spec = spec;
     this.seed = seed;
@@ -51,7 +51,7 @@ export class Timeline {
     this.#checkpoints = checkpoints;
     this.#interval = interval;
     this.#counting = counting;
-    this.#moments = moments;
+    this.#moments = ticks;
   }
 
   static start(spec: ClusterSpec, seed: string, options: TimelineOptions = {}): Timeline {
@@ -74,10 +74,10 @@ export class Timeline {
     const last = shared[shared.length - 1]!;
     const options = { interval: this.#interval, counting: this.#counting };
     if (last.events === 0) return Timeline.start(spec, seed, options);
-    const moments = this.#moments?.fork(last.events);
-    const trace = moments === undefined ? this.trace.fork(last.events) : new Trace("off");
+    const ticks = this.#moments?.fork(last.events);
+    const trace = ticks === undefined ? this.trace.fork(last.events) : new Trace("off");
     const frontier = Cluster.restore(spec, seed, last, trace, this.#counting?.(spec));
-    return new Timeline(spec, seed, frontier, shared, options, moments);
+    return new Timeline(spec, seed, frontier, shared, options, ticks);
   }
 
   /** Number of events computed so far. */
@@ -117,11 +117,11 @@ export class Timeline {
 
   /** Simulates until the total event count reaches `maxEvents`. Returns true if the run has ended. */
   #run(maxEvents: number): boolean {
-    const moments = this.#moments;
-    if (moments === undefined) return this.frontier.run(Infinity, maxEvents);
-    while (this.frontier.run(moments.nextUs, maxEvents)) {
-      const isLast = moments.nextUs >= this.spec.untilUs;
-      moments.add(this.frontier.events);
+    const ticks = this.#moments;
+    if (ticks === undefined) return this.frontier.run(Infinity, maxEvents);
+    while (this.frontier.run(ticks.nextUs, maxEvents)) {
+      const isLast = ticks.nextUs >= this.spec.untilUs;
+      ticks.add(this.frontier.events);
       if (isLast) return true;
     }
     return false;
@@ -157,7 +157,7 @@ export class Timeline {
 
   #keep(checkpoint: Checkpoint): void {
     this.#checkpoints.push(checkpoint);
-    if (this.#checkpoints.length <= MOST_CHECKPOINTS) return;
+    if (this.#checkpoints.length <= MAX_CHECKPOINTS) return;
     this.#checkpoints = this.#checkpoints.filter((_, index) => index % 2 === 0);
     this.#interval *= 2;
   }

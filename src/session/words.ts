@@ -1,4 +1,4 @@
-import { disconnectWords, faultWords, isAppendList } from "../base/index.ts";
+import { formatDisconnect, formatFaultLabel, isAppendList } from "../base/index.ts";
 import { EventKind, type Cluster, type FaultPayload, type Message, type Note } from "../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import type { EventDetail } from "./api.ts";
@@ -7,8 +7,8 @@ import type { EventDetail } from "./api.ts";
 type Names = Pick<Cluster, "nodes" | "tagNames" | "nameOf">;
 
 /** Limits on the displayed causal chain, in lines and in events. */
-const MOST_LINES = 24;
-const MOST_CAUSES = 5_000;
+const MAX_LINES = 24;
+const MAX_CAUSES = 5_000;
 const TEXT_LIMIT = 200;
 /** Message fields to omit. The kind is shown separately, and the others are measurements. */
 const HIDDEN_FIELDS: ReadonlySet<string> = new Set(["kind", "spent", "queuedUs", "cpuUs", "pausedUs"]);
@@ -30,27 +30,27 @@ export function eventDetail(
 function causesOf(cluster: Cluster, trace: Trace, index: number): EventDetail["why"] {
   const lines: (EventDetail["why"][number] & { times: number })[] = [];
   let at = index;
-  for (let count = 0; at !== NO_CAUSE && count < MOST_CAUSES; at = trace.cause(at), count++) {
-    const text = toldText(cluster, trace, at);
+  for (let count = 0; at !== NO_CAUSE && count < MAX_CAUSES; at = trace.cause(at), count++) {
+    const text = formatEventForDisplay(cluster, trace, at);
     const last = lines[lines.length - 1];
     if (trace.kind(at) === EventKind.timer && last?.text === text) {
       last.times++;
       continue;
     }
-    if (lines.length === MOST_LINES) break;
+    if (lines.length === MAX_LINES) break;
     lines.push({ index: at, timeUs: trace.timeUs(at), node: trace.node(at), text, times: 1 });
   }
   return lines;
 }
 
 /** Describes an event for the UI. Faults use display labels instead of the scenario syntax that exports use. */
-function toldText(cluster: Names, trace: Trace, index: number): string {
-  const text = eventText(cluster, trace, index);
-  return trace.kind(index) === EventKind.fault ? faultWords(text) : text;
+function formatEventForDisplay(cluster: Names, trace: Trace, index: number): string {
+  const text = formatTraceEvent(cluster, trace, index);
+  return trace.kind(index) === EventKind.fault ? formatFaultLabel(text) : text;
 }
 
 /** Describes an event in one sentence, such as `n4 hears RequestVote from n5, term 4`. */
-export function eventText(cluster: Names, trace: Trace, index: number): string {
+export function formatTraceEvent(cluster: Names, trace: Trace, index: number): string {
   const node = cluster.nameOf(trace.node(index));
   const from = cluster.nameOf(trace.peer(index));
   const tag = cluster.tagNames[trace.tag(index)] ?? "";
@@ -68,7 +68,7 @@ export function eventText(cluster: Names, trace: Trace, index: number): string {
     case EventKind.moment:
       return `${trace.payload(index) as number} events so far`;
     case EventKind.disconnect:
-      return disconnectWords(node, from, tag);
+      return formatDisconnect(node, from, tag);
     case EventKind.dropClosed:
       return `${tag} from ${from} to ${node} is lost with its connection${detail(cluster, trace, index)}`;
     case EventKind.dropLoss:
@@ -85,7 +85,7 @@ export function eventText(cluster: Names, trace: Trace, index: number): string {
 }
 
 function detail(cluster: Names, trace: Trace, index: number): string {
-  const text = messageText(cluster, trace.peer(index), trace.payload(index));
+  const text = formatMessagePayload(cluster, trace.peer(index), trace.payload(index));
   return text === "" ? "" : `: ${text}`;
 }
 
@@ -93,7 +93,7 @@ function detail(cluster: Names, trace: Trace, index: number): string {
  * Describes a message using its sender's program, falling back to its fields. Returns an empty string if the trace has
  * no payload.
  */
-export function messageText(cluster: Names, sender: number, payload: unknown): string {
+export function formatMessagePayload(cluster: Names, sender: number, payload: unknown): string {
   if (payload === undefined || payload === null) return "";
   const program = cluster.nodes[sender]?.program;
   const message = payload as Message;
@@ -103,25 +103,25 @@ export function messageText(cluster: Names, sender: number, payload: unknown): s
       (id) => cluster.nameOf(id),
       cluster.nodes[sender]!.context.replicas,
     );
-  return fieldsText(Object.entries(message).filter(([name]) => !HIDDEN_FIELDS.has(name)));
+  return formatFields(Object.entries(message).filter(([name]) => !HIDDEN_FIELDS.has(name)));
 }
 
 /** Describes a disk cell using the node's program, falling back to its fields. */
-export function cellText(cluster: Cluster, id: number, cell: string): string {
+export function formatDiskCell(cluster: Cluster, id: number, cell: string): string {
   const { disk, program } = cluster.nodes[id]!;
   const value = disk.cells.get(cell);
   if (program.describeCell !== undefined)
     return program.describeCell(cell, value, (node) => cluster.nameOf(node));
   const isRecord = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isRecord && !isAppendList(value) ? fieldsText(Object.entries(value)) : plainText(value);
+  return isRecord && !isAppendList(value) ? formatFields(Object.entries(value)) : formatPlainData(value);
 }
 
-function fieldsText(fields: readonly (readonly [name: string, value: unknown])[]): string {
-  return shorten(fields.map(([name, value]) => `${name} ${plainText(value)}`).join(", "));
+function formatFields(fields: readonly (readonly [name: string, value: unknown])[]): string {
+  return shorten(fields.map(([name, value]) => `${name} ${formatPlainData(value)}`).join(", "));
 }
 
 /** Formats any plain data briefly. */
-function plainText(value: unknown): string {
+function formatPlainData(value: unknown): string {
   if (isAppendList(value)) return value.length === 1 ? "1 entry" : `${value.length} entries`;
   return shorten(typeof value === "string" ? value : (JSON.stringify(value) ?? String(value)));
 }
@@ -134,6 +134,6 @@ function shorten(text: string): string {
 const STATES: readonly string[] = ["role", "status"];
 
 /** Formats an annotation, such as `n4: commits 12` or `n4: role leader`. */
-export function noteText(node: string, { kind, text }: Pick<Note, "kind" | "text">): string {
+export function formatNodeNote(node: string, { kind, text }: Pick<Note, "kind" | "text">): string {
   return STATES.includes(kind) ? `${node}: ${kind} ${text}` : `${node}: ${text}`;
 }

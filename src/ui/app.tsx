@@ -2,35 +2,39 @@ import { Suspense, type ReactElement, type ReactNode } from "react";
 import { isEmbedded } from "./shared/navigation/is-embedded.ts";
 import { onDemand } from "./shared/components/on-demand.tsx";
 import { Announcer } from "./shared/components/announcer.tsx";
-import { useRefusedCopy } from "./shared/components/copy-text.ts";
+import { useDeniedCopy } from "./shared/components/copy-text.ts";
 import { Hatches } from "./shared/components/hatches.tsx";
 import { findScenario, firstScenario } from "./shared/catalog/scenarios.ts";
-import { LabPage } from "./pages/run/lab-page.tsx";
+import { RunPage } from "./pages/run/lab-page.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
 import { useVisit, type Visit } from "./shared/navigation/address.ts";
-import { useRefusal } from "./shared/navigation/refusal-store.ts";
+import { useRouteError } from "./shared/navigation/refusal-store.ts";
 import { parseRoute, type Route } from "./shared/navigation/route.ts";
 
 // These pages load on demand so that they do not delay opening a run.
 const GalleryPage = onDemand(async () => (await import("./pages/gallery/gallery-page.tsx")).GalleryPage);
 const MatrixPage = onDemand(async () => (await import("./pages/matrix/matrix-page.tsx")).MatrixPage);
 const FindPage = onDemand(async () => (await import("./pages/find-history/find-page.tsx")).FindPage);
-const BoundaryPage = onDemand(async () => (await import("./pages/threshold/boundary-page.tsx")).BoundaryPage);
-const FailuresPage = onDemand(async () => (await import("./pages/fuzz/failures-page.tsx")).FailuresPage);
+const ThresholdPage = onDemand(
+  async () => (await import("./pages/threshold/boundary-page.tsx")).BoundaryPage,
+);
+const FailuresPage = onDemand(async () => (await import("./pages/fuzz/failures-page.tsx")).FuzzPage);
 const SweepPage = onDemand(async () => (await import("./pages/sweep/sweep-page.tsx")).SweepPage);
 const AnswersPage = onDemand(async () => (await import("./pages/answers/answers-page.tsx")).AnswersPage);
 const ClassPage = onDemand(async () => (await import("./pages/answers/class-page.tsx")).ClassPage);
-const PathPage = onDemand(async () => (await import("./pages/courses/path-page.tsx")).PathPage);
+const PathPage = onDemand(async () => (await import("./pages/courses/path-page.tsx")).CoursePage);
 const ExamPage = onDemand(async () => (await import("./pages/find-history/exam-page.tsx")).ExamPage);
 const HistoryPage = onDemand(async () => (await import("./pages/history/history-page.tsx")).HistoryPage);
 const HandoutPage = onDemand(async () => (await import("./pages/handout/handout-page.tsx")).HandoutPage);
-const UnknownPage = onDemand(async () => (await import("./pages/not-found/unknown-page.tsx")).UnknownPage);
-const CopyByHand = onDemand(async () => (await import("./shared/components/copy-by-hand.tsx")).CopyByHand);
+const NotFoundPage = onDemand(async () => (await import("./pages/not-found/unknown-page.tsx")).UnknownPage);
+const ManualCopyDialog = onDemand(
+  async () => (await import("./shared/components/copy-by-hand.tsx")).CopyByHand,
+);
 const EmbedPage = onDemand(async () => (await import("./pages/embed/embed-page.tsx")).EmbedPage);
 
 /** Renders the page for the current URL, or an error page if the URL is invalid. */
 export function App(): ReactNode {
-  const isCopyRefused = useRefusedCopy((state) => state.refused !== undefined);
+  const isCopyRefused = useDeniedCopy((state) => state.refused !== undefined);
   return (
     <>
       <Notices />
@@ -38,7 +42,7 @@ export function App(): ReactNode {
       <Announcer />
       {isCopyRefused && (
         <Suspense fallback={null}>
-          <CopyByHand />
+          <ManualCopyDialog />
         </Suspense>
       )}
       <Hatches />
@@ -48,20 +52,21 @@ export function App(): ReactNode {
 
 function Page(): ReactNode {
   const visit = useVisit();
-  const refusal = useRefusal((state) => state.refusal);
+  const refusal = useRouteError((state) => state.refusal);
   const route = parseRoute(visit.hash, firstScenario?.name ?? "");
-  const page = refusal?.visit === visit.count ? <UnknownPage what={refusal.why} /> : pageOf(route, visit);
+  const page =
+    refusal?.visit === visit.count ? <NotFoundPage what={refusal.why} /> : renderRoute(route, visit);
   // Without the key, the previous page stays mounted while the next one loads. A run would keep playing there, and its
   // updates would keep React from rendering the next page. All run routes use the same key, so the current run stays
   // open if the next scenario is invalid.
-  return <Suspense key={page?.type === LabPage ? "run" : route.page}>{page}</Suspense>;
+  return <Suspense key={page?.type === RunPage ? "run" : route.page}>{page}</Suspense>;
 }
 
-function pageOf(route: Route, visit: Visit): ReactElement | null {
+function renderRoute(route: Route, visit: Visit): ReactElement | null {
   if (route.page === "gallery") return <GalleryPage />;
   if (route.page === "matrix") return <MatrixPage {...route} />;
   if (route.page === "find") return <FindPage {...route} />;
-  if (route.page === "boundary") return <BoundaryPage key={visit.count} {...route} />;
+  if (route.page === "boundary") return <ThresholdPage key={visit.count} {...route} />;
   if (route.page === "failures") return <FailuresPage key={visit.count} {...route} />;
   if (route.page === "sweep") return <SweepPage key={visit.count} {...route} />;
   if (route.page === "answers") return <AnswersPage />;
@@ -70,13 +75,13 @@ function pageOf(route: Route, visit: Visit): ReactElement | null {
   if (route.page === "history") return <HistoryPage key={visit.count} {...route} />;
   if (route.page === "handout") return <HandoutPage key={route.of} {...route} />;
   if (route.page === "class") return <ClassPage key={visit.count} {...route} />;
-  const missing = whatIsMissing(route);
-  if (missing !== undefined) return <UnknownPage {...missing} />;
-  return route.page === "unknown" ? null : <LabPage route={route} visit={visit.count} />;
+  const missing = describeMissingRoute(route);
+  if (missing !== undefined) return <NotFoundPage {...missing} />;
+  return route.page === "unknown" ? null : <RunPage route={route} visit={visit.count} />;
 }
 
 /** Describes the missing page or scenario of a route. Returns undefined if the route is valid. */
-function whatIsMissing(route: Route): { readonly what: string; readonly name?: string } | undefined {
+function describeMissingRoute(route: Route): { readonly what: string; readonly name?: string } | undefined {
   if (route.page === "unknown") return { what: `There is no page "${route.path}"` };
   return route.page === "lab" && findScenario(route.name) === undefined
     ? { what: `There is no scenario "${route.name}"`, name: route.name }

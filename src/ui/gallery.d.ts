@@ -4,7 +4,7 @@ declare module "virtual:gallery" {
   export interface GalleryHead {
     /** Unique name, as passed to `lightcone run`, such as `consensus/split-vote`. */
     readonly name: string;
-    /** Path to pass to `readGalleryDocument`, such as `consensus/split-vote.yaml`. */
+    /** Path to pass to `readGalleryScenario`, such as `consensus/split-vote.yaml`. */
     readonly file: string;
     readonly title?: string;
     readonly concept?: string;
@@ -46,14 +46,14 @@ declare module "virtual:gallery-details" {
   /** A question to answer before the run is shown. The session uses the same type for scenarios outside the gallery. */
   export type Prediction = NonNullable<import("../session/index.ts").RunInfo["predict"]>;
   /** A course: an ordered list of lessons. The course for a topic contains every lesson in that topic's folder. */
-  export interface LessonPath {
+  export interface Course {
     /** `start-here`, or a topic name such as `consensus`. */
     readonly name: string;
     readonly title: string;
     readonly says?: string;
-    readonly steps: readonly PathStep[];
+    readonly steps: readonly CourseStep[];
   }
-  export interface PathStep {
+  export interface CourseStep {
     /** The scenario name, or the URL fragment (`#/x/…`) of a lesson outside the gallery. */
     readonly lesson: string;
     /** Title of a lesson outside the gallery. */
@@ -61,14 +61,14 @@ declare module "virtual:gallery-details" {
     /** The reason this lesson follows the previous one. */
     readonly because?: string | undefined;
   }
-  export const paths: readonly LessonPath[];
+  export const paths: readonly Course[];
   /** Keyed by scenario name. */
   export const details: Readonly<Record<string, GalleryDetails>>;
   /**
    * Loads the text and parsed data of a scenario by its path under `scenarios/`. Returns undefined if there is no such
    * file.
    */
-  export function readGalleryDocument(
+  export function readGalleryScenario(
     file: string,
   ): Promise<{ readonly text: string; readonly data: unknown }> | undefined;
   /** Loads the text of a lesson by its path under `scenarios/`. Returns undefined if there is no such file. */

@@ -1,7 +1,7 @@
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { App } from "./app.tsx";
-import { keepOfflineWhenIdle } from "./shared/offline/offline.ts";
+import { enableOfflineWhenIdle } from "./shared/offline/offline.ts";
 import { followTheme } from "./shared/theme/theme-store.ts";
 import "./fonts.css";
 import "./shared/theme/tokens.css";
@@ -13,6 +13,6 @@ createRoot(document.getElementById("root")!).render(
     <App />
   </StrictMode>,
 );
-keepOfflineWhenIdle();
+enableOfflineWhenIdle();
 if (new URLSearchParams(location.search).get("watch") === "1")
   void import("./views/file-import/watch-file.ts").then(({ watchFile }) => watchFile());

@@ -14,30 +14,38 @@ import {
 } from "../runtime/index.ts";
 import { createClient } from "./client.ts";
 import { name } from "./workload-fields.ts";
-import type { BuiltClient, Surroundings, WorkloadProblem } from "./workload-kind.ts";
+import type { BuiltClient, WorkloadContext, WorkloadProblem } from "./workload-kind.ts";
 import {
   MAX_ROUNDED_RATE,
   type Arrivals,
-  type Choices,
+  type OperationGenerator,
   type ClientOptions,
   type LoadShape,
   type Step,
 } from "./workload.ts";
 
-const TARGET_WORDS: readonly Target[] = ["leader-hint", "random", "sticky"];
+const TARGET_STRATEGIES: readonly Target[] = ["leader-hint", "random", "sticky"];
 
 const targetWords = "leader-hint, random, sticky, or a node's name";
 
 /** Per-client settings. */
-const behaviour = {
+const behavior = {
   target: z.string().describe(`Target of an operation's first attempt: ${targetWords}.`),
-  readTarget: z.string().describe(`Target of a read's first attempt: ${targetWords}. Default: the same as for other operations.`),
+  readTarget: z
+    .string()
+    .describe(`Target of a read's first attempt: ${targetWords}. Default: the same as for other operations.`),
   session: z
     .enum(["none", "token"])
-    .describe("Session tracking. With `token`, each request carries the latest token that the store returned for its session."),
-  timeout: positiveDuration.describe("Timeout of one attempt, after which the operation is retried on another target."),
+    .describe(
+      "Session tracking. With `token`, each request carries the latest token that the store returned for its session.",
+    ),
+  timeout: positiveDuration.describe(
+    "Timeout of one attempt, after which the operation is retried on another target.",
+  ),
   deadline: positiveDuration.describe("Timeout of the whole operation, including retries."),
-  backoff: duration.describe("Initial backoff before a retry when no leader is known. It doubles up to 16 times this value."),
+  backoff: duration.describe(
+    "Initial backoff before a retry when no leader is known. It doubles up to 16 times this value.",
+  ),
   retry: z.boolean().describe("Whether failed attempts are retried."),
   maxOperations: wholeNumber(0).describe("Maximum number of generated operations per client."),
 };
@@ -54,25 +62,32 @@ export const clientFields = {
       z
         .array(z.tuple([duration, rate]))
         .min(1)
-        .refine(isRising, "the times of a load must rise")
+        .refine(isNondecreasing, "the times of a load must rise")
         .meta({ forms: ["[[0s, 100/s], [60s, 500/s]]"] }),
     ])
     .optional()
     .describe(
       "Open-loop arrival rate, in total over all clients. A list of times and rates, such as `[[0s, 100/s], [60s, 500/s]]`, is interpolated linearly.",
     ),
-  arrivals: z.enum(["poisson", "constant"]).default("poisson").describe("Open-loop arrival process: `poisson` for exponential interarrival times, or `constant` for even spacing."),
-  thinkTime: distribution.optional().describe("Closed-loop delay between a response and the client's next operation."),
+  arrivals: z
+    .enum(["poisson", "constant"])
+    .default("poisson")
+    .describe(
+      "Open-loop arrival process: `poisson` for exponential interarrival times, or `constant` for even spacing.",
+    ),
+  thinkTime: distribution
+    .optional()
+    .describe("Closed-loop delay between a response and the client's next operation."),
   from: duration.prefault("0").describe("Time at which clients start generating operations."),
   until: duration.optional().describe("Time at which clients stop generating operations."),
-  maxOperations: behaviour.maxOperations.optional(),
-  target: behaviour.target.default("leader-hint"),
-  readTarget: behaviour.readTarget.optional(),
-  session: behaviour.session.default("none"),
-  timeout: behaviour.timeout.prefault("500ms"),
-  deadline: behaviour.deadline.prefault("2s"),
-  backoff: behaviour.backoff.prefault("20ms"),
-  retry: behaviour.retry.default(true),
+  maxOperations: behavior.maxOperations.optional(),
+  target: behavior.target.default("leader-hint"),
+  readTarget: behavior.readTarget.optional(),
+  session: behavior.session.default("none"),
+  timeout: behavior.timeout.prefault("500ms"),
+  deadline: behavior.deadline.prefault("2s"),
+  backoff: behavior.backoff.prefault("20ms"),
+  retry: behavior.retry.default(true),
   policy: callPolicy
     .optional()
     .describe(
@@ -85,9 +100,11 @@ export const clientFields = {
     ),
   priority: wholeNumber(0, 9)
     .optional()
-    .describe("Request priority, from 0 (highest) to 9 (lowest), for services that schedule by priority. Default: 5."),
+    .describe(
+      "Request priority, from 0 (highest) to 9 (lowest), for services that schedule by priority. Default: 5.",
+    ),
   slo: probability
-    .refine((share) => share < 1, "an objective of 100% leaves no error budget")
+    .refine((perClientRate) => perClientRate < 1, "an objective of 100% leaves no error budget")
     .optional()
     .describe(
       "Availability objective: the fraction of operations that must succeed. Used for error budgets and alerts. Default: 99.9%.",
@@ -98,7 +115,7 @@ export const clientFields = {
       "Request rate of the group before the run, for error budgets and alerts. Default: estimated from its load.",
     ),
   overrides: z
-    .record(name, z.strictObject(behaviour).partial())
+    .record(name, z.strictObject(behavior).partial())
     .default({})
     .describe("Overrides for individual clients, by client name."),
 };
@@ -122,17 +139,20 @@ export interface ScriptEntry {
 type WithScript = ClientFields & { readonly script: readonly ScriptEntry[] };
 
 /** Validates combinations of client options and the names that they refer to. */
-export function clientProblems(options: WithScript, { nodeIds, untilUs }: Surroundings): WorkloadProblem[] {
+export function clientProblems(
+  options: WithScript,
+  { nodeIds, untilUs }: WorkloadContext,
+): WorkloadProblem[] {
   const clients = clientNamesOf(options);
-  const targets = [...TARGET_WORDS.map(String), ...nodeIds.keys()];
+  const targets = [...TARGET_STRATEGIES.map(String), ...nodeIds.keys()];
   return [
     ...arrivalProblems(options),
-    ...unknown(["target"], "target", options.target, targets),
-    ...unknown(["readTarget"], "target", options.readTarget ?? "random", targets),
+    ...checkName(["target"], "target", options.target, targets),
+    ...checkName(["readTarget"], "target", options.readTarget ?? "random", targets),
     ...Object.entries(options.overrides).flatMap(([client, { target, readTarget }]) => [
-      ...unknown(["overrides", client], "client", client, clients),
-      ...unknown(["overrides", client, "target"], "target", target ?? "random", targets),
-      ...unknown(["overrides", client, "readTarget"], "target", readTarget ?? "random", targets),
+      ...checkName(["overrides", client], "client", client, clients),
+      ...checkName(["overrides", client, "target"], "target", target ?? "random", targets),
+      ...checkName(["overrides", client, "readTarget"], "target", readTarget ?? "random", targets),
     ]),
     ...options.script.flatMap((entry, index) => stepProblems(entry, index, clients, untilUs)),
   ];
@@ -173,12 +193,12 @@ function stepProblems(
     problem: `the operation is at ${formatDuration(entry.at)}, but the run ends at ${formatDuration(untilUs)}`,
   };
   return [
-    ...unknown([...path, "client"], "client", entry.client, clients),
+    ...checkName([...path, "client"], "client", entry.client, clients),
     ...(entry.at < untilUs ? [] : [late]),
   ];
 }
 
-function unknown(
+function checkName(
   path: WorkloadProblem["path"],
   what: string,
   found: string,
@@ -192,9 +212,9 @@ function unknown(
 /** Builds the clients in order, from an operation generator and a converter for script entries. */
 export function buildClients(
   options: WithScript,
-  choices: Choices,
+  choices: OperationGenerator,
   toOperation: (entry: ScriptEntry) => Omit<Step, "atUs" | "client">,
-  surroundings: Surroundings,
+  surroundings: WorkloadContext,
 ): readonly BuiltClient[] {
   const clients = clientNamesOf(options);
   const { before, count } = surroundings.others ?? { before: 0, count: 0 };
@@ -225,7 +245,7 @@ export function buildClients(
 }
 
 /** Whether the times are nondecreasing. Two points at the same time form a step. */
-function isRising(points: readonly (readonly [atUs: number, perUs: number])[]): boolean {
+function isNondecreasing(points: readonly (readonly [atUs: number, perUs: number])[]): boolean {
   return points.every(([atUs], index) => index === 0 || atUs >= points[index - 1]![0]);
 }
 
@@ -252,7 +272,7 @@ function toClientOptions(
   options: ClientFields,
   client: string,
   index: number,
-  { nodeIds, discovery, areAlike, canCancel }: Surroundings,
+  { nodeIds, discovery, areAlike, canCancel }: WorkloadContext,
 ): Omit<ClientOptions, "ordinal"> {
   const own = options.overrides[client] ?? {};
   const toTarget = (target: string): Target => nodeIds.get(target) ?? (target as Exclude<Target, NodeId>);
@@ -290,8 +310,8 @@ function loadShapeOf({
     return thinkTime === undefined ? {} : { load: { isClosedLoop: true, fromUs, untilUs, mix } };
   const count = typeof clients === "number" ? clients : clients.length;
   const curve: RateCurve = Array.isArray(load) ? load : [[0, load!]];
-  const share = curve.map(([us, perUs]) => [us, perUs / count] as const);
-  return { load: { isClosedLoop: false, fromUs, untilUs, mix, rate: share } };
+  const perClientRate = curve.map(([us, perUs]) => [us, perUs / count] as const);
+  return { load: { isClosedLoop: false, fromUs, untilUs, mix, rate: perClientRate } };
 }
 
 /**
@@ -300,7 +320,7 @@ function loadShapeOf({
  */
 function targetOf(
   target: Target,
-  directory: Surroundings["discovery"],
+  directory: WorkloadContext["discovery"],
   areAlike = false,
 ): Pick<ClientOptions, "target" | "directory"> {
   if (areAlike && target === "leader-hint") return { target: "random" };

@@ -1,4 +1,4 @@
-import { callerBurst, TIME_PART } from "../rpc/index.ts";
+import { callerBurst, LATENCY_COMPONENT } from "../rpc/index.ts";
 import type { Measure } from "../runtime/index.ts";
 import type { ClientOptions } from "./workload.ts";
 import type { ClientState } from "./client.ts";
@@ -32,7 +32,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
     canChange: (options) => (options as ClientOptions).policy?.rateLimit !== undefined,
   },
   ...Object.fromEntries(
-    Object.keys(TIME_PART).map((part) => [
+    Object.keys(LATENCY_COMPONENT).map((part) => [
       `${part}-time`,
       { says: `the part of answered operations' time that is ${part}, µs`, kind: "counter" },
     ]),
@@ -57,7 +57,7 @@ export function measureClient(state: ClientState, load: number, nowUs: number): 
     counts?.timeouts ?? 0,
     state.timely,
     state.late,
-    counts === undefined ? 0 : keptBy(counts),
+    counts === undefined ? 0 : countLocalRejections(counts),
     load,
     callerBurst(state, nowUs),
     time[0]!,
@@ -70,7 +70,7 @@ export function measureClient(state: ClientState, load: number, nowUs: number): 
   ];
 }
 
-function keptBy({
+function countLocalRejections({
   circuitBreaker,
   rateLimit,
   bulkhead,

@@ -1,33 +1,40 @@
-import { countBetween, DenseMap, PersistentMap, rateAt, waitFor, type RateCurve } from "../base/index.ts";
 import {
-  addCall,
+  countBetween,
+  DenseMap,
+  PersistentMap,
+  rateAt,
+  timeUntilCount,
+  type RateCurve,
+} from "../base/index.ts";
+import {
+  addCallLatency,
   beginCall,
-  CALLER_TIMERS,
+  RPC_TIMERS,
   cooldownsOf,
   countdownsOf,
-  createCaller,
-  createTimeParts,
-  DIRECTORY_MESSAGES,
+  createRpcClient,
+  createLatencyBreakdown,
+  DISCOVERY_MESSAGES,
   guarded,
   isAdaptiveCaller,
   onCallTimer,
   onDisconnect,
-  onNamed,
+  onDiscoveryUpdate,
   onResponse,
   outstandingOf,
   reactionsOf,
-  RENEW_US,
+  RESUBSCRIBE_INTERVAL_US,
   saturationOf,
   spentReserveOf,
   subscribe,
-  TIME_PART,
-  type Caller,
+  LATENCY_COMPONENT,
+  type RpcClient,
   type CallPolicy,
-  type EndedCall,
-  type Manner,
-  type Named,
+  type CallResult,
+  type CallOptions,
+  type DiscoveryUpdate,
   type Route,
-  type TimeParts,
+  type LatencyBreakdown,
 } from "../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
@@ -45,9 +52,9 @@ import {
   type Program,
   type UpdateStep,
 } from "../runtime/index.ts";
-import { isAnswer, type HistoryEntry, type Value } from "../history/index.ts";
+import { hasDefiniteResult, type HistoryEntry, type Value } from "../history/index.ts";
 import { clientMeasures, measureClient } from "./client-measures.ts";
-import { waitAfterConflict, type Update } from "./update.ts";
+import { conflictBackoffUs, type Update } from "./update.ts";
 import {
   MAX_ROUNDED_RATE,
   type Arrivals,
@@ -58,7 +65,7 @@ import {
 } from "./workload.ts";
 
 /** The state of a client. Plain data. */
-export interface ClientState extends Caller {
+export interface ClientState extends RpcClient {
   options: ClientOptions;
   /** The client's start time on the monotonic clock, in microseconds. */
   readonly startUs: number;
@@ -85,7 +92,7 @@ export interface ClientState extends Caller {
     attempts: number;
   };
   /** The total latency breakdown of successful operations. */
-  readonly time: TimeParts;
+  readonly time: LatencyBreakdown;
   /** Updates in progress, by the id of their latest call. Set only if the workload has updates. */
   updates?: DenseMap<Update>;
 }
@@ -115,9 +122,9 @@ interface Arrival {
  */
 export function createClient(
   workload: Workload,
-): Program<ClientState, ClientRequest | ClientReply | Named, ClientOptions> {
+): Program<ClientState, ClientRequest | ClientReply | DiscoveryUpdate, ClientOptions> {
   const client = new Client(workload);
-  const { Subscribe } = DIRECTORY_MESSAGES;
+  const { Subscribe } = DISCOVERY_MESSAGES;
   return {
     name: "client",
     messages: {
@@ -128,7 +135,7 @@ export function createClient(
     timers: [
       "next",
       "step",
-      ...CALLER_TIMERS,
+      ...RPC_TIMERS,
       ...(workload.hasDirectory === true ? ["renew"] : []),
       ...(workload.choices.freshValue === undefined ? [] : ["again"]),
     ],
@@ -138,7 +145,7 @@ export function createClient(
     onMessage(state, from, message, ctx) {
       if (message.kind === "Response")
         client.onEnd(state, onResponse(state, from, message, client.route(ctx)), ctx);
-      else if (message.kind === "Named") onNamed(state, message);
+      else if (message.kind === "Named") onDiscoveryUpdate(state, message);
     },
     onDisconnect(state, peer, _reason, ctx) {
       for (const ended of onDisconnect(state, peer, client.route(ctx))) client.onEnd(state, ended, ctx);
@@ -194,13 +201,13 @@ class Client {
    * Routes by node, cached for the cluster that ran last. Creating one per event would take a fifth of a busy client's
    * time.
    */
-  readonly #routes: OwnRoute[] = [];
+  readonly #routes: ClientRoute[] = [];
 
   constructor(workload: Workload) {
     this.#workload = workload;
   }
 
-  route(ctx: Context): OwnRoute {
+  route(ctx: Context): ClientRoute {
     const known = this.#routes[ctx.self];
     return known?.ctx === ctx ? known : (this.#routes[ctx.self] = createRoute(ctx, this.#workload.clients));
   }
@@ -208,7 +215,7 @@ class Client {
   init(options: ClientOptions, ctx: Context): ClientState {
     const startUs = ctx.monotonicTime();
     const { begun, resent, readsSent, timely, late, processes, idle, calls, hint, home, tokens, layers } =
-      createCaller(options, ctx.replicas, startUs);
+      createRpcClient(options, ctx.replicas, startUs);
     // List the fields explicitly. V8 gives each object created by a spread its own hidden class, which slows down the
     // handlers.
     const state: { -readonly [field in keyof ClientState]: ClientState[field] } = {
@@ -232,7 +239,7 @@ class Client {
       tokens,
       outcomes: { ok: 0, fail: 0, info: 0 },
       requests: { started: 0, succeeded: 0, failed: 0, unknown: 0, attempts: 0 },
-      time: createTimeParts(),
+      time: createLatencyBreakdown(),
     };
     if (layers !== undefined) state.layers = layers;
     if (this.#workload.choices.freshValue !== undefined) state.updates = new DenseMap();
@@ -247,14 +254,14 @@ class Client {
   onTimer(state: ClientState, name: string, ctx: Context, key: number): void {
     if (name === "next") this.#onNext(state, ctx);
     else if (name === "step") this.onOperation(state, this.#workload.steps[key]!, ctx);
-    else if (name === "again") this.#beginUpdate(state, takeFrom(state.updates!, key), ctx);
+    else if (name === "again") this.#beginUpdate(state, takeUpdate(state.updates!, key), ctx);
     else if (name === "renew") this.#subscribe(state.options.directory!, ctx);
     else this.onEnd(state, onCallTimer(state, name, key, this.route(ctx)), ctx);
   }
 
   #subscribe(directory: readonly NodeId[], ctx: Context): void {
     subscribe(directory, ctx);
-    ctx.setTimer("renew", RENEW_US);
+    ctx.setTimer("renew", RESUBSCRIBE_INTERVAL_US);
   }
 
   hasFinished({ drawn, options, startUs }: ClientState, nowUs: number): boolean {
@@ -267,17 +274,17 @@ class Client {
     state.drawn++;
     const operation = this.#chooseOperation(state, ctx);
     const isReadOnly = this.#workload.choices.isReadOnly(operation);
-    const manner = { isReadOnly, isDrawn: true, node: ctx.random(), jitter: ctx.random() };
+    const callOptions = { isReadOnly, isDrawn: true, node: ctx.random(), jitter: ctx.random() };
     if (operation.isUpdate === true) {
-      const { node, jitter } = manner;
+      const { node, jitter } = callOptions;
       const id = state.options.index + this.#workload.clients * state.drawn;
-      const [startUs, time] = [ctx.monotonicTime(), createTimeParts()];
+      const [startUs, time] = [ctx.monotonicTime(), createLatencyBreakdown()];
       this.#beginUpdate(
         state,
         { id, startUs, time, key: operation.key, node, jitter, conflicts: 0, waitedUs: 0 },
         ctx,
       );
-    } else this.#begin(state, operation, manner, ctx);
+    } else this.#begin(state, operation, callOptions, ctx);
     if (arrivals.kind === "open") this.#armNext(state, 0, ctx);
   }
 
@@ -353,11 +360,11 @@ class Client {
   }
 
   #beginUpdate(state: ClientState, update: Update, ctx: Context): void {
-    this.#ask(state, update, { f: "read", key: update.key, value: null }, ctx);
+    this.#sendUpdateRequest(state, update, { f: "read", key: update.key, value: null }, ctx);
   }
 
   /** Sends the next request of an update, and stores the update under that request's id. */
-  #ask(state: ClientState, update: Update, operation: Operation, ctx: Context): void {
+  #sendUpdateRequest(state: ClientState, update: Update, operation: Operation, ctx: Context): void {
     const { id, node, jitter, conflicts } = update;
     const isReadOnly = operation.f === "read";
     const position = isReadOnly && conflicts === 0 ? "first" : "inner";
@@ -368,19 +375,24 @@ class Client {
   #begin(
     state: ClientState,
     { f, key, value }: Operation,
-    manner: Manner,
+    callOptions: CallOptions,
     ctx: Context,
     step?: UpdateStep,
   ): void {
     const operation = { f, key, value, operationId: ctx.nextOperationId() };
-    const entry = entryOf("invoke", beginCall(state, operation, manner, this.route(ctx)), operation, value);
+    const entry = entryOf(
+      "invoke",
+      beginCall(state, operation, callOptions, this.route(ctx)),
+      operation,
+      value,
+    );
     if (step !== undefined) entry.update = step;
     if (step?.position !== "inner") state.requests.started++;
     ctx.record(entry);
   }
 
   /** Records the result of a finished call, if there is one. */
-  onEnd(state: ClientState, ended: EndedCall | undefined, ctx: Context): void {
+  onEnd(state: ClientState, ended: CallResult | undefined, ctx: Context): void {
     if (ended === undefined) return;
     const { session, call, type, value, error } = ended;
     state.outcomes[type]++;
@@ -388,33 +400,38 @@ class Client {
     const entry = entryOf(type, session, call, value);
     if (error !== undefined) entry.error = error;
     if (state.updates?.get(call.id) !== undefined) {
-      this.#onUpdateStep(state, takeFrom(state.updates, call.id), ended, entry, ctx);
+      this.#onUpdateStep(state, takeUpdate(state.updates, call.id), ended, entry, ctx);
       return;
     }
-    if (isAnswer(ended)) {
-      const time = createTimeParts();
-      addCall(time, call, ctx.monotonicTime());
-      reportTime(state, entry, time);
+    if (hasDefiniteResult(ended)) {
+      const time = createLatencyBreakdown();
+      addCallLatency(time, call, ctx.monotonicTime());
+      recordLatency(state, entry, time);
     }
     ctx.record(entry);
-    this.#endRequest(state, ended, isAnswer(ended), ctx);
+    this.#endRequest(state, ended, hasDefiniteResult(ended), ctx);
   }
 
   /** Continues an update after a read or a conflict, or ends it. */
-  #onUpdateStep(state: ClientState, update: Update, ended: EndedCall, entry: NewEntry, ctx: Context): void {
+  #onUpdateStep(state: ClientState, update: Update, ended: CallResult, entry: NewEntry, ctx: Context): void {
     const { call, type, value } = ended;
     const nowUs = ctx.monotonicTime();
     const hasRead = type === "ok" && call.f === "read";
-    const isConflict = type === "fail" && isAnswer(ended);
+    const isConflict = type === "fail" && hasDefiniteResult(ended);
     if (isConflict) update.conflicts++;
     state.hasNeededRetry ||= isConflict;
-    const waitUs = isConflict ? waitAfterConflict(state.options, update, call.id) : -1;
+    const waitUs = isConflict ? conflictBackoffUs(state.options, update, call.id) : -1;
     entry.update = { id: update.id, position: hasRead || waitUs >= 0 ? "inner" : "last" };
-    if (isAnswer(ended)) addCall(update.time, call, nowUs);
-    if (type === "ok" && !hasRead) reportTime(state, entry, timeOfUpdate(update, nowUs));
+    if (hasDefiniteResult(ended)) addCallLatency(update.time, call, nowUs);
+    if (type === "ok" && !hasRead) recordLatency(state, entry, updateLatency(update, nowUs));
     ctx.record(entry);
     if (hasRead) {
-      this.#ask(state, update, { f: "cas", key: call.key, value: [value, this.#chooseValue(state)] }, ctx);
+      this.#sendUpdateRequest(
+        state,
+        update,
+        { f: "cas", key: call.key, value: [value, this.#chooseValue(state)] },
+        ctx,
+      );
     } else if (waitUs >= 0) {
       if (state.layers === undefined) state.hasBackedOff = true;
       else state.layers.triggered.retry = true;
@@ -426,7 +443,7 @@ class Client {
     }
   }
 
-  #endRequest(state: ClientState, { call, type }: EndedCall, isSuccess: boolean, ctx: Context): void {
+  #endRequest(state: ClientState, { call, type }: CallResult, isSuccess: boolean, ctx: Context): void {
     state.requests.attempts += call.attempts;
     if (isSuccess) state.requests.succeeded++;
     else if (type === "info") state.requests.unknown++;
@@ -471,7 +488,7 @@ class Client {
   }
 
   #armOnCurve(state: ClientState, curve: RateCurve, fromUs: number, count: number, ctx: Context): void {
-    const dueUs = fromUs + (waitFor(curve, fromUs, count) ?? Infinity);
+    const dueUs = fromUs + (timeUntilCount(curve, fromUs, count) ?? Infinity);
     state.arrival = { fromUs, count, dueUs };
     // At a rate of zero, no arrival is due until the load changes.
     if (dueUs < Infinity) ctx.setTimer("next", state.startUs + Math.round(dueUs) - ctx.monotonicTime());
@@ -511,30 +528,30 @@ function setLoad(state: ClientState, load: Load | undefined, perUs: number, nowU
 }
 
 /** Adds the latency breakdown of a successful request to the client's totals and to the request's last entry. */
-function reportTime(state: ClientState, entry: NewEntry, time: TimeParts): void {
+function recordLatency(state: ClientState, entry: NewEntry, time: LatencyBreakdown): void {
   for (let part = 0; part < time.length; part++) {
     state.time[part]! += time[part]!;
-    if (part !== TIME_PART.store && time[part] !== 0) entry.spent = time;
+    if (part !== LATENCY_COMPONENT.store && time[part] !== 0) entry.spent = time;
   }
 }
 
 /** Returns the latency breakdown of a successful update. The time between its operations counts as backoff. */
-function timeOfUpdate({ startUs, time }: Update, nowUs: number): TimeParts {
+function updateLatency({ startUs, time }: Update, nowUs: number): LatencyBreakdown {
   const betweenUs = nowUs - startUs - time.reduce((total, us) => total + us, 0);
-  return time.with(TIME_PART.backoff, time[TIME_PART.backoff]! + betweenUs);
+  return time.with(LATENCY_COMPONENT.backoff, time[LATENCY_COMPONENT.backoff]! + betweenUs);
 }
 
-function takeFrom(updates: DenseMap<Update>, id: number): Update {
+function takeUpdate(updates: DenseMap<Update>, id: number): Update {
   const update = updates.get(id)!;
   updates.delete(id);
   return update;
 }
 
-interface OwnRoute extends Route {
+interface ClientRoute extends Route {
   readonly random: () => number;
 }
 
-function createRoute(ctx: Context, callers: number): OwnRoute {
+function createRoute(ctx: Context, callers: number): ClientRoute {
   return { ctx, replicas: ctx.replicas, callers, random: () => ctx.random() };
 }
 
@@ -550,14 +567,18 @@ function steadyCurve(gap: Distribution): RateCurve {
   return [[0, 1 / meanUs(gap)]];
 }
 
-type NewEntry = Omit<HistoryEntry, "timeUs"> & { error?: string; update?: UpdateStep; spent?: TimeParts };
+type NewEntry = Omit<HistoryEntry, "timeUs"> & {
+  error?: string;
+  update?: UpdateStep;
+  spent?: LatencyBreakdown;
+};
 
 /** Creates a history entry, omitting the key if the operation has none. */
 function entryOf(type: HistoryEntry["type"], process: number, { f, key }: Operation, value: Value): NewEntry {
   return key === "" ? { type, process, f, value } : { type, process, f, key, value };
 }
 
-function describeClient(message: ClientRequest | ClientReply | Named): string {
+function describeClient(message: ClientRequest | ClientReply | DiscoveryUpdate): string {
   if (message.kind === "Request") return describeOperation(message);
   return message.kind === "Response" ? message.outcome : "";
 }
@@ -570,7 +591,7 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
   ]);
   return {
     rows: [
-      ["target", targetText(state, names)],
+      ["target", formatTarget(state, names)],
       ...calls.slice(0, 8),
       ["answered", `${ok} ok, ${fail} fail, ${info} info`],
       ...(state.layers === undefined ? [] : guarded.describe(state, nowUs)),
@@ -578,9 +599,9 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
   };
 }
 
-function targetText(state: ClientState, names: NodeNames): string {
+function formatTarget(state: ClientState, names: NodeNames): string {
   const { target } = state.options;
   if (typeof target === "number") return names(target);
-  const isLearnt = target === "leader-hint" || target === "named";
-  return isLearnt && state.hint !== undefined ? `${target}: ${names(state.hint)}` : target;
+  const usesHint = target === "leader-hint" || target === "named";
+  return usesHint && state.hint !== undefined ? `${target}: ${names(state.hint)}` : target;
 }

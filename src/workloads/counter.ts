@@ -1,7 +1,7 @@
 import { wholeNumber } from "../runtime/index.ts";
-import { addedForm } from "./added-form.ts";
+import { addArguments } from "./added-form.ts";
 import { createKeyedKind } from "./keyed-kind.ts";
-import { keyAlone } from "./workload-fields.ts";
+import { keyArgument } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
 
 /** A workload of counter increments and reads. A decrement adds a negative amount. */
@@ -9,9 +9,13 @@ export const counter: WorkloadKind = createKeyedKind({
   name: "counter",
   says: "Clients add to the counter under each key, or take away from it, and read it.",
   fields: {
-    maxAmount: wholeNumber(1, 1_000_000).prefault(1).describe("Maximum amount of a generated operation. Amounts are uniformly distributed from 1 to this value."),
+    maxAmount: wholeNumber(1, 1_000_000)
+      .prefault(1)
+      .describe(
+        "Maximum amount of a generated operation. Amounts are uniformly distributed from 1 to this value.",
+      ),
   },
-  forms: { read: keyAlone, add: addedForm },
+  forms: { read: keyArgument, add: addArguments },
   mix: { read: 30, add: 70, subtract: 0 },
   toDraw:
     ({ maxAmount }) =>

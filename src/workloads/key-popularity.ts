@@ -1,7 +1,9 @@
 import { countLeading, pow } from "../base/index.ts";
 
 /** A key distribution: uniform, or Zipf, where the key of rank r has a probability proportional to 1 / r^α. */
-export type Popularity = { readonly kind: "uniform" } | { readonly kind: "zipf"; readonly alpha: number };
+export type KeyDistribution =
+  | { readonly kind: "uniform" }
+  | { readonly kind: "zipf"; readonly alpha: number };
 
 /** Maps a random number in [0, 1) to a key index in [0, count). Key 0 is the most popular. */
 export type KeyChooser = (random: number) => number;
@@ -12,11 +14,11 @@ export type KeyChooser = (random: number) => number;
  *
  * Each sample consumes one random number, so a client's random stream does not depend on the distribution.
  */
-export function createKeyChooser(count: number, popularity: Popularity): KeyChooser {
+export function createKeyChooser(count: number, popularity: KeyDistribution): KeyChooser {
   if (popularity.kind === "uniform" || count === 1) return (random) => Math.floor(random * count);
-  const sums = runningSums(count, popularity.alpha);
+  const sums = cumulativeWeights(count, popularity.alpha);
   const total = sums[count - 1]!;
-  const firsts = firstKeys(sums);
+  const firsts = buildGuideTable(sums);
   const parts = firsts.length - 1;
   return (random) => {
     const part = Math.floor(random * parts);
@@ -28,7 +30,7 @@ export function createKeyChooser(count: number, popularity: Popularity): KeyChoo
  * Builds the guide table: the first key of each equal interval of [0, 1). There is one interval per key, rounded up to
  * a power of two so that the boundaries are exact.
  */
-function firstKeys(sums: Float64Array): Int32Array {
+function buildGuideTable(sums: Float64Array): Int32Array {
   const last = sums.length - 1;
   const parts = 1 << (32 - Math.clz32(last));
   const firsts = new Int32Array(parts + 1).fill(last);
@@ -40,7 +42,7 @@ function firstKeys(sums: Float64Array): Int32Array {
   return firsts;
 }
 
-function runningSums(count: number, alpha: number): Float64Array {
+function cumulativeWeights(count: number, alpha: number): Float64Array {
   const sums = new Float64Array(count);
   let sum = 0;
   for (let rank = 1; rank <= count; rank++) {

@@ -9,16 +9,16 @@ import {
   keyNamesOf,
   stepFields,
 } from "./client-fields.ts";
-import { createKeyChooser, type Popularity } from "./key-popularity.ts";
-import { keyAlone, name, popularity } from "./workload-fields.ts";
+import { createKeyChooser, type KeyDistribution } from "./key-popularity.ts";
+import { keyArgument, name, keyDistributionSchema } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
-import { freshNumber, type Choices, type ClientMemory } from "./workload.ts";
+import { freshNumber, type OperationGenerator, type ClientMemory } from "./workload.ts";
 
 const value: z.ZodType<Value> = z.union([z.string(), z.number(), z.boolean(), z.null()]);
 
 /** The schemas of the basic register operations, by name. */
 export const registerForms = {
-  read: z.strictObject({ read: keyAlone }),
+  read: z.strictObject({ read: keyArgument }),
   write: z.strictObject({ write: z.tuple([name, value]).describe("Key and value to write.") }),
 };
 
@@ -26,7 +26,7 @@ export const registerForms = {
 const operations = {
   ...registerForms,
   cas: z.strictObject({ cas: z.tuple([name, value, value]).describe("Key, expected value and new value.") }),
-  delete: z.strictObject({ delete: keyAlone }),
+  delete: z.strictObject({ delete: keyArgument }),
 };
 
 /** The schemas of script entries. */
@@ -75,9 +75,11 @@ const schema = z.strictObject({
     .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
     .prefault(1)
     .describe("Number of keys, or a list of key names."),
-  keyDistribution: popularity
+  keyDistribution: keyDistributionSchema
     .prefault("uniform")
-    .describe("Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α."),
+    .describe(
+      "Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
+    ),
   ...behaviour,
   script: z
     .array(keyedUnion("an operation of a script", scriptSteps))
@@ -115,34 +117,42 @@ interface Mix {
   readonly delete?: number | undefined;
 }
 
-function choicesOf({ mix, keys, keyDistribution: law, script }: Options): Choices {
-  return createChoices(mix, keyNamesOf(keys), law, largestNumber(script.map(toOperation)));
+function choicesOf({ mix, keys, keyDistribution: distribution, script }: Options): OperationGenerator {
+  return createChoices(mix, keyNamesOf(keys), distribution, largestNumber(script.map(toOperation)));
 }
 
 /** Returns the largest number in the script. Generated values start above it to stay unique. */
 function largestNumber(scripted: readonly Operation[]): number {
   const numbers = scripted.flatMap((step) => [step.value].flat()).filter((part) => typeof part === "number");
-  return Math.ceil(numbers.reduce((most, number) => Math.max(most, number), 0));
+  return Math.ceil(numbers.reduce((largest, number) => Math.max(largest, number), 0));
 }
 
-function createChoices(mix: Mix, keys: readonly string[], law: Popularity, above: number): Choices {
-  const chooseKey = createKeyChooser(keys.length, law);
+function createChoices(
+  mix: Mix,
+  keys: readonly string[],
+  distribution: KeyDistribution,
+  above: number,
+): OperationGenerator {
+  const chooseKey = createKeyChooser(keys.length, distribution);
   return {
     draw(random, memory) {
       const which = random();
       const key = keys[chooseKey(random())]!;
-      const f = nameOf(mix, which);
+      const f = chooseOperationType(mix, which);
       if (f === "update") return { f: "read", key, value: null, isUpdate: true };
       if (f === "delete") return deletionOf(key);
       return { f, key, value: inputOf(f, key, memory, above) };
     },
     ...(mix.update === undefined ? {} : { freshValue: (memory: ClientMemory) => freshNumber(memory, above) }),
     isReadOnly: ({ f }) => f === "read",
-    resultOf: ({ f, value: input }, answer) => (f === "cas" ? (input as readonly Value[])[1]! : answer),
+    resultOf: ({ f, value: input }, result) => (f === "cas" ? (input as readonly Value[])[1]! : result),
   };
 }
 
-function nameOf({ read, write, cas, update = 0, delete: deletion = 0 }: Mix, random: number): keyof Mix {
+function chooseOperationType(
+  { read, write, cas, update = 0, delete: deletion = 0 }: Mix,
+  random: number,
+): keyof Mix {
   const at = random * (read + write + cas + update + deletion);
   if (at < read) return "read";
   if (at < read + write) return "write";

@@ -10,10 +10,10 @@ import {
   stepFields,
   type ScriptEntry,
 } from "./client-fields.ts";
-import { createKeyChooser, type Popularity } from "./key-popularity.ts";
-import { name, popularity } from "./workload-fields.ts";
+import { createKeyChooser, type KeyDistribution } from "./key-popularity.ts";
+import { name, keyDistributionSchema } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
-import type { Choices, ClientMemory } from "./workload.ts";
+import type { OperationGenerator, ClientMemory } from "./workload.ts";
 
 /** The definition of a workload kind whose operations each access one key. */
 interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
@@ -32,13 +32,13 @@ interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
   toDraw(
     options: z.output<z.ZodObject<Fields>>,
     scripted: readonly Operation[],
-  ): (what: M, key: string, random: number, memory: ClientMemory) => Drawn;
+  ): (what: M, key: string, random: number, memory: ClientMemory) => GeneratedOperation;
   /** Returns the key's value after a successful write, as far as the client knows. */
   resultOf(operation: Operation, answer: Value): Value;
 }
 
 /** A generated operation. Its name may differ from its name in the mix. */
-export interface Drawn {
+export interface GeneratedOperation {
   readonly f: string;
   readonly value: Value;
 }
@@ -47,7 +47,7 @@ export interface Drawn {
 interface KeyedOptions {
   readonly mix: Readonly<Record<string, number>>;
   readonly keys: number | string[];
-  readonly keyDistribution: Popularity;
+  readonly keyDistribution: KeyDistribution;
   readonly script: (ScriptEntry & object)[];
 }
 
@@ -89,7 +89,9 @@ function schemaOf({ name: kind, fields, forms, mix }: KeyedKind<string, z.ZodRaw
     arrivals,
     thinkTime: thinkTime,
     mix: z
-      .strictObject(mapValues(mix, (_, f) => weight.default(0).describe(`Relative weight of ${f} operations.`)))
+      .strictObject(
+        mapValues(mix, (_, f) => weight.default(0).describe(`Relative weight of ${f} operations.`)),
+      )
       .refine((weights) => sumOf(weights) > 0, "at least one weight must be more than 0")
       .prefault(mix)
       .describe("Relative weights of the operation types."),
@@ -98,9 +100,11 @@ function schemaOf({ name: kind, fields, forms, mix }: KeyedKind<string, z.ZodRaw
       .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
       .prefault(1)
       .describe("Number of keys, or a list of key names."),
-    keyDistribution: popularity
+    keyDistribution: keyDistributionSchema
       .prefault("uniform")
-      .describe("Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α."),
+      .describe(
+        "Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
+      ),
     ...behaviour,
     script: z
       .array(keyedUnion("an operation of a script", steps))
@@ -123,25 +127,25 @@ function toOperation(form: object, forms: object): Operation {
 function choicesOf<M extends string, Fields extends z.ZodRawShape>(
   kind: KeyedKind<M, Fields>,
   options: Options,
-): Choices {
-  const { mix, keys, keyDistribution: law, script } = options;
+): OperationGenerator {
+  const { mix, keys, keyDistribution: distribution, script } = options;
   const names = keyNamesOf(keys);
-  const chooseKey = createKeyChooser(names.length, law);
+  const chooseKey = createKeyChooser(names.length, distribution);
   const scripted = script.map((entry) => toOperation(entry, kind.forms));
   const draw = kind.toDraw(options as unknown as z.output<z.ZodObject<Fields>>, scripted);
   return {
     draw(random, memory) {
-      const what = chooseBy(mix, random()) as M;
+      const opType = chooseWeighted(mix, random()) as M;
       const key = names[chooseKey(random())]!;
-      return { key, ...draw(what, key, random(), memory) };
+      return { key, ...draw(opType, key, random(), memory) };
     },
     isReadOnly: ({ f }) => f === "read",
-    resultOf: (operation, answer) => (operation.f === "read" ? answer : kind.resultOf(operation, answer)),
+    resultOf: (operation, result) => (operation.f === "read" ? result : kind.resultOf(operation, result)),
   };
 }
 
 /** Selects a name with probability proportional to its weight. */
-function chooseBy(mix: Readonly<Record<string, number>>, random: number): string {
+function chooseWeighted(mix: Readonly<Record<string, number>>, random: number): string {
   let at = random * sumOf(mix);
   const names = Object.keys(mix).filter((f) => mix[f]! > 0);
   return names.find((f) => (at -= mix[f]!) < 0) ?? names.at(-1)!;

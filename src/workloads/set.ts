@@ -1,9 +1,9 @@
 import * as z from "zod";
 import { wholeNumber, type Operation } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
-import { addedForm } from "./added-form.ts";
+import { addArguments } from "./added-form.ts";
 import { createKeyedKind } from "./keyed-kind.ts";
-import { keyAlone, name } from "./workload-fields.ts";
+import { keyArgument, name } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
 import { freshNumber, type ClientMemory } from "./workload.ts";
 
@@ -19,8 +19,8 @@ export const set: WorkloadKind = createKeyedKind({
       ),
   },
   forms: {
-    read: keyAlone,
-    add: addedForm,
+    read: keyArgument,
+    add: addArguments,
     remove: z.tuple([name, z.union([z.number(), z.string()])]).describe("Key and element to remove."),
   },
   mix: { read: 30, add: 60, remove: 10 },
@@ -45,5 +45,5 @@ function seenElement({ seen }: ClientMemory, key: string, random: number): Value
 /** Returns the largest number in the script. Generated elements start above it to stay unique. */
 function largestNumber(scripted: readonly Operation[]): number {
   const numbers = scripted.map(({ value }) => value).filter((value) => typeof value === "number");
-  return Math.ceil(numbers.reduce((most, number) => Math.max(most, number), 0));
+  return Math.ceil(numbers.reduce((largest, number) => Math.max(largest, number), 0));
 }

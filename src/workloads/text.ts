@@ -1,13 +1,13 @@
 import * as z from "zod";
 import { wholeNumber } from "../runtime/index.ts";
 import { createKeyedKind } from "./keyed-kind.ts";
-import { keyAlone, name } from "./workload-fields.ts";
+import { keyArgument, name } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
 import type { ClientMemory } from "./workload.ts";
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyz";
 
-const place = wholeNumber(0, 1_000_000);
+const positionSchema = wholeNumber(0, 1_000_000);
 
 /**
  * A text editing workload. Clients insert before a position, delete from a position, or read the whole text.
@@ -26,10 +26,12 @@ export const text: WorkloadKind = createKeyedKind({
       ),
   },
   forms: {
-    read: keyAlone,
-    insert: z.tuple([name, place, z.string().min(1)]).describe("Key, zero-based position and text to insert."),
+    read: keyArgument,
+    insert: z
+      .tuple([name, positionSchema, z.string().min(1)])
+      .describe("Key, zero-based position and text to insert."),
     delete: z
-      .tuple([name, place, wholeNumber(1, 1_000_000)])
+      .tuple([name, positionSchema, wholeNumber(1, 1_000_000)])
       .describe("Key, zero-based position and number of characters to delete."),
   },
   mix: { read: 30, insert: 60, delete: 10 },

@@ -10,9 +10,9 @@ import {
   stepFields,
 } from "./client-fields.ts";
 import { createKeyChooser } from "./key-popularity.ts";
-import { name, popularity } from "./workload-fields.ts";
-import type { Surroundings, WorkloadKind, WorkloadProblem } from "./workload-kind.ts";
-import { freshNumber, type Choices, type ClientMemory } from "./workload.ts";
+import { name, keyDistributionSchema } from "./workload-fields.ts";
+import type { WorkloadContext, WorkloadKind, WorkloadProblem } from "./workload-kind.ts";
+import { freshNumber, type OperationGenerator, type ClientMemory } from "./workload.ts";
 
 /** The write micro-operation of each style. */
 const WRITES = { "list-append": "append", "rw-register": "w" } as const;
@@ -22,7 +22,9 @@ const writeStep = z.tuple([z.enum(["append", "w"]), name, z.union([z.string(), z
 const transaction = z
   .array(z.union([readStep, writeStep]))
   .min(1)
-  .describe("Micro-operations, in order. `[r, x]` reads, `[append, x, 1]` appends to a list, and `[w, x, 1]` writes a register.");
+  .describe(
+    "Micro-operations, in order. `[r, x]` reads, `[append, x, 1]` appends to a list, and `[w, x, 1]` writes a register.",
+  );
 
 /** The schema of an explicitly written transaction. */
 const operations = { txn: z.strictObject({ txn: transaction }) };
@@ -35,14 +37,16 @@ const schema = z.strictObject({
   style: z
     .enum(["list-append", "rw-register"])
     .default("list-append")
-    .describe("Type of write: `list-append` appends a unique element to the key's list, and `rw-register` replaces the key's value."),
+    .describe(
+      "Type of write: `list-append` appends a unique element to the key's list, and `rw-register` replaces the key's value.",
+    ),
   clients,
   rate,
   arrivals,
   thinkTime: thinkTime,
   length: z
     .tuple([wholeNumber(1, 1_000), wholeNumber(1, 1_000)])
-    .refine(([least, most]) => least <= most, "the first number is the shortest length")
+    .refine(([minValue, maxValue]) => minValue <= maxValue, "the first number is the shortest length")
     .prefault([1, 4])
     .describe("Minimum and maximum number of micro-operations in a generated transaction."),
   mix: z
@@ -57,9 +61,11 @@ const schema = z.strictObject({
     .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
     .prefault(3)
     .describe("Number of keys, or a list of key names."),
-  keyDistribution: popularity
+  keyDistribution: keyDistributionSchema
     .prefault("uniform")
-    .describe("Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α."),
+    .describe(
+      "Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
+    ),
   ...behaviour,
   script: z
     .array(
@@ -92,7 +98,7 @@ export const transactions: WorkloadKind<Options> = {
     ),
 };
 
-function problems(options: Options, surroundings: Surroundings): WorkloadProblem[] {
+function problems(options: Options, surroundings: WorkloadContext): WorkloadProblem[] {
   return [...clientProblems(options, surroundings), ...styleProblems(options)];
 }
 
@@ -118,20 +124,27 @@ function styleProblems({ style, script }: Options): WorkloadProblem[] {
   );
 }
 
-function choicesOf({ style, length, mix, keys, keyDistribution: law, script }: Options): Choices {
+function choicesOf({
+  style,
+  length,
+  mix,
+  keys,
+  keyDistribution: distribution,
+  script,
+}: Options): OperationGenerator {
   const names = keyNamesOf(keys);
-  const chooseKey = createKeyChooser(names.length, law);
+  const chooseKey = createKeyChooser(names.length, distribution);
   const above = largestNumber(script);
-  const share = mix.read / (mix.read + mix.write);
-  const [least, most] = length;
+  const readFraction = mix.read / (mix.read + mix.write);
+  const [minValue, maxValue] = length;
   const drawStep = (random: () => number, memory: ClientMemory): MicroOperation => {
     const which = random();
     const key = names[chooseKey(random())]!;
-    return which < share ? ["r", key, null] : [WRITES[style], key, freshNumber(memory, above)];
+    return which < readFraction ? ["r", key, null] : [WRITES[style], key, freshNumber(memory, above)];
   };
   return {
     draw(random, memory) {
-      const count = least + Math.floor(random() * (most - least + 1));
+      const count = minValue + Math.floor(random() * (maxValue - minValue + 1));
       const value = Array.from({ length: count }, () => drawStep(random, memory));
       return { f: TRANSACTION, key: "", value };
     },
@@ -144,7 +157,7 @@ function choicesOf({ style, length, mix, keys, keyDistribution: law, script }: O
 function largestNumber(script: Options["script"]): number {
   const written = script.flatMap(({ txn }) => txn.map((step) => step[2]));
   const numbers = written.filter((value) => typeof value === "number");
-  return Math.ceil(numbers.reduce((most, number) => Math.max(most, number), 0));
+  return Math.ceil(numbers.reduce((maxValue, number) => Math.max(maxValue, number), 0));
 }
 
 function toOperation({ txn }: TransactionForm): Operation {

@@ -1,4 +1,4 @@
-import { drawFor, retryWaitUs, type TimeParts } from "../rpc/index.ts";
+import { callRandom, retryBackoffUs, type LatencyBreakdown } from "../rpc/index.ts";
 import type { ClientOptions } from "./workload.ts";
 
 /**
@@ -12,7 +12,7 @@ export interface Update {
   /** The start time on the monotonic clock, in microseconds. */
   readonly startUs: number;
   /** The latency breakdown of the operations completed so far. */
-  readonly time: TimeParts;
+  readonly time: LatencyBreakdown;
   readonly key: string;
   /** Random numbers drawn for the first read and reused for all of the update's requests. */
   readonly node: number;
@@ -27,14 +27,14 @@ export interface Update {
  * Returns the backoff after a conflict in microseconds, or -1 to abandon the update. Uses the client's retry settings.
  * `conflicts` must be at least 1.
  */
-export function waitAfterConflict(
+export function conflictBackoffUs(
   { policy, retry, backoffUs, ordinal }: ClientOptions,
   { conflicts, waitedUs, jitter }: Update,
   id: number,
 ): number {
-  const spread = drawFor(jitter, ordinal, id, 1);
+  const spread = callRandom(jitter, ordinal, id, 1);
   if (policy === undefined)
     return retry ? backoffUs * (1 << Math.min(conflicts - 1, 4)) * (0.5 + spread) : -1;
   if (policy.retry === undefined || conflicts >= policy.retry.maxAttempts) return -1;
-  return retryWaitUs(policy.retry, conflicts, false, waitedUs, spread, drawFor(jitter, ordinal, id, 2));
+  return retryBackoffUs(policy.retry, conflicts, false, waitedUs, spread, callRandom(jitter, ordinal, id, 2));
 }

@@ -15,12 +15,12 @@ export interface WorkloadKind<O = unknown> {
   toOperation(form: object): Operation;
   clientNames(options: O): readonly string[];
   /** Validates combinations of parsed options. Paths are relative to `workload`. */
-  problems(options: O, surroundings: Surroundings): readonly WorkloadProblem[];
+  problems(options: O, surroundings: WorkloadContext): readonly WorkloadProblem[];
   /** Builds the clients in order. Called only with valid options. */
-  build(options: O, surroundings: Surroundings): readonly BuiltClient[];
+  build(options: O, surroundings: WorkloadContext): readonly BuiltClient[];
 }
 
-export interface Surroundings {
+export interface WorkloadContext {
   /** The number of clients in earlier groups that call the same system. Default: 0. */
   readonly earlierCallers?: number;
   /** The replicas that the clients call, in order. */

@@ -1,5 +1,5 @@
 import type { RateCurve } from "../base/index.ts";
-import type { CallerOptions } from "../rpc/index.ts";
+import type { RpcClientOptions } from "../rpc/index.ts";
 import type { Distribution, Operation } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
 
@@ -7,7 +7,7 @@ import type { Value } from "../history/index.ts";
 export interface Workload {
   readonly clients: number;
   readonly arrivals: Arrivals;
-  readonly choices: Choices;
+  readonly choices: OperationGenerator;
   /** Operations are generated in [`fromUs`, `untilUs`) on the monotonic clock. */
   readonly fromUs: number;
   readonly untilUs: number;
@@ -48,7 +48,7 @@ export const MAX_ROUNDED_RATE = 0.1;
  * The operation generator of a workload kind. An operation without a single key, such as a transaction, has the empty
  * string as its key.
  */
-export interface Choices {
+export interface OperationGenerator {
   /**
    * Generates the next operation. It must consume the same random numbers regardless of the store's earlier behavior,
    * so that all variants get the same load. Only values may depend on earlier results.
@@ -91,7 +91,7 @@ export interface Step extends Operation {
 }
 
 /** The settings of one client, which a scenario can override individually. */
-export interface ClientOptions extends CallerOptions {
+export interface ClientOptions extends RpcClientOptions {
   /** The maximum number of generated operations. */
   readonly limit: number;
   /** The availability objective, as a fraction of operations. Used only by metrics. */

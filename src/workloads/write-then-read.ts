@@ -3,7 +3,7 @@ import { keyedUnion } from "../runtime/index.ts";
 import { buildClients, clientFields, clientNamesOf, clientProblems } from "./client-fields.ts";
 import { registerForms, registerSteps, toOperation } from "./key-value.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
-import type { Choices } from "./workload.ts";
+import type { OperationGenerator } from "./workload.ts";
 
 const schema = z.strictObject({
   kind: z.literal("write-then-read").describe("Workload kind."),
@@ -37,7 +37,7 @@ export const writeThenRead: WorkloadKind<Options> = {
 };
 
 /** Uses `memory.written` as a step counter. Even steps write a key, and odd steps read it. */
-const choices: Choices = {
+const choices: OperationGenerator = {
   draw(_random, memory) {
     const step = memory.written++;
     const round = Math.floor(step / 2) + 1;
@@ -45,5 +45,5 @@ const choices: Choices = {
     return step % 2 === 0 ? { f: "write", key, value: round } : { f: "read", key, value: null };
   },
   isReadOnly: ({ f }) => f === "read",
-  resultOf: (_operation, answer) => answer,
+  resultOf: (_operation, result) => result,
 };

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { counted } from "../../src/base/index.ts";
+import { pluralize } from "../../src/base/index.ts";
 
 test("one thing is singular, none and many are plural", () => {
-  expect([0, 1, 2].map((count) => counted(count, "entry", "entries"))).toEqual([
+  expect([0, 1, 2].map((count) => pluralize(count, "entry", "entries"))).toEqual([
     "0 entries",
     "1 entry",
     "2 entries",
   ]);
-  expect(counted(1_200, "node")).toBe("1,200 nodes");
-  expect(counted(1, "node")).toBe("1 node");
+  expect(pluralize(1_200, "node")).toBe("1,200 nodes");
+  expect(pluralize(1, "node")).toBe("1 node");
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { faultWords } from "../../src/base/index.ts";
+import { formatFaultLabel } from "../../src/base/index.ts";
 
 test.each([
   ["clock-step n2 +1s", "clock of n2 steps +1 s"],
@@ -22,5 +22,5 @@ test.each([
   ["operation c1 write x 5s", "operation c1 write x 5s"],
   ["heal all", "heal all"],
 ])("%s is said: %s", (text, words) => {
-  expect(faultWords(text)).toBe(words);
+  expect(formatFaultLabel(text)).toBe(words);
 });

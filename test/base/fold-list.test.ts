@@ -5,7 +5,7 @@ import {
   foldList,
   forkList,
   hashValue,
-  heldLength,
+  retainedLength,
   pushTo,
   valueAt,
 } from "../../src/base/index.ts";
@@ -39,7 +39,7 @@ describe("a folded list", () => {
     const fork = forkList(list);
     foldList(list, 4_900, "result");
     expect(list.length).toBe(5_000);
-    expect(heldLength(list)).toBeLessThan(1_000);
+    expect(retainedLength(list)).toBeLessThan(1_000);
     expect(list.fold).toMatchObject({ count: 4_900, result: "result" });
     expect(valueAt(list, 4_400)).toBe(4_400);
     expect(valueAt(fork, 0)).toBe(0);

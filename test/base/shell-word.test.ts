@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { shellWord } from "../../src/base/index.ts";
+import { shellQuote } from "../../src/base/index.ts";
 
 it.each([
   ["network.loss=0.1", "network.loss=0.1"],
@@ -8,5 +8,5 @@ it.each([
   ["$HOME", "'$HOME'"],
   ["", "''"],
 ])("%j is written %s", (text, word) => {
-  expect(shellWord(text)).toBe(word);
+  expect(shellQuote(text)).toBe(word);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { trimmed, withItem } from "../../src/base/index.ts";
+import { shrinkToFit, withItem } from "../../src/base/index.ts";
 
 test("a list gets its items in order, and an empty one that is shared stays empty", () => {
   const none: number[] = [];
@@ -10,7 +10,7 @@ test("a list gets its items in order, and an empty one that is shared stays empt
 });
 
 test("a trimmed list has the same items", () => {
-  expect(trimmed([1, 2, 3])).toEqual([1, 2, 3]);
+  expect(shrinkToFit([1, 2, 3])).toEqual([1, 2, 3]);
   const long = Array.from({ length: 100 }, (_, item) => item);
-  expect(trimmed(long)).toBe(long);
+  expect(shrinkToFit(long)).toBe(long);
 });

@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { ENGINE } from "../../src/scenario/index.ts";
 import type { SavedRun } from "../../src/session/index.ts";
-import { usualView } from "../../src/ui/run/link/link-state.ts";
+import { DEFAULT_SAVED_VIEW } from "../../src/ui/run/link/link-state.ts";
 import { linkHash } from "../../src/ui/run/link/write-link.ts";
 import { axeFindings, browserTest } from "./browser.ts";
 import { documentAddress } from "./document-address.ts";
@@ -382,7 +382,7 @@ function packedLink(name: string, branches: SavedRun["branches"], hide?: string)
     shown: branches.length,
   } as const;
   return linkHash(
-    { run, place: { timeUs: 0, selection: { kind: "none" }, view: { ...usualView, hide } } },
+    { run, place: { timeUs: 0, selection: { kind: "none" }, view: { ...DEFAULT_SAVED_VIEW, hide } } },
     text,
   );
 }

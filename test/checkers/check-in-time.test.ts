@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { checkLevels, checkLevelsInTime, models } from "../../src/checkers/index.ts";
+import { checkLevels, checkLevelsWithTimeLimit, models } from "../../src/checkers/index.ts";
 import { toOperations } from "../../src/history/index.ts";
 import { createDraw } from "./random-history.ts";
 import { randomTransactions } from "./transactions/random-transactions.ts";
@@ -15,12 +15,12 @@ it("a check with more time takes more steps than usual, and one without ends as 
     results["snapshot-isolation"]!.verdict;
   const few = { maxSteps: 100 };
   expect(verdictOf(checkLevels(operations, model, names, few))).toBe("unknown");
-  expect(verdictOf(checkLevelsInTime(operations, model, names, { ...few, shouldStop: () => false }))).toBe(
-    "valid",
-  );
-  expect(verdictOf(checkLevelsInTime(operations, model, names, { ...few, shouldStop: () => true }))).toBe(
-    "unknown",
-  );
+  expect(
+    verdictOf(checkLevelsWithTimeLimit(operations, model, names, { ...few, shouldStop: () => false })),
+  ).toBe("valid");
+  expect(
+    verdictOf(checkLevelsWithTimeLimit(operations, model, names, { ...few, shouldStop: () => true })),
+  ).toBe("unknown");
 });
 
 it("stops at any point of a check, and names no anomaly that it has not identified", () => {
@@ -37,7 +37,7 @@ it("stops at any point of a check, and names no anomaly that it has not identifi
   const verdicts = new Set<string>();
   for (let allowed = 0, polls = Infinity; polls > allowed; allowed = 2 * allowed + 1) {
     polls = 0;
-    const { results, anomalies } = checkLevelsInTime(operations, models["rw-register"]!, [level], {
+    const { results, anomalies } = checkLevelsWithTimeLimit(operations, models["rw-register"]!, [level], {
       shouldStop: () => ++polls > allowed,
     });
     verdicts.add(results[level]!.verdict);

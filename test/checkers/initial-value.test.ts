@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import {
   checkLevels,
-  initialOf,
+  resolveInitialValue,
   models,
-  startWith,
+  withInitialValue,
   suggestInitial,
   type AnyModel,
 } from "../../src/checkers/index.ts";
@@ -22,8 +22,8 @@ function operationsOf(...lines: readonly (readonly [f: string, key: string, valu
 }
 
 function modelWith(name: string, value: Value, operations: readonly Operation[]): AnyModel {
-  const initial = initialOf(value, operations, models[name]!);
-  const started = initial.ok ? startWith(models[name]!, initial.value) : undefined;
+  const initial = resolveInitialValue(value, operations, models[name]!);
+  const started = initial.ok ? withInitialValue(models[name]!, initial.value) : undefined;
   if (started?.ok !== true) throw new Error("this is no initial value");
   return started.value;
 }
@@ -74,9 +74,9 @@ describe("an initial value for each key", () => {
   });
 
   it("is the value of all where its names are no keys, and an error where only some are", () => {
-    const whole = initialOf({ a: 1 }, registers, models["register"]!);
+    const whole = resolveInitialValue({ a: 1 }, registers, models["register"]!);
     expect(whole).toEqual({ ok: true, value: { a: 1 } });
-    const strange = initialOf({ x: 1, u: 1 }, registers, models["register"]!);
+    const strange = resolveInitialValue({ x: 1, u: 1 }, registers, models["register"]!);
     expect(!strange.ok && strange.error).toMatchObject({
       file: "--initial",
       found: "u",

@@ -1,6 +1,6 @@
 // Whole history files, from bytes to verdict: third-party recordings, and generated ones in the same formats.
 import { describe, expect, it } from "vitest";
-import { checkLinearizable, findModel, fitHistory } from "../../src/checkers/index.ts";
+import { checkLinearizable, findModel, validateHistoryForModel } from "../../src/checkers/index.ts";
 import { readHistory, toOperations, type HistoryEntry, type Value } from "../../src/history/index.ts";
 import { listLabeledHistories, readCorpusFile } from "../setup/corpora.ts";
 import { needsCorpora } from "../setup/skips.ts";
@@ -80,7 +80,7 @@ function checkFile(file: string, bytes: Buffer, modelName: string): string {
   const model = findModel(modelName);
   if (!entries.ok || !model.ok) throw new Error(`cannot read ${file} as a history of ${modelName}`);
   const operations = toOperations(entries.value);
-  expect(fitHistory(file, entries.value, operations, model.value)).toEqual([]);
+  expect(validateHistoryForModel(file, entries.value, operations, model.value)).toEqual([]);
   const result = checkLinearizable(operations, model.value);
   expect(result.witness?.isShortest ?? true).toBe(true);
   return result.verdict;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { createLevelJudge } from "../../src/checkers/index.ts";
+import { createLevelChecker } from "../../src/checkers/index.ts";
 
 test("checks a history without a clock: a stale read is sequential but not linearizable", () => {
-  const judge = createLevelJudge();
+  const judge = createLevelChecker();
   judge.begin("key-value", {});
   judge.add([
     { type: "invoke", process: 0, f: "write", key: "x", value: 1, timeUs: 0 },

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { refusedHistory, repeatingHistory } from "../../bench/models/growing-histories.ts";
+import { failedCasHistory, repeatingHistory } from "../../bench/models/growing-histories.ts";
 import { checkLevels, models } from "../../src/checkers/index.ts";
 import { toOperations, type HistoryEntry } from "../../src/history/index.ts";
 
@@ -13,7 +13,7 @@ function verdictsOf(
 }
 
 it("decides thousands of refused cas beside a stale read within few steps", () => {
-  expect(verdictsOf(refusedHistory(20_000), "cas-register", ["linearizable", "sequential"])).toEqual({
+  expect(verdictsOf(failedCasHistory(20_000), "cas-register", ["linearizable", "sequential"])).toEqual({
     linearizable: "invalid",
     sequential: "valid",
   });

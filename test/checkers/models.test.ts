@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../src/base/index.ts";
 import {
   checkLinearizable,
-  findLevels,
+  parseLevelList,
   findModel,
-  fitHistory,
+  validateHistoryForModel,
   modelNames,
   models,
 } from "../../src/checkers/index.ts";
@@ -14,15 +14,15 @@ import { entriesOf } from "./entries.ts";
 describe("names", () => {
   it("are found, and a misspelt one is answered with the nearest", () => {
     expect(modelNames.every((name) => findModel(name).ok)).toBe(true);
-    expect(findLevels("all", "objects")).toMatchObject({ value: { length: 10 } });
-    expect(findLevels("causal, linearizable", "objects")).toMatchObject({
+    expect(parseLevelList("all", "objects")).toMatchObject({ value: { length: 10 } });
+    expect(parseLevelList("causal, linearizable", "objects")).toMatchObject({
       value: ["linearizable", "causal"],
     });
     const model = findModel("cas-registr");
     expect(!model.ok && formatInputError(model.error)).toMatch(
       /--model: unknown model "cas-registr"[^]*did you mean "cas-register"/,
     );
-    const levels = findLevels("linearisable,causal,serializable", "objects");
+    const levels = parseLevelList("linearisable,causal,serializable", "objects");
     expect(!levels.ok && levels.error.map(formatInputError)).toEqual([
       expect.stringMatching(
         /unknown level "linearisable"\n.*did you mean "linearizable"[^]*read-your-writes/,
@@ -31,7 +31,7 @@ describe("names", () => {
         /"serializable" applies to transactions, but this history has single operations\n {2}accepted: linearizable, /,
       ),
     ]);
-    const causal = findLevels("causal-memory", "transactions");
+    const causal = parseLevelList("causal-memory", "transactions");
     expect(!causal.ok && causal.error.map(formatInputError)).toEqual([
       expect.stringMatching(
         /applies to single operations, but this history has transactions\n.* serializable/,
@@ -253,6 +253,6 @@ it.each([
 ])("%s does not take %s", (model, text, report) => {
   const entries = readHistory(text, "h");
   if (!entries.ok) throw new Error(formatInputError(entries.error[0]!));
-  const errors = fitHistory("h", entries.value, toOperations(entries.value), models[model]!);
+  const errors = validateHistoryForModel("h", entries.value, toOperations(entries.value), models[model]!);
   expect(formatInputError(errors[0]!)).toMatch(report);
 });

@@ -3,8 +3,8 @@ import { expect, it } from "vitest";
 import {
   checkLevels,
   findModel,
-  fitHistory,
-  startWith,
+  validateHistoryForModel,
+  withInitialValue,
   type AnyModel,
   type LevelsReport,
 } from "../../src/checkers/index.ts";
@@ -28,7 +28,7 @@ const expected = JSON.parse(readFileSync(new URL("expected.json", folder), "utf8
 function modelOf({ model, initial }: Expected): AnyModel {
   const found = findModel(model);
   if (!found.ok) throw new Error(found.error.problem);
-  const started = initial === undefined ? found : startWith(found.value, initial);
+  const started = initial === undefined ? found : withInitialValue(found.value, initial);
   if (!started.ok) throw new Error(started.error.problem);
   return started.value;
 }
@@ -37,7 +37,7 @@ function check(file: string, model: AnyModel, levels: readonly string[]): Levels
   const entries = readHistory(readFileSync(new URL(file, folder)), file);
   if (!entries.ok) throw new Error(JSON.stringify(entries.error));
   const operations = toOperations(entries.value);
-  expect(fitHistory(file, entries.value, operations, model)).toEqual([]);
+  expect(validateHistoryForModel(file, entries.value, operations, model)).toEqual([]);
   return checkLevels(operations, model, levels);
 }
 

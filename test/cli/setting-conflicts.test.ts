@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { prepareSweep, readCombination } from "../../src/experiments/index.ts";
+import { prepareSweep, parseCombination } from "../../src/experiments/index.ts";
 import { replayCommand } from "../../src/scenario/run/internal-error.ts";
 import { workplace } from "./command.ts";
 
@@ -100,7 +100,7 @@ it("rejects overlapping varied settings in the web app, too", () => {
 });
 
 it("leaves overridden settings out of a replay command", () => {
-  const scenario = readCombination({ file: "a.yaml", text, set: [["work", "1ms"]] }, [
+  const scenario = parseCombination({ file: "a.yaml", text, set: [["work", "1ms"]] }, [
     ["services.s.serviceTime", "2ms"],
   ]);
   expect(scenario.ok && replayCommand(scenario.value, "7")).toBe(

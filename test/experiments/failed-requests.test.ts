@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
 import {
-  CheapestSearch,
+  Optimizer,
   conditionSettings,
-  formatCheapest,
-  readCondition,
+  formatOptimizeResult,
+  parseSearchCondition,
   runJobs,
 } from "../../src/experiments/index.ts";
 
 /** Searches among service times for a service that has no queue and gets a request every 10 ms, directly or from a `queue` with these options. */
 function answerFor(work: string, queue?: string): string {
-  const condition = readCondition("metric(queue-length max) < 100");
+  const condition = parseSearchCondition("metric(queue-length max) < 100");
   const text = `lightcone: 1
 title: T
 services: { s: { serviceTime: 1ms, maxInFlight: 1 }, ${queue === undefined ? "" : `q: { program: queue, consumer: s, ${queue} }`} }
 clients: { p: { calls: ${queue === undefined ? "s" : "q"}, mix: { write: 1 }, rate: 100/s, arrivals: constant, policy: {} } }
 network: { latency: 0 }
 run: { until: 1s }`;
-  const search = new CheapestSearch({
+  const search = new Optimizer({
     points: [[["services.s.serviceTime", work]]],
     cost: { kind: "known", of: () => 1 },
     condition,
@@ -29,7 +29,7 @@ run: { until: 1s }`;
     if (!rows.ok) throw new Error(rows.error[0]!.problem);
     search.take(rows.value);
   }
-  return formatCheapest(search.result(), () => work);
+  return formatOptimizeResult(search.result(), () => work);
 }
 
 describe("the answer of a search", () => {
@@ -60,7 +60,7 @@ describe("the answer of a search", () => {
 });
 
 it("counts failed requests as covered by an availability in the evidence of a search", () => {
-  const condition = readCondition("metric(availability) > 0.99");
+  const condition = parseSearchCondition("metric(availability) > 0.99");
   const text = `lightcone: 1
 title: T
 services: { s: { serviceTime: 1ms, rateLimit: 10/s } }

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { checkLevels, models, OBJECT_LEVELS, weakerThan } from "../../src/checkers/index.ts";
-import { valueText } from "../../src/history/index.ts";
-import { findHistory, type Found } from "../../src/experiments/index.ts";
-import { inTime, shapesOf, type Shape } from "../../src/experiments/find-history/history-shapes.ts";
+import { toCanonicalJson } from "../../src/history/index.ts";
+import { findHistory, type HistorySearchResult } from "../../src/experiments/index.ts";
+import { toCausalOrder, shapesOf, type Shape } from "../../src/experiments/find-history/history-shapes.ts";
 import { isThorough, sample } from "../thorough.ts";
 
-const find = (holds: string, broken: string, maxOperations = 5): Found =>
+const find = (holds: string, broken: string, maxOperations = 5): HistorySearchResult =>
   findHistory({ family: "objects", holds, broken }, { maxOperations });
 
 /** `c1 w x 1`, in order of time. */
-function words(found: Found): string[] {
+function words(found: HistorySearchResult): string[] {
   if (found.kind !== "found") return [found.kind];
   return found.operations.map(
-    ({ process, f, key, output }) => `c${process + 1} ${f} ${key!} ${valueText(output)}`,
+    ({ process, f, key, output }) => `c${process + 1} ${f} ${key!} ${toCanonicalJson(output)}`,
   );
 }
 
@@ -121,7 +121,7 @@ describe("shapes of small histories", () => {
   it("follow one another in time so that nobody reads what is not written yet", () => {
     const write = { process: 1, f: "write", key: "x", value: 1 } as const;
     const read = { process: 0, f: "read", key: "x", value: 1 } as const;
-    expect(inTime([read, write])).toEqual([write, read]);
-    expect(inTime([read, { ...write, process: 0 }])).toBeUndefined();
+    expect(toCausalOrder([read, write])).toEqual([write, read]);
+    expect(toCausalOrder([read, { ...write, process: 0 }])).toBeUndefined();
   });
 });

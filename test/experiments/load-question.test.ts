@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readLoadQuestion } from "../../src/experiments/index.ts";
+import { planLoadSearch } from "../../src/experiments/index.ts";
 
 const shop = (clients: string, more = ""): string => `
 lightcone: 1
@@ -13,8 +13,8 @@ ${more}`;
 
 const crash = "faults: [{ at: 3s, crash: shop1, for: 1s }]";
 
-const ask = (text: string, range?: string): ReturnType<typeof readLoadQuestion> =>
-  readLoadQuestion({ file: "shop.yaml", text, set: [] }, range);
+const ask = (text: string, range?: string): ReturnType<typeof planLoadSearch> =>
+  planLoadSearch({ file: "shop.yaml", text, set: [] }, range);
 
 test("a parameter of the load gives the range; the rest of the document is held", () => {
   const params = "params: { load: { path: clients.people.rate, range: [600/min, 90/s] } }";
@@ -41,7 +41,7 @@ test("without a parameter the range lies around the document's load, unless one 
 test("what the lesson measures is no hindrance to other settings", () => {
   const text = shop("rate: 60/s", `${crash}\nmetrics: [goodput from 15s]`);
   const set = [["run.until", "9s"]] as const;
-  const read = readLoadQuestion({ file: "shop.yaml", text, set });
+  const read = planLoadSearch({ file: "shop.yaml", text, set });
   expect(read.ok && read.value.untilUs).toBe(9_000_000);
 });
 

@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
 import {
-  BoundarySearch,
-  CheapestSearch,
+  ThresholdSearch,
+  Optimizer,
   combinationsOf,
   conditionSettings,
-  formatCheapest,
+  formatOptimizeResult,
   formatConfirmation,
   formatScope,
-  readCondition,
+  parseSearchCondition,
   runJobs,
-  type BoundaryPlan,
-  type BoundaryResult,
-  type CheapestResult,
+  type ThresholdPlan,
+  type ThresholdResult,
+  type OptimizeResult,
   type Experiment,
 } from "../../src/experiments/index.ts";
 
 function conduct(search: Experiment, text: string, condition: string): void {
-  const source = { file: "s.yaml", text, set: conditionSettings(readCondition(condition)) };
+  const source = { file: "s.yaml", text, set: conditionSettings(parseSearchCondition(condition)) };
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
     const rows = runJobs(source, jobs);
     if (!rows.ok) throw new Error(rows.error[0]!.problem);
@@ -33,12 +33,12 @@ network: { latency: 0 }
 ${more}`;
 }
 
-function boundary(text: string, condition: string, changes: Partial<BoundaryPlan> = {}): BoundaryResult {
-  const search = new BoundarySearch({
+function boundary(text: string, condition: string, changes: Partial<ThresholdPlan> = {}): ThresholdResult {
+  const search = new ThresholdSearch({
     parameter: "clients.users.rate",
     range: { low: 30, high: 70, unit: "/s" },
     isWhole: false,
-    condition: readCondition(condition),
+    condition: parseSearchCondition(condition),
     share: 0.5,
     confidence: 0.95,
     precision: 0.005,
@@ -50,11 +50,11 @@ function boundary(text: string, condition: string, changes: Partial<BoundaryPlan
 }
 
 /** The values are in order of cost. */
-function cheapest(text: string, condition: string, path: string, values: string[]): CheapestResult {
-  const search = new CheapestSearch({
+function cheapest(text: string, condition: string, path: string, values: string[]): OptimizeResult {
+  const search = new Optimizer({
     points: combinationsOf([[path, values]]),
     cost: { kind: "known", of: (set) => values.indexOf(set[0]![1]) },
-    condition: readCondition(condition),
+    condition: parseSearchCondition(condition),
     share: 0.7,
     confidence: 0.95,
     mostRuns: 100,
@@ -129,7 +129,7 @@ describe("boundary", () => {
 });
 
 describe("cheapest", () => {
-  const sizes = (condition: string, more?: string): CheapestResult =>
+  const sizes = (condition: string, more?: string): OptimizeResult =>
     cheapest(scenario("s: { serviceTime: 20ms }", more), condition, "services.s.serviceTime", [
       "20.2ms",
       "19ms",
@@ -138,7 +138,7 @@ describe("cheapest", () => {
   it("passes over a size that is overloaded by 1%", () => {
     const result = sizes("metric(latency max) < 100ms");
     expect(result.tried.map(({ verdict }) => verdict)).toEqual(["fails", "holds"]);
-    expect(formatCheapest(result, (set) => set[0]![1])).toMatch(
+    expect(formatOptimizeResult(result, (set) => set[0]![1])).toMatch(
       /^The cheapest for runs of 2s: 19ms.* 8 of 8 runs of 20s\. With 20\.2ms, the condition does not last/,
     );
   });
@@ -147,7 +147,7 @@ describe("cheapest", () => {
     ["an explicit end", "metric(latency max, to=2s) < 100ms"],
     ["a total over the run", "metric(latency max) < 100ms and metric(messages) < 500"],
   ])("says that longer runs were not checked with %s", (_, condition) => {
-    expect(formatCheapest(sizes(condition), (set) => set[0]![1])).toMatch(
+    expect(formatOptimizeResult(sizes(condition), (set) => set[0]![1])).toMatch(
       /^The cheapest for runs of 2s: 20\.2ms.* Longer runs were not checked\.$/,
     );
   });
@@ -159,7 +159,9 @@ describe("cheapest", () => {
     );
     const result = cheapest(text, "metric(latency max) < 100ms", "services.s.serviceTime", ["10ms", "5ms"]);
     const reason = "a run of 20s exceeds the budget of 2500 events (see run.limits)";
-    expect(formatCheapest(result, (set) => set[0]![1])).toContain(`Longer runs were not checked: ${reason}.`);
+    expect(formatOptimizeResult(result, (set) => set[0]![1])).toContain(
+      `Longer runs were not checked: ${reason}.`,
+    );
     expect(result.tried.map(({ longRunsSkipped }) => longRunsSkipped)).toContain(reason);
   });
 
@@ -178,7 +180,7 @@ describe("cheapest", () => {
       "services.s.serviceTime",
       ["25ms", "19ms"],
     );
-    expect(formatCheapest(result, (set) => set[0]![1])).toContain(
+    expect(formatOptimizeResult(result, (set) => set[0]![1])).toContain(
       "The cheapest for runs of 2s (extended to as much as 16s if not yet settled): 19ms",
     );
   });
@@ -189,7 +191,7 @@ describe("cheapest", () => {
   ])("claims long runs only if the load continues: until %s", (until, sentence) => {
     const text = scenario("s: { serviceTime: 20ms }").replace("rate: 50/s", `rate: 50/s, until: ${until}`);
     const result = cheapest(text, "metric(latency max) < 100ms", "services.s.serviceTime", ["10ms", "5ms"]);
-    expect(formatCheapest(result, (set) => set[0]![1])).toContain(sentence);
+    expect(formatOptimizeResult(result, (set) => set[0]![1])).toContain(sentence);
   });
 
   it("does not take a lower limit on a count for a warm-up", () => {
@@ -211,7 +213,9 @@ describe("cheapest", () => {
       "services.s.serviceTime",
       ["20.2ms"],
     );
-    expect(formatCheapest(result, String)).toMatch(/^No combination both meets the objective for runs of 2s/);
+    expect(formatOptimizeResult(result, String)).toMatch(
+      /^No combination both meets the objective for runs of 2s/,
+    );
   });
 
   it.each([
@@ -221,7 +225,7 @@ describe("cheapest", () => {
     "0 < 11 * 5 - metric(operations-ok) / 2",
   ])("neither rejects nor confirms %s only because a long run has more", (condition) => {
     // At 50/s, about 100 requests succeed in 2 s and 1,000 in 20 s.
-    expect(formatCheapest(sizes(condition), (set) => set[0]![1])).toMatch(
+    expect(formatOptimizeResult(sizes(condition), (set) => set[0]![1])).toMatch(
       /^The cheapest.* Longer runs were not checked: the condition limits a count/,
     );
   });
@@ -251,7 +255,7 @@ describe("cheapest", () => {
     );
     const result = cheapest(text, condition, "services.s.serviceTime", ["10ms", "1ms"]);
     expect(result.tried.map((one) => one.verdict)).toEqual([verdict, "holds"]);
-    expect(formatCheapest(result, String)).toContain(counts);
+    expect(formatOptimizeResult(result, String)).toContain(counts);
   });
 
   it("does not present mixed long runs as a confirmation", () => {
@@ -265,7 +269,7 @@ describe("cheapest", () => {
     const cached = scenario("s: { program: cache, calls: d }, d: { concurrency: 50, serviceTime: 50ms }");
     const result = cheapest(cached, "metric(latency p90) < 20ms", "services.d.serviceTime", ["50ms", "10ms"]);
     expect(result.tried[0]).toMatchObject({ verdict: "fails", longRuns: { contradiction: "fails-early" } });
-    expect(formatCheapest(result, (set) => set[0]![1])).toContain(
+    expect(formatOptimizeResult(result, (set) => set[0]![1])).toContain(
       "With 50ms, the condition does better in longer runs: it passed in 8 of 8 runs of 20s",
     );
   });

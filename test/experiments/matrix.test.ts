@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
-  choiceOf,
+  classifyCap,
   MATRIX_FAULTS,
   MATRIX_STORES,
   runCell,
@@ -8,7 +8,7 @@ import {
   type MatrixCell,
 } from "../../src/experiments/index.ts";
 import { parseScenario } from "../../src/scenario/index.ts";
-import { cellDocument } from "../../src/experiments/matrix-plan.ts";
+import { cellScenarioText } from "../../src/experiments/matrix-plan.ts";
 
 function cell(store: string, fault: string): MatrixCell {
   const find = <T extends { id: string }>(list: readonly T[], id: string): T =>
@@ -20,7 +20,7 @@ describe("the matrix of stores and faults", () => {
   it("has a scenario that opens for every cell", () => {
     for (const store of MATRIX_STORES) {
       for (const fault of MATRIX_FAULTS) {
-        const parsed = parseScenario(cellDocument(store, fault), "cell.yaml");
+        const parsed = parseScenario(cellScenarioText(store, fault), "cell.yaml");
         expect(parsed.ok ? [] : parsed.error, `${store.id}, ${fault.id}`).toEqual([]);
       }
     }
@@ -39,11 +39,11 @@ describe("the matrix of stores and faults", () => {
     ]);
     expect(raft[2]!.answeredDuring).toBeLessThan(0.5);
     const alone = cell("single-node", "none");
-    expect(choiceOf(raft, alone)).toMatchObject({ partitioned: "C", otherwise: "C" });
+    expect(classifyCap(raft, alone)).toMatchObject({ partitioned: "C", otherwise: "C" });
     const sloppy = ["none", "minority", "majority"].map((fault) => cell("quorum-sloppy", fault));
     expect(sloppy[2]!.answeredDuring).toBe(1);
     expect(sloppy[2]!.verdicts["linearizable"]).toBe("invalid");
-    expect(choiceOf(sloppy, alone)).toMatchObject({ partitioned: "A", otherwise: "L" });
+    expect(classifyCap(sloppy, alone)).toMatchObject({ partitioned: "A", otherwise: "L" });
   });
 
   it("counts writes that two primaries acknowledged and one of them lost", () => {
@@ -52,7 +52,7 @@ describe("the matrix of stores and faults", () => {
   });
 
   it("says nothing of a choice as long as cells are missing", () => {
-    expect(choiceOf([cell("raft", "none")], cell("single-node", "none"))).toBeUndefined();
+    expect(classifyCap([cell("raft", "none")], cell("single-node", "none"))).toBeUndefined();
   });
 });
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { readRemedies, runRemedy, type SweepSource } from "../../src/experiments/index.ts";
+import { findMitigations, runMitigation, type SweepSource } from "../../src/experiments/index.ts";
 
 function lesson(name: string, set: SweepSource["set"] = []): SweepSource {
   const file = `scenarios/overload/${name}.yaml`;
@@ -9,12 +9,12 @@ function lesson(name: string, set: SweepSource["set"] = []): SweepSource {
 
 test("a lesson without remedies has those of the next one, where that is about the same systems", () => {
   const asked = lesson("a-store-loses-its-leader", [["load", "140/s"]]);
-  const found = readRemedies(asked, lesson("eight-remedies"));
+  const found = findMitigations(asked, lesson("eight-remedies"));
   expect(found).toMatchObject({ isNext: true, load: 140 });
   expect(found!.list).toHaveLength(10);
   expect(found!.list).toMatchObject(found!.list.map(() => ({ atUs: 14_000_000, isFromStart: false })));
-  expect(readRemedies(asked, lesson("time-outs-that-are-too-short"))).toBeUndefined();
-  expect(readRemedies(asked)).toBeUndefined();
+  expect(findMitigations(asked, lesson("time-outs-that-are-too-short"))).toBeUndefined();
+  expect(findMitigations(asked)).toBeUndefined();
 });
 
 test("a remedy's run says when it is back, and what it cost until then", () => {
@@ -32,11 +32,11 @@ claims:
   - { description: Nobody asks again., with: { clients.people.policy.retry.maxAttempts: 1 }, expect: metric(recovered) == 1 }
   - { description: It has fewer requests., with: { clients.people.rate: 20/s }, expect: metric(recovered) == 1 }
 `;
-  const found = readRemedies({ file: "shop.yaml", text, set: [] })!;
+  const found = findMitigations({ file: "shop.yaml", text, set: [] })!;
   expect(found.list).toMatchObject([{ say: "Nobody asks again.", atUs: 3_000_000, isFromStart: true }]);
   const [remedy] = found.list;
-  const helped = runRemedy(found.source, remedy!, "1");
-  const alone = runRemedy(found.source, { ...remedy!, set: [] }, "1");
+  const helped = runMitigation(found.source, remedy!, "1");
+  const alone = runMitigation(found.source, { ...remedy!, set: [] }, "1");
   expect(alone.recovery?.kind).toBe("not-recovered");
   expect(alone.retries).toBeGreaterThan(alone.asked);
   // The fault starts at 3 s and ends at 4 s.

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import {
-  CheapestSearch,
+  Optimizer,
   combinationsOf,
   conditionSettings,
-  formatCheapest,
-  readCondition,
-  readCost,
+  formatOptimizeResult,
+  parseSearchCondition,
+  parseCost,
   runJobs,
-  type CheapestPlan,
-  type CheapestResult,
+  type OptimizePlan,
+  type OptimizeResult,
   type Cost,
   type SweepRow,
 } from "../../src/experiments/index.ts";
@@ -16,18 +16,18 @@ import { RandomStreams } from "../../src/kernel/index.ts";
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index + 1));
 const cost = (text: string): Cost => {
-  const read = readCost(text, ["replicas", "slots"]);
+  const read = parseCost(text, ["replicas", "slots"]);
   if (!read.ok) throw new Error(read.error);
   return read.value;
 };
 
-const plan: CheapestPlan = {
+const plan: OptimizePlan = {
   points: combinationsOf([
     ["replicas", numbers(8)],
     ["slots", numbers(8)],
   ]),
   cost: cost("3*replicas + slots"),
-  condition: readCondition("recovered"),
+  condition: parseSearchCondition("recovered"),
   share: 0.9,
   confidence: 0.95,
   mostRuns: 1_000,
@@ -35,10 +35,10 @@ const plan: CheapestPlan = {
 
 /** `chance`: of keeping the objective, with these replicas and slots. */
 function search(
-  changes: Partial<CheapestPlan>,
+  changes: Partial<OptimizePlan>,
   chance: (replicas: number, slots: number) => number | undefined,
-): CheapestResult {
-  const cheapest = new CheapestSearch({ ...plan, ...changes });
+): OptimizeResult {
+  const cheapest = new Optimizer({ ...plan, ...changes });
   for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
     cheapest.take(
       jobs.map(({ seed, set }) => {
@@ -73,7 +73,7 @@ describe("the search for the cheapest setting", () => {
     // The mean costs are 10 and 11. The first varies by ±8, so that its first four runs often cost more.
     const winners = numbers(40).map((trial) => {
       const points = combinationsOf([["slots", ["1", "2"]]]);
-      const cheapest = new CheapestSearch({ ...plan, points, cost: cost("price") });
+      const cheapest = new Optimizer({ ...plan, points, cost: cost("price") });
       for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
         cheapest.take(
           jobs.map(({ seed, set }) => {
@@ -93,7 +93,7 @@ describe("the search for the cheapest setting", () => {
   ])("with equal mean costs that vary by ±%d of the mean, the result is %s", (spread, kind) => {
     // No number of runs separates equal means. The search ends once neither can be more than 1% cheaper.
     const points = combinationsOf([["slots", ["1", "2"]]]);
-    const cheapest = new CheapestSearch({ ...plan, points, cost: cost("price") });
+    const cheapest = new Optimizer({ ...plan, points, cost: cost("price") });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
         jobs.map(({ seed, set }) => {
@@ -105,7 +105,7 @@ describe("the search for the cheapest setting", () => {
   });
 
   it("counts the runs that give no cost", () => {
-    const cheapest = new CheapestSearch({ ...plan, points: [[]], cost: cost("price") });
+    const cheapest = new Optimizer({ ...plan, points: [[]], cost: cost("price") });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
         jobs.map(({ seed }) => {
@@ -113,7 +113,9 @@ describe("the search for the cheapest setting", () => {
           return { metrics: { recovered: 1, price } } as unknown as SweepRow;
         }),
       );
-    expect(formatCheapest(cheapest.result(), String)).toContain("cost of 3 (32 of 64 runs gave no cost)");
+    expect(formatOptimizeResult(cheapest.result(), String)).toContain(
+      "cost of 3 (32 of 64 runs gave no cost)",
+    );
   });
 
   it("finds none where none keeps it, and is not sure where runs are too few", () => {
@@ -123,7 +125,7 @@ describe("the search for the cheapest setting", () => {
 
   it("confirms a more expensive combination if the runs do not decide a cheaper one", () => {
     const points = combinationsOf([["slots", numbers(4)]]);
-    const cheapest = new CheapestSearch({ ...plan, points, cost: cost("slots") });
+    const cheapest = new Optimizer({ ...plan, points, cost: cost("slots") });
     // With one slot, exactly the required 90% of the runs hold.
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
@@ -132,7 +134,7 @@ describe("the search for the cheapest setting", () => {
           return { metrics: { recovered: Number(passed) } } as unknown as SweepRow;
         }),
       );
-    expect(formatCheapest(cheapest.result(), String)).toBe(
+    expect(formatOptimizeResult(cheapest.result(), String)).toBe(
       "Inconclusive: slots,3, at a cost of 3, meets the objective, but the runs do not rule out 1 cheaper combination.",
     );
   });
@@ -153,30 +155,30 @@ describe("the search for the cheapest setting", () => {
 it.each(["-1*work", "-work", "work*2", "1/work", "slots - work", "slots-work"])(
   "explains the syntax of a cost for %s",
   (text) => {
-    const read = readCost(text, ["work", "slots"]);
+    const read = parseCost(text, ["work", "slots"]);
     expect(!read.ok && read.error).toContain('nonnegative weight in front, such as "3*work"');
   },
 );
 
 it("reads costs", () => {
-  expect(readCost("slots", ["services.s.concurrency"])).toEqual({
+  expect(parseCost("slots", ["services.s.concurrency"])).toEqual({
     ok: false,
     error: '"slots" requires its full path; did you mean services.s.concurrency?',
   });
-  expect(readCost("2*replica", ["replicas"])).toEqual({
+  expect(parseCost("2*replica", ["replicas"])).toEqual({
     ok: false,
     error: '"replica" does not vary; did you mean replicas?',
   });
-  expect(readCost("messages", ["replicas"])).toEqual({
+  expect(parseCost("messages", ["replicas"])).toEqual({
     ok: true,
     value: { kind: "metric", metric: "messages" },
   });
   for (const text of ["metric(in-flight mean of s from 2s)", " metric(in-flight mean, node=s, from = 2s) "])
-    expect(readCost(text, ["replicas"])).toEqual({
+    expect(parseCost(text, ["replicas"])).toEqual({
       ok: true,
       value: { kind: "metric", metric: "in-flight mean of s from 2s" },
     });
-  const pause = readCost("pause", ["pause"]);
+  const pause = parseCost("pause", ["pause"]);
   expect(pause.ok && pause.value.kind === "known" && pause.value.of([["pause", "200ms"]])).toBe(0.2);
 });
 
@@ -194,16 +196,16 @@ it.each([
 
 describe("a latency as the cost", () => {
   /** Unless a point changes it, the service rejects every second request and serves the others in 15 ms. */
-  function searchWith(metric: string, points: CheapestPlan["points"]): CheapestResult {
+  function searchWith(metric: string, points: OptimizePlan["points"]): OptimizeResult {
     const text = `lightcone: 1
 title: A service
 services: { s: { serviceTime: 15ms, maxInFlight: 1 } }
 clients: { users: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: {} } }
 network: { latency: 0 }
 run: { until: 2s }`;
-    const condition = readCondition("metric(availability) > 0.4");
+    const condition = parseSearchCondition("metric(availability) > 0.4");
     const set = [...conditionSettings(condition), ["metrics", `[${metric}]`] as const];
-    const cheapest = new CheapestSearch({ ...plan, points, condition, cost: cost(metric), share: 0.5 });
+    const cheapest = new Optimizer({ ...plan, points, condition, cost: cost(metric), share: 0.5 });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next()) {
       const rows = runJobs({ file: "service.yaml", text, set }, jobs);
       if (!rows.ok) throw new Error(rows.error[0]!.problem);
@@ -226,14 +228,14 @@ run: { until: 2s }`;
       expect(result.tried.map((one) => one.cost)).toEqual([expect.closeTo(20, 0), Infinity]);
       const { covered, requests } = result.tried[1]!.coverage!;
       expect(covered / requests).toBeCloseTo(0.5, 1);
-      expect(formatCheapest(result, String)).toMatch(/covers 100%/);
+      expect(formatOptimizeResult(result, String)).toMatch(/covers 100%/);
     },
   );
 
   it("is inconclusive if every cost is unbounded", () => {
     const result = searchWith("latency mean", [rejecting]);
     expect(result.kind).toBe("inconclusive");
-    expect(formatCheapest(result, String)).toMatch(/is unbounded \(\d+ of \d+ requests failed\)/);
+    expect(formatOptimizeResult(result, String)).toMatch(/is unbounded \(\d+ of \d+ requests failed\)/);
     expect(searchWith("latency p25", [rejecting]).best!.cost).toBeCloseTo(15, 0);
   });
 });
@@ -241,9 +243,9 @@ run: { until: 2s }`;
 describe("a cost that the runs only bound", () => {
   type Bounded = Pick<SweepRow, "metricBounds"> & { readonly price: number | null };
 
-  function searchWith(first: (seed: number) => Bounded, second: Bounded): CheapestResult {
+  function searchWith(first: (seed: number) => Bounded, second: Bounded): OptimizeResult {
     const points = combinationsOf([["replicas", numbers(2)]]);
-    const cheapest = new CheapestSearch({ ...plan, points, cost: cost("price") });
+    const cheapest = new Optimizer({ ...plan, points, cost: cost("price") });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
         jobs.map(({ seed, set }) => {

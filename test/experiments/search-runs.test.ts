@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import {
   conditionSettings,
-  hasHeld,
-  readCondition,
+  isSatisfied,
+  parseSearchCondition,
   runJobs,
   type SweepRow,
 } from "../../src/experiments/index.ts";
@@ -15,7 +15,7 @@ function evaluate(
   more = "run: { until: 10s }",
   seed = "1",
 ): SweepRow & { held: boolean | undefined } {
-  const condition = readCondition(text);
+  const condition = parseSearchCondition(text);
   const scenario = `lightcone: 1
 title: A service
 services: { s: { ${service} } }
@@ -25,7 +25,7 @@ ${more}`;
   const source = { file: "service.yaml", text: scenario, set: conditionSettings(condition) };
   const rows = runJobs(source, [{ index: 0, seed, set: [], isSearch: true }]);
   if (!rows.ok) throw new Error(rows.error[0]!.problem);
-  return { ...rows.value[0]!, held: hasHeld(condition, rows.value[0]!) };
+  return { ...rows.value[0]!, held: isSatisfied(condition, rows.value[0]!) };
 }
 
 const STEADY = "rate: 100/s, arrivals: constant, policy: {}";

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import {
   detectedPairs,
   rankFactors,
-  readFactor,
+  parseFactorValues,
   Sensitivity,
   sensitivityNotes,
   type Factor,
@@ -21,7 +21,7 @@ function analyze(
   inFlight = 0,
 ) {
   const factors = ranges.map((text, index): Factor => {
-    const read = readFactor(`x${index}`, text);
+    const read = parseFactorValues(`x${index}`, text);
     if (!read.ok) throw new Error(read.error);
     return read.value;
   });

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import {
   CellSweep,
   conditionSettings,
-  readCondition,
+  parseSearchCondition,
   runJobs,
   type SweepRow,
 } from "../../src/experiments/index.ts";
@@ -44,7 +44,7 @@ it.each([
   // One request in six waits 2.5 s on average, so the mean exceeds 400 ms.
   ["310s", "", "invalid", "latency mean"],
 ])("a search with pauses every 30 s and a run of %s%s is %s", (until, span, verdict, evidence) => {
-  const set = conditionSettings(readCondition(`metric(latency mean${span}) < 100ms`));
+  const set = conditionSettings(parseSearchCondition(`metric(latency mean${span}) < 100ms`));
   const source = { file: "s.yaml", text: document(PAUSES, until), set };
   const [row] = rowsOf(source, [{ index: 0, seed: "1", set: [], isSearch: true }]);
   expect(Object.values(row!.claims)).toEqual([verdict]);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { dateUs } from "../../src/history/normalize/date-us.ts";
+import { parseIsoDateUs } from "../../src/history/normalize/date-us.ts";
 
 it.each([
   "1970-01-01T00:00:00Z",
@@ -7,13 +7,13 @@ it.each([
   "1999-03-01T00:00:00+05:30",
   "2031-12-31T12:00:00-0800",
 ])("tells the moment of %s as every engine does", (text) => {
-  expect(dateUs(text)).toBe(Date.parse(text) * 1000);
+  expect(parseIsoDateUs(text)).toBe(Date.parse(text) * 1000);
 });
 
 it("knows no other text", () => {
-  expect([dateUs("soon"), dateUs("2031-02-03"), dateUs("2031-02-03 04:05:06,007")]).toEqual([
-    undefined,
-    undefined,
-    Date.parse("2031-02-03T04:05:06.007Z") * 1000,
-  ]);
+  expect([
+    parseIsoDateUs("soon"),
+    parseIsoDateUs("2031-02-03"),
+    parseIsoDateUs("2031-02-03 04:05:06,007"),
+  ]).toEqual([undefined, undefined, Date.parse("2031-02-03T04:05:06.007Z") * 1000]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { check } from "../../src/judge/index.ts";
+import { checkHistory } from "../../src/judge/index.ts";
 
 const both = (entry: object): string[] =>
   ["invoke", "ok"].map((type) => JSON.stringify({ process: 0, type, ...entry }));
@@ -19,13 +19,13 @@ describe("a key in quotes", () => {
       [...both({ f: "txn", value: [["w", 7, 1]] }), ...both({ f: "txn", value: [["r", "7", 1]] })],
     ],
   ])("is the same as the number %s, and noted", (_, lines) => {
-    const { verdict, read } = check(lines.join("\n"));
+    const { verdict, read } = checkHistory(lines.join("\n"));
     expect(verdict).toBe("valid");
     expect(read.notes).toContain('The keys 7 and "7" count as one, as does every number in quotes.');
   });
 
   it("is not noted where all keys have one form", () => {
     const lines = [...both({ f: "write", key: 7, value: 1 }), ...both({ f: "write", key: "x", value: 1 })];
-    expect(check(lines.join("\n")).read.notes.join(" ")).not.toContain("quotes");
+    expect(checkHistory(lines.join("\n")).read.notes.join(" ")).not.toContain("quotes");
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isNoHistory, readRecording } from "../../src/history/index.ts";
+import { cannotBeHistory, readRecording } from "../../src/history/index.ts";
 
 const J =
   '{"type":"invoke","process":0,"f":"read","value":null}\n{"type":"ok","process":0,"f":"read","value":1}\n';
@@ -9,9 +9,9 @@ const L = "INFO  jepsen.core - Running\n {:a 1}\nINFO  jepsen.util - 0\t:invoke\
 it("is told from the first line", () => {
   const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
   for (const noise of [bytes("qwertz\n"), bytes("x".repeat(100)), Uint8Array.of(0xff, 0xfe, 1, 2, 3, 4, 5)])
-    expect(isNoHistory(noise)).toBe(true);
+    expect(cannotBeHistory(noise)).toBe(true);
   for (const head of [J, E, L, `[${J}`, J.slice(0, 20), E.slice(0, 20), "w(1,2,1,1)\n"])
-    expect(isNoHistory(bytes(head)), head).toBe(false);
+    expect(cannotBeHistory(bytes(head)), head).toBe(false);
 });
 
 it("is not read on after the first pieces of a large file", () => {
@@ -30,7 +30,7 @@ it("is not told from the word at which a long line was cut", () => {
   for (const text of [edn, json])
     for (let end = 10; end < text.length; end++) {
       const head = text.slice(0, end);
-      expect(isNoHistory(new TextEncoder().encode(head)), head).toBe(false);
+      expect(cannotBeHistory(new TextEncoder().encode(head)), head).toBe(false);
       const source = { length: text.length, pieces: () => [head, text.slice(end)] };
       expect(readRecording(source, "h"), head).toEqual(readRecording(text, "h"));
     }

@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../src/base/index.ts";
-import { historyFilesOf, readRecordingOf, toOperations, type HistoryFile } from "../../src/history/index.ts";
+import {
+  historyFilesOf,
+  readRecordingFromFiles,
+  toOperations,
+  type HistoryFile,
+} from "../../src/history/index.ts";
 import { bytesOf, tellTransactions } from "./sessions/recordings.ts";
 
 const file = (name: string, text: string): HistoryFile => ({ name, bytes: new TextEncoder().encode(text) });
@@ -22,7 +27,7 @@ it.each([
 
 describe("files of several clients", () => {
   it("are one history of Cobra", () => {
-    const read = readRecordingOf([
+    const read = readRecordingFromFiles([
       { name: "x/T0.log", bytes: bytesOf("big", "S", 1, "W", 7, 500, 0, "C", 1) },
       { name: "x/T1.log", bytes: bytesOf("big", "S", 2, "R", 1, 7, 500, 0, "C", 2) },
       { name: "x/T2.log", bytes: new Uint8Array() },
@@ -33,13 +38,13 @@ describe("files of several clients", () => {
   it("are one history of porcupine, sorted by time", () => {
     const line = (client: number, at: number): string =>
       `{"ClientId":${client},"Input":{"f":"write","value":${at}},"Call":${at},"Output":null,"Return":${at + 1}}\n`;
-    const read = readRecordingOf([file("a", line(0, 1) + line(0, 20)), file("b", line(1, 10))]);
+    const read = readRecordingFromFiles([file("a", line(0, 1) + line(0, 20)), file("b", line(1, 10))]);
     expect(read.ok && toOperations(read.value.entries).map(({ input }) => input)).toEqual([1, 10, 20]);
   });
 
   it("are refused where they do not belong together", () => {
     const entry = '{"type":"invoke","process":0,"f":"read"}';
-    const read = readRecordingOf([file("a", entry), file("b", entry)]);
+    const read = readRecordingFromFiles([file("a", entry), file("b", entry)]);
     expect(!read.ok && formatInputError(read.error[0]!)).toMatch(
       /^a: the files of a folder make one history only/,
     );

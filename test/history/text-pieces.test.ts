@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readRecording, type TextPieces } from "../../src/history/index.ts";
+import { readRecording, type TextChunks } from "../../src/history/index.ts";
 
 const LINES = [
   '{"process":0,"type":"invoke","f":"txn","value":[["append",1,7],["r",2,null]],"time":1000}',
@@ -9,7 +9,7 @@ const LINES = [
 ];
 
 /** The text in pieces of so many characters. */
-function inPieces(text: string, size: number): TextPieces {
+function inPieces(text: string, size: number): TextChunks {
   const pieces = text.match(new RegExp(`[^]{1,${size}}`, "g")) ?? [];
   return { length: text.length, pieces: () => pieces };
 }

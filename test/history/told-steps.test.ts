@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readRecording } from "../../src/history/index.ts";
-import { plainSteps } from "../../src/history/normalize/told-steps.ts";
-import { check } from "../../src/judge/index.ts";
+import { normalizeTransactionSteps } from "../../src/history/normalize/told-steps.ts";
+import { checkHistory } from "../../src/judge/index.ts";
 
 const WRITE = { op: "write", key: "x", value: 1 };
 const READ = { op: "read", key: "x", value: 1 };
@@ -10,10 +10,10 @@ const READ = { op: "read", key: "x", value: 1 };
 function judge(record: (steps: readonly object[], client: number) => object, wrote = true): string {
   const first = [WRITE, ...(wrote ? [] : [{ ...WRITE, key: "y" }])];
   const lines = [first, [READ, { op: "read", key: "y", value: null }]].map(record);
-  const whole = check(JSON.stringify(lines), undefined, "read-atomic").verdict;
-  expect(check(lines.map((line) => JSON.stringify(line)).join("\n"), undefined, "read-atomic").verdict).toBe(
-    whole,
-  );
+  const whole = checkHistory(JSON.stringify(lines), undefined, "read-atomic").verdict;
+  expect(
+    checkHistory(lines.map((line) => JSON.stringify(line)).join("\n"), undefined, "read-atomic").verdict,
+  ).toBe(whole);
   return whole;
 }
 
@@ -40,7 +40,7 @@ describe("steps of a transaction", () => {
       ["lock", "x"],
     ],
   ])("%j is %j", (step, plain) => {
-    expect(plainSteps([step])).toEqual([plain]);
+    expect(normalizeTransactionSteps([step])).toEqual([plain]);
   });
 });
 
@@ -78,7 +78,9 @@ describe("transactions that have one object each", () => {
       { sid: 0, sts: at(0, 0), cts: at(0, 1), ops: [WRITE] },
       { sid: 1, sts: at(0, 2), cts: at(1, 0), ops: [{ ...READ, value: null }] },
     ];
-    expect(check(JSON.stringify(lines), undefined, "strict-serializable").verdict).toBe("invalid");
-    expect(check(JSON.stringify(lines), undefined, "strong-session-serializable").verdict).toBe("valid");
+    expect(checkHistory(JSON.stringify(lines), undefined, "strict-serializable").verdict).toBe("invalid");
+    expect(checkHistory(JSON.stringify(lines), undefined, "strong-session-serializable").verdict).toBe(
+      "valid",
+    );
   });
 });

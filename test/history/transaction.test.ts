@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import {
   isReadOnlyTransaction,
   microOperationsOf,
-  transactionText,
+  formatTransactionSteps,
   type Value,
 } from "../../src/history/index.ts";
 
@@ -26,9 +26,9 @@ describe("a transaction", () => {
   });
 
   it("is told without what its reads found until that is known", () => {
-    expect(transactionText(asked, false)).toBe("r x, append y 3");
+    expect(formatTransactionSteps(asked, false)).toBe("r x, append y 3");
     expect(
-      transactionText(
+      formatTransactionSteps(
         [
           ["r", "x", [1, 2]],
           ["w", 7, "in"],
@@ -37,7 +37,7 @@ describe("a transaction", () => {
       ),
     ).toBe("r x = 1 2, w 7 in");
     expect(
-      transactionText(
+      formatTransactionSteps(
         [
           ["r", "x", null],
           ["r", "y", []],
@@ -49,10 +49,10 @@ describe("a transaction", () => {
 
   it("is told with the end of a long list, where the news is", () => {
     const list = Array.from({ length: 20 }, (_, index) => index);
-    expect(transactionText([["r", "x", list]], true)).toBe("r x = … 14 15 16 17 18 19");
+    expect(formatTransactionSteps([["r", "x", list]], true)).toBe("r x = … 14 15 16 17 18 19");
   });
 
   it("is told as it stands when it is none", () => {
-    expect(transactionText([1, "a"], true)).toBe('[1,"a"]');
+    expect(formatTransactionSteps([1, "a"], true)).toBe('[1,"a"]');
   });
 });

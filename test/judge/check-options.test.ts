@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { models, OBJECT_LEVELS, parseInitial } from "../../src/checkers/index.ts";
-import { check, type CheckOptions, type RecordedEntry } from "../../src/judge/index.ts";
+import { checkHistory, type CheckOptions, type RecordedEntry } from "../../src/judge/index.ts";
 
 function completed(f: string, value: unknown, key?: string): RecordedEntry[] {
   const entry = { process: 0, f, ...(key === undefined ? {} : { key }) };
@@ -42,12 +42,12 @@ const READS: Readonly<Record<string, readonly RecordedEntry[][]>> = {
 describe("initial values by key", () => {
   it.each(Object.keys(models))("are honored at every level, or rejected, by %s", (model) => {
     if (READS[model] === undefined)
-      expect(() => check([], model, undefined, initial("x=1"))).toThrow("takes no initial value");
+      expect(() => checkHistory([], model, undefined, initial("x=1"))).toThrow("takes no initial value");
     for (const history of READS[model] ?? []) {
       for (const text of ["x=1,y=2", "x=1, *=2", '{"x": 1, "y": 2}'])
-        expect(check(history, model, "all", initial(text)).verdict, text).toBe("valid");
-      expect(check(history, model, undefined, initial("x=1,y=3")).verdict).toBe("invalid");
-      expect(() => check(history, model, undefined, initial("x=1,z=2"))).toThrow('unknown key "z"');
+        expect(checkHistory(history, model, "all", initial(text)).verdict, text).toBe("valid");
+      expect(checkHistory(history, model, undefined, initial("x=1,y=3")).verdict).toBe("invalid");
+      expect(() => checkHistory(history, model, undefined, initial("x=1,z=2"))).toThrow('unknown key "z"');
     }
   });
 
@@ -56,8 +56,8 @@ describe("initial values by key", () => {
     const add = completed("add", 5, "x").map((entry) => ({ ...entry, process: 1 }));
     const history = [...add, ...byKey("read")];
     for (const { name } of OBJECT_LEVELS.filter((level) => level.name !== "linearizable")) {
-      expect(check(history, "counter", name, initial("x=1,y=2")).verdict, name).toBe("valid");
-      expect(check(history, "counter", name, initial("x=2,*=2")).verdict, name).toBe("invalid");
+      expect(checkHistory(history, "counter", name, initial("x=1,y=2")).verdict, name).toBe("valid");
+      expect(checkHistory(history, "counter", name, initial("x=2,*=2")).verdict, name).toBe("invalid");
     }
   });
 
@@ -71,7 +71,7 @@ describe("initial values by key", () => {
 
   it("accepts null as the initial value of a key", () => {
     const history = [...completed("read", null, "x"), ...completed("read", 0, "y")];
-    expect(check(history, "register", undefined, initial("x=null,*=0")).verdict).toBe("valid");
+    expect(checkHistory(history, "register", undefined, initial("x=null,*=0")).verdict).toBe("valid");
   });
 });
 
@@ -84,10 +84,10 @@ describe("an option that cannot take effect", () => {
     ["already has keys", byKey("read"), "register", { independent: true }],
     ["requires a clock", byKey("read"), "register", { timeUs: 1000 }],
   ])("is an error: %s", (message, history, model, options) => {
-    expect(() => check(history, model, undefined, options)).toThrow(message);
+    expect(() => checkHistory(history, model, undefined, options)).toThrow(message);
   });
 
   it("is an error for a misspelled level next to all", () => {
-    expect(() => check(byKey("read"), "register", "all,casual")).toThrow('did you mean "causal"');
+    expect(() => checkHistory(byKey("read"), "register", "all,casual")).toThrow('did you mean "causal"');
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { InvalidInputError } from "../../src/base/index.ts";
-import { check, type RecordedEntry } from "../../src/judge/index.ts";
+import { checkHistory, type RecordedEntry } from "../../src/judge/index.ts";
 
 const write: RecordedEntry[] = [
   { process: "alice", type: "invoke", f: "write", value: 1 },
@@ -13,8 +13,8 @@ const read = (value: unknown): RecordedEntry[] => [
 
 describe("check, for tests of others", () => {
   it("judges what was recorded", () => {
-    expect(check([...write, ...read(1)], "register", "linearizable").verdict).toBe("valid");
-    const { verdict, why } = check([...write, ...read(undefined)], "register", "linearizable");
+    expect(checkHistory([...write, ...read(1)], "register", "linearizable").verdict).toBe("valid");
+    const { verdict, why } = checkHistory([...write, ...read(undefined)], "register", "linearizable");
     expect(verdict).toBe("invalid");
     expect(why).toContain("read = null by bob cannot be placed");
   });
@@ -23,13 +23,16 @@ describe("check, for tests of others", () => {
     const text = read(0)
       .map((entry) => JSON.stringify({ ...entry, value: entry.value ?? null }))
       .join("\n");
-    expect(check(text).verdict).toBe("invalid");
-    expect(check(new TextEncoder().encode(text), "register", "all", { initial: 0 }).verdict).toBe("valid");
+    expect(checkHistory(text).verdict).toBe("invalid");
+    expect(checkHistory(new TextEncoder().encode(text), "register", "all", { initial: 0 }).verdict).toBe(
+      "valid",
+    );
   });
 
   it("takes values that JSON has no word for", () => {
     const both = (written: unknown, answer: unknown): string =>
-      check([...write.map((entry) => ({ ...entry, value: written })), ...read(answer)], "register").verdict;
+      checkHistory([...write.map((entry) => ({ ...entry, value: written })), ...read(answer)], "register")
+        .verdict;
     expect(both(7n, 7)).toBe("valid");
     expect(both(new Map([["a", 1]]), new Map([["a", 2]]))).toBe("invalid");
     expect(both(Number.NaN, null)).toBe("invalid");
@@ -51,8 +54,8 @@ describe("check, for tests of others", () => {
       /^history:4:1: this entry has no `value`/,
     ],
   ] as const)("throws one clear error for %s", (_what, history, model, message) => {
-    expect(() => check(history, model)).toThrow(InvalidInputError);
-    expect(() => check(history, model)).toThrow(message);
+    expect(() => checkHistory(history, model)).toThrow(InvalidInputError);
+    expect(() => checkHistory(history, model)).toThrow(message);
   });
 });
 
@@ -61,16 +64,18 @@ it("says that the bank model does not detect a lost transfer", () => {
     (["invoke", "ok"] as const).map((type) => ({ type, process: 0, f, value }));
   const audit = operation("read", { a: 5, b: 5 });
   const transfer = operation("transfer", { from: "a", to: "b", amount: 2 });
-  expect(check([...audit, ...transfer, ...audit], "bank").hints).toEqual([
+  expect(checkHistory([...audit, ...transfer, ...audit], "bank").hints).toEqual([
     expect.stringContaining("lost transfers are not detected"),
   ]);
-  expect(check(transfer, "bank").hints).toEqual([expect.stringContaining("No read succeeded")]);
-  expect(check(operation("put", 1), "kv").hints).toEqual([expect.stringContaining("No read succeeded")]);
+  expect(checkHistory(transfer, "bank").hints).toEqual([expect.stringContaining("No read succeeded")]);
+  expect(checkHistory(operation("put", 1), "kv").hints).toEqual([
+    expect.stringContaining("No read succeeded"),
+  ]);
 });
 
 it("warns that a history without a successful read tests nothing", () => {
   const hintsOf = (outcome: "ok" | "fail"): readonly string[] =>
-    check([
+    checkHistory([
       { type: "invoke", process: 0, f: "write", value: 1 },
       { type: "ok", process: 0, f: "write", value: 1 },
       { type: "invoke", process: 0, f: "read", value: null },
@@ -78,6 +83,6 @@ it("warns that a history without a successful read tests nothing", () => {
     ]).hints;
   expect(hintsOf("fail")).toEqual([expect.stringContaining("No read succeeded")]);
   expect(hintsOf("ok")).toEqual([]);
-  expect(check("[x:=1]\n").hints).toHaveLength(1);
-  expect(check("[x:=1] [x==1]\n").hints).toEqual([]);
+  expect(checkHistory("[x:=1]\n").hints).toHaveLength(1);
+  expect(checkHistory("[x:=1] [x==1]\n").hints).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fitHistory, findModel } from "../../src/checkers/index.ts";
+import { validateHistoryForModel, findModel } from "../../src/checkers/index.ts";
 import { readHistory, toOperations } from "../../src/history/index.ts";
 import { guessModel } from "../../src/judge/guess-model.ts";
 
@@ -25,5 +25,5 @@ it.each([
   const operations = toOperations(entries.value);
   expect(guessModel(operations).name).toBe(name);
   const model = findModel(name);
-  expect(model.ok && fitHistory("h", entries.value, operations, model.value)).toEqual([]);
+  expect(model.ok && validateHistoryForModel("h", entries.value, operations, model.value)).toEqual([]);
 });

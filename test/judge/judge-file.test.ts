@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { judgeFile, type Judgement, type Question } from "../../src/judge/index.ts";
+import { checkHistoryFile, type CheckReport, type HistoryCheckOptions } from "../../src/judge/index.ts";
 
 const stale = [
   "{:index 0, :time 1000, :process :nemesis, :type :info, :f :start-partition, :value :majority}",
@@ -11,8 +11,8 @@ const stale = [
   "{:index 6, :time 6500, :process :nemesis, :type :info, :f :stop-partition, :value nil}",
 ].join("\n");
 
-function judge(text: string, question: Question = {}): Judgement {
-  const judged = judgeFile(text, "h.edn", question, () => 0);
+function judge(text: string, question: HistoryCheckOptions = {}): CheckReport {
+  const judged = checkHistoryFile(text, "h.edn", question, () => 0);
   if (!judged.ok) throw new Error(JSON.stringify(judged.error));
   return judged.value;
 }
@@ -94,7 +94,7 @@ describe("a question", () => {
   });
 
   it("with mistakes is answered with all of them", () => {
-    const judged = judgeFile("", "h", { model: "registre", level: "casual" }, () => 0);
+    const judged = checkHistoryFile("", "h", { model: "registre", level: "casual" }, () => 0);
     expect(!judged.ok && judged.error).toMatchObject([
       { file: "--model", nearest: "register" },
       { file: "--consistency", nearest: "causal" },
@@ -114,7 +114,7 @@ describe("a question", () => {
       "{:process 99, :type :ok, :f :read, :value 9}",
     ].join("\n");
     let ms = 0;
-    const judged = judgeFile(text, "h", { level: "sequential", timeUs: 1000 }, () => (ms += 10));
+    const judged = checkHistoryFile(text, "h", { level: "sequential", timeUs: 1000 }, () => (ms += 10));
     expect(judged.ok && judged.value.verdict).not.toBe("valid");
   });
 });
@@ -131,7 +131,7 @@ function record(
 }
 
 describe("right answers", () => {
-  const expectedBy = (text: string, question: Question): unknown[] =>
+  const expectedBy = (text: string, question: HistoryCheckOptions): unknown[] =>
     Object.values(judge(text, question).levels)[0]!.witness!.operations.flatMap(({ expected = [] }) =>
       expected.map(({ key, text: answer, after }) => [key, answer, after?.invokeLine]),
     );

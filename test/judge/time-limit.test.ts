@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { judgeFile } from "../../src/judge/index.ts";
+import { checkHistoryFile } from "../../src/judge/index.ts";
 
 it("looks for the expected values of a witness only until the time limit", () => {
   const history = ["w 1 1", "r 1 1", "w 1 2", "r 1 2", "r 1 1"].join("\n-----\n") + "\n";
   const expectedValues = (msPerPoll: number): number => {
     let nowMs = 0;
-    const judged = judgeFile(history, "stale.awdit", { timeUs: 1000 }, () => (nowMs += msPerPoll));
+    const judged = checkHistoryFile(history, "stale.awdit", { timeUs: 1000 }, () => (nowMs += msPerPoll));
     if (!judged.ok) throw new Error(JSON.stringify(judged.error));
     expect(judged.value.verdict).toBe("invalid");
     const operations = Object.values(judged.value.levels).flatMap(({ witness }) => witness?.operations ?? []);

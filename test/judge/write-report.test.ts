@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { check, writeReport } from "../../src/judge/index.ts";
+import { checkHistory, writeReport } from "../../src/judge/index.ts";
 
 const template = '<script id="judgements" type="application/json">\n[]\n</script>';
 
 test("a report holds the judgements, and nothing in a history ends its script", () => {
   const entry = { process: 1, f: "read", key: "</script><b>$&" } as const;
-  const judgement = check([
+  const judgement = checkHistory([
     { ...entry, type: "invoke" },
     { ...entry, type: "ok", value: 7 },
   ]);

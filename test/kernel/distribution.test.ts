@@ -4,7 +4,7 @@ import { hashValue } from "../../src/base/index.ts";
 import {
   drawExponential,
   drawNormal,
-  drawUs,
+  sampleUs,
   meanUs,
   parseDistribution,
   RandomStreams,
@@ -87,7 +87,7 @@ describe("distributions", () => {
     ["1s + exponential(500ms)", (us) => 1 - Math.exp(-(us - 1e6) / 500_000)],
   ])("%s is what it says", (text, exact) => {
     const distribution = parsed(text);
-    const draws = sample(COUNT, () => drawUs(distribution, random));
+    const draws = sample(COUNT, () => sampleUs(distribution, random));
     expect(distance(draws, exact)).toBeLessThan(LIMIT + 0.0015);
   });
 
@@ -120,7 +120,7 @@ describe("distributions", () => {
   it("is never negative and always whole", () => {
     const distribution = parsed("normal(1us, 50us)");
     for (let index = 0; index < 1000; index++) {
-      const us = drawUs(distribution, random);
+      const us = sampleUs(distribution, random);
       expect(us >= 0 && Number.isInteger(us)).toBe(true);
     }
   });

@@ -95,7 +95,7 @@ function replay(steps: readonly Step[]): void {
     } else if (step.do === "look") {
       expect(queue.earliestUs()).toBe(naive.earliestUs());
       const visited: number[] = [];
-      queue.forEachWaiting((slot) => visited.push(queue.extra[slot]!));
+      queue.forEachPending((slot) => visited.push(queue.extra[slot]!));
       expect(visited.sort((a, b) => a - b)).toEqual(Array.from(slots.keys()).sort((a, b) => a - b));
     } else if (step.do === "copy") {
       queue = EventQueue.restore(queue.snapshot());

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { firingsOf } from "../../src/metrics/index.ts";
+import { findAlertFirings } from "../../src/metrics/index.ts";
 
 /** A hundred requests a second, of which a share fails in a part of the time; looked at every second. */
 function answers(seconds: number, share: number, [from, to]: readonly [number, number]) {
@@ -9,7 +9,7 @@ function answers(seconds: number, share: number, [from, to]: readonly [number, n
 }
 
 it("alerts fire when a burn rate is reached over both windows, and end with the shorter one", () => {
-  const firings = firingsOf(answers(900, 1, [60, 200]), 0.999, () => 100e-6);
+  const firings = findAlertFirings(answers(900, 1, [60, 200]), 0.999, () => 100e-6);
   expect(firings.map(({ alert, fromUs, toUs }) => [alert.name, fromUs / 1e6, toUs / 1e6])).toEqual([
     ["1h", 112, 496],
     ["6h", 190, Infinity],
@@ -17,5 +17,5 @@ it("alerts fire when a burn rate is reached over both windows, and end with the 
 });
 
 it("an objective that is kept fires nothing", () => {
-  expect(firingsOf(answers(900, 0.0005, [0, 900]), 0.999, () => 100e-6)).toEqual([]);
+  expect(findAlertFirings(answers(900, 0.0005, [0, 900]), 0.999, () => 100e-6)).toEqual([]);
 });

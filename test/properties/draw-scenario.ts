@@ -1,4 +1,4 @@
-import { Luck } from "../../src/experiments/fuzz/random.ts";
+import { FuzzRandom } from "../../src/experiments/fuzz/random.ts";
 import { withValueAt, type JsonSchema } from "../../src/scenario/index.ts";
 import {
   adapterBetween,
@@ -52,7 +52,7 @@ const FIXED_CLIENT_KEYS = [
  * schemas, one or two client groups, and up to four faults or reconfigurations. Programs are never given a deliberate `bug`.
  */
 export function drawScenario(seed: number): Generated {
-  const luck = new Luck(String(seed), "scenario");
+  const luck = new FuzzRandom(String(seed), "scenario");
   for (;;) {
     const systems = drawSystems(luck);
     const clients = drawClients(systems, luck);
@@ -76,7 +76,7 @@ export function drawScenario(seed: number): Generated {
 }
 
 /** Draws systems from the back of the graph to its front. Each calls the previous one, and its options may name any earlier one. */
-function drawSystems(luck: Luck): DrawnSystem[] {
+function drawSystems(luck: FuzzRandom): DrawnSystem[] {
   const systems: DrawnSystem[] = [];
   const add = (component: Component, callee?: string): void => {
     const name = "abcdefghij"[systems.length]!;
@@ -110,7 +110,12 @@ function drawSystems(luck: Luck): DrawnSystem[] {
   return luck.chance(0.5) ? systems : systems.toReversed();
 }
 
-function drawOptions({ fields, options, problems }: Component, base: Data, names: Names, luck: Luck): Data {
+function drawOptions(
+  { fields, options, problems }: Component,
+  base: Data,
+  names: Names,
+  luck: FuzzRandom,
+): Data {
   return drawFields(
     base,
     without(fields, ["bug"]),
@@ -122,7 +127,7 @@ function drawOptions({ fields, options, problems }: Component, base: Data, names
 }
 
 /** One client group for each system that no other system calls, and sometimes one for a system inside the graph. */
-function drawClients(systems: readonly DrawnSystem[], luck: Luck): Record<string, Data> {
+function drawClients(systems: readonly DrawnSystem[], luck: FuzzRandom): Record<string, Data> {
   const called = systems
     .filter(({ component }) => component.answersClients)
     .flatMap(({ component, options }) =>
@@ -152,7 +157,7 @@ function drawClients(systems: readonly DrawnSystem[], luck: Luck): Record<string
   );
 }
 
-function drawEdits(systems: readonly DrawnSystem[], clients: Record<string, Data>, luck: Luck): Edit[] {
+function drawEdits(systems: readonly DrawnSystem[], clients: Record<string, Data>, luck: FuzzRandom): Edit[] {
   const replicas = systems.flatMap(({ nodes }) => nodes);
   const edits: Edit[] = [];
   const addEdits = (
@@ -194,7 +199,7 @@ function drawEdits(systems: readonly DrawnSystem[], clients: Record<string, Data
   return edits;
 }
 
-function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], luck: Luck): Data {
+function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], luck: FuzzRandom): Data {
   const formOf = (action: string): JsonSchema =>
     faultForms.find(({ required }) => required!.includes(action))!;
   // Crashes, pauses and reconfigurations interact with the most code, so they get half of the draws.
@@ -226,7 +231,7 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
   ];
   const { name, keys } = luck.pick(targets);
   const to = luck
-    .some(keys)
+    .subset(keys)
     .map((key) => [key, drawValue(form.properties!["to"]!.properties![key]!, luck, { nodes, words })]);
   return { ...timing, change: name, to: Object.fromEntries(to) as Data };
 }

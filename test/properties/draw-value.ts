@@ -1,6 +1,6 @@
 import { toJSONSchema, type ZodType } from "zod";
 import { callPolicy } from "../../src/rpc/index.ts";
-import type { Luck } from "../../src/experiments/fuzz/random.ts";
+import type { FuzzRandom } from "../../src/experiments/fuzz/random.ts";
 import { documentJsonSchema } from "../../src/scenario/schema/json-schema.ts";
 import type { JsonSchema } from "../../src/scenario/index.ts";
 
@@ -46,7 +46,7 @@ export function formsOf(schema: JsonSchema): readonly JsonSchema[] {
 }
 
 /** Draws a value of the schema's shape. Refinements are not part of a JSON Schema, so the parser may still reject it. */
-export function drawValue(union: JsonSchema, luck: Luck, names: Names): unknown {
+export function drawValue(union: JsonSchema, luck: FuzzRandom, names: Names): unknown {
   const schema = luck.pick(formsOf(union));
   if (Object.keys(schema.properties ?? {}).join() === POLICY_KEYS)
     return drawFields({}, schema.properties!, callPolicy, luck, names);
@@ -78,7 +78,7 @@ export function drawFields(
   base: Data,
   fields: Readonly<Record<string, JsonSchema>>,
   validator: ZodType,
-  luck: Luck,
+  luck: FuzzRandom,
   names: Names,
   isValid: (parsed: unknown) => boolean = () => true,
 ): Data {

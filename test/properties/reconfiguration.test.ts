@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { measureNode } from "../../src/runtime/index.ts";
-import { Luck } from "../../src/experiments/fuzz/random.ts";
+import { FuzzRandom } from "../../src/experiments/fuzz/random.ts";
 import { createRun, type JsonSchema } from "../../src/scenario/index.ts";
 import { tries } from "../thorough.ts";
 import { OUTCOMES, withHangGuard } from "./check-run.ts";
@@ -13,7 +13,7 @@ const changeable = formsOf(format.properties!["faults"]!.items as JsonSchema).fi
 
 /** Returns every value of an enumeration, or `count` values drawn from any other schema. */
 function valuesOf(schema: JsonSchema, count: number, name: string): unknown[] {
-  const luck = new Luck("1", name);
+  const luck = new FuzzRandom("1", name);
   const drawn = Array.from({ length: count }, () =>
     drawValue(schema, luck, { nodes: ["app1"], words: ["none"] }),
   );

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { createAppendList, foldList, heldLength, pushTo } from "../../src/base/index.ts";
-import { createRequest, createWindow, findOriginal, remember } from "../../src/rpc/index.ts";
+import { createAppendList, foldList, retainedLength, pushTo } from "../../src/base/index.ts";
+import { createRequest, createWindow, findOriginal, addIdempotencyKey } from "../../src/rpc/index.ts";
 import type { Disk } from "../../src/runtime/index.ts";
 
 const requestOf = (operationId: number, id = operationId) =>
@@ -21,11 +21,11 @@ it("releases expired keys, and restores the others after a restart", () => {
   const window = createWindow(100);
   for (let nowUs = 0; nowUs < 10_000; nowUs++) {
     expect(findOriginal(window, requestOf(nowUs), nowUs)).toBeUndefined();
-    remember(window, requestOf(nowUs), nowUs, disk);
+    addIdempotencyKey(window, requestOf(nowUs), nowUs, disk);
   }
   expect(window.byOperation.size).toBe(100);
   const restored = createWindow(100, durable);
-  expect(heldLength(restored.entries)).toBeLessThan(2000);
+  expect(retainedLength(restored.entries)).toBeLessThan(2000);
   expect(findOriginal(restored, requestOf(9900), 10_000)).toBeUndefined();
   expect(findOriginal(restored, requestOf(9901), 10_000)?.id).toBe(9901);
 });
@@ -33,15 +33,15 @@ it("releases expired keys, and restores the others after a restart", () => {
 it("keeps a key that was added again after it had expired", () => {
   const { disk, durable } = createDisk();
   const window = createWindow(100);
-  remember(window, requestOf(7, 1), 0, disk);
+  addIdempotencyKey(window, requestOf(7, 1), 0, disk);
   expect(findOriginal(window, requestOf(7), 100)).toBeUndefined();
-  remember(window, requestOf(7, 2), 100, disk);
+  addIdempotencyKey(window, requestOf(7, 2), 100, disk);
   expect(findOriginal(createWindow(100, durable), requestOf(7), 150)?.id).toBe(2);
 });
 
 it("expires a key that was added after a backward clock step before the older ones", () => {
   const window = createWindow(100);
-  remember(window, requestOf(1), 5000, undefined);
-  remember(window, requestOf(2), 0, undefined);
+  addIdempotencyKey(window, requestOf(1), 5000, undefined);
+  addIdempotencyKey(window, requestOf(2), 0, undefined);
   expect([99, 100].map((nowUs) => findOriginal(window, requestOf(2), nowUs)?.id)).toEqual([2, undefined]);
 });

@@ -1,11 +1,11 @@
 import {
   beginCall,
-  createCaller,
+  createRpcClient,
   onCallTimer,
   onDisconnect,
   onResponse,
-  type CallerOptions,
-  type EndedCall,
+  type RpcClientOptions,
+  type CallResult,
   type Route,
 } from "../../src/rpc/index.ts";
 import type { ClientRequest, ClientResponse, Context, NodeId } from "../../src/runtime/index.ts";
@@ -20,7 +20,7 @@ export class LoneCaller {
   readonly caller;
   readonly #route: Route;
 
-  constructor(options: Partial<CallerOptions> = {}) {
+  constructor(options: Partial<RpcClientOptions> = {}) {
     const ctx = {
       send: (to: NodeId, request: ClientRequest) => void this.#sent.push({ ...request, to }),
       setTimer: (name: string, delayUs: number, key: number) =>
@@ -29,7 +29,7 @@ export class LoneCaller {
       monotonicTime: () => this.localUs,
     } as unknown as Context;
     this.#route = { ctx, replicas: [0, 1, 2], callers: 10 };
-    this.caller = createCaller(
+    this.caller = createRpcClient(
       {
         index: 4,
         ordinal: 4,
@@ -59,19 +59,19 @@ export class LoneCaller {
     return this.#sent.splice(0);
   }
 
-  hear(from: NodeId, response: ClientResponse): EndedCall | undefined {
+  hear(from: NodeId, response: ClientResponse): CallResult | undefined {
     return onResponse(this.caller, from, response, this.#route);
   }
 
   /** The timer of the call in the caller's first session fires when it is due. */
-  fire(name: "timeout" | "backoff", key = 0): EndedCall | undefined {
+  fire(name: "timeout" | "backoff", key = 0): CallResult | undefined {
     const timer = `${name} ${key}`;
     this.localUs += this.timers.get(timer)!;
     this.timers.delete(timer);
     return onCallTimer(this.caller, name, key, this.#route);
   }
 
-  disconnect(node: NodeId): readonly EndedCall[] {
+  disconnect(node: NodeId): readonly CallResult[] {
     return onDisconnect(this.caller, node, this.#route);
   }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { callPolicy, type Caller } from "../../src/rpc/index.ts";
+import { callPolicy, type RpcClient } from "../../src/rpc/index.ts";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { answersOf, metricsOf, runOf, script } from "../services/answers-of.ts";
@@ -150,6 +150,6 @@ it("a call with 20,000 attempts can be checkpointed and hashed", () => {
     "21s",
   );
   const restored = Cluster.restore(cluster.spec, "1", cluster.checkpoint(), new Trace("off"));
-  expect([...(restored.nodes[1]!.state as Caller).calls.values()]).toMatchObject([{ attempts: 20_001 }]);
+  expect([...(restored.nodes[1]!.state as RpcClient).calls.values()]).toMatchObject([{ attempts: 20_001 }]);
   expect(restored.stateHash()).toBe(cluster.stateHash());
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { callPolicy } from "../../src/rpc/index.ts";
-import { retryWaitUs } from "../../src/rpc/policy/retry.ts";
+import { retryBackoffUs } from "../../src/rpc/policy/retry.ts";
 import { LoneCaller } from "./lone-caller.ts";
 
 type Written = Parameters<typeof callPolicy.parse>[0];
@@ -38,7 +38,7 @@ describe("a call under a policy", () => {
   it("spreads its waits by the kind of jitter that the policy names", () => {
     const waitsOf = (jitter: string, upTo = "20s"): number[] => {
       const policy = callPolicy.parse({ retry: { initialBackoff: "10ms", multiplier: 3, jitter, upTo } });
-      return [0, 0.5, 0.999].map((spread) => retryWaitUs(policy.retry!, 2, false, 20_000, spread, 0));
+      return [0, 0.5, 0.999].map((spread) => retryBackoffUs(policy.retry!, 2, false, 20_000, spread, 0));
     };
     expect(waitsOf("50%..100%")).toEqual([15_000, 22_500, expect.closeTo(29_985)]);
     // −ln(1 − u) of 30 ms.

@@ -68,7 +68,7 @@ describe("links", () => {
 
   it.each(["duplicate", "reorder"] as const)("combines %s of 50%% and 50%% to 75%%", (kind) => {
     const network = networkOf({ latency: distribution("0"), reorderDelay: distribution("1ms"), [kind]: 0.5 });
-    network.lay({ id: 1, kind, links: linksAcross([0], [1], 2), probability: 0.5 });
+    network.addCondition({ id: 1, kind, links: linksAcross([0], [1], 2), probability: 0.5 });
     let affected = 0;
     for (let i = 0; i < 10_000; i++) {
       network.route(0, 1, 0, "M", 100);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../src/base/index.ts";
-import { createRun, judge, parseScenario } from "../../src/scenario/index.ts";
+import { createRun, evaluateRun, parseScenario } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
 /** A leader that answers reads by itself is cut off together with a client: it reads the past. */
@@ -70,7 +70,7 @@ run: { until: 2s }
 checks: [serializable]
 `;
     const scenario = open(text);
-    expect(judge(scenario, createRun(scenario).cluster).checks).toMatchObject([
+    expect(evaluateRun(scenario, createRun(scenario).cluster).checks).toMatchObject([
       { name: "serializable", verdict: "inapplicable", why: "no operation was answered" },
     ]);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseClaim } from "../../src/scenario/claims/claim.ts";
-import { judgeClaim } from "../../src/scenario/claims/judge-claim.ts";
+import { evaluateClaim } from "../../src/scenario/claims/judge-claim.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { valuesOf } from "../../src/base/index.ts";
 import { toOperations } from "../../src/history/index.ts";
@@ -38,7 +38,7 @@ const judged = { view, checks: run.result().checks };
 function judge(expression: string): string {
   const claim = parseClaim("", expression, known);
   if (!claim.ok) return `${claim.error.offset}: ${claim.error.problem}`;
-  return judgeClaim(claim.value, judged).verdict;
+  return evaluateClaim(claim.value, judged).verdict;
 }
 
 describe("claims over a run", () => {
@@ -90,12 +90,12 @@ describe("claims over a run", () => {
     ["1 == 2 or 2 == 2", undefined],
   ])("names the failed comparisons of %s", (expression, failed) => {
     const claim = parseClaim("", expression, known);
-    expect(claim.ok && judgeClaim(claim.value, judged).failed).toBe(failed);
+    expect(claim.ok && evaluateClaim(claim.value, judged).failed).toBe(failed);
   });
 
   it("says what was found", () => {
     const claim = parseClaim("", "metric(operations-ok) == 3 and leader(at=501ms) == n1", known);
-    expect(claim.ok && judgeClaim(claim.value, judged).found).toBe(
+    expect(claim.ok && evaluateClaim(claim.value, judged).found).toBe(
       "metric(operations-ok) is 2, leader(at=501ms) is none",
     );
   });
@@ -107,7 +107,7 @@ describe("claims over a run", () => {
     };
     const verdictOf = (expression: string): string => {
       const claim = parseClaim("", expression, known);
-      return claim.ok ? judgeClaim(claim.value, unknown).verdict : "error";
+      return claim.ok ? evaluateClaim(claim.value, unknown).verdict : "error";
     };
     expect(verdictOf("violated(raft/log-matching)")).toBe("unknown");
     expect(verdictOf("not violated(raft/log-matching) and true")).toBe("unknown");

@@ -4,9 +4,9 @@ import type { InputError, Result } from "../../src/base/index.ts";
 import {
   addNode,
   createRun,
-  forgetPlaces,
+  resetNodePositions,
   parseScenario,
-  placeNode,
+  setNodePosition,
   removeNode,
 } from "../../src/scenario/index.ts";
 import { services } from "../../src/services/index.ts";
@@ -25,7 +25,7 @@ function done(edited: Result<string, readonly InputError[]>): string {
 const add = (text: string): string => done(addNode(text, "f.yaml"));
 const remove = (text: string, name: string): string => done(removeNode(text, "f.yaml", name));
 const place = (text: string, name: string, x: number, y: number): string =>
-  done(placeNode(text, "f.yaml", name, [x, y]));
+  done(setNodePosition(text, "f.yaml", name, [x, y]));
 
 describe("a node more", () => {
   it("is counted", () => expect(add(counted)).toBe(counted.replace("3 #", "4 #")));
@@ -93,7 +93,9 @@ describe("where a node stands", () => {
     const twice = place(place(text, "n1", 0.1, 2), "n3", 1, 0);
     expect(open(twice).document.view).toEqual({ selected: "n2", positions: { n1: [0.1, 1], n3: [1, 0] } });
     expect(twice).toContain("# look here\nseed: 4\n");
-    expect(done(forgetPlaces(twice, "f.yaml"))).toContain("view: { selected: n2 } # look here\nseed: 4\n");
+    expect(done(resetNodePositions(twice, "f.yaml"))).toContain(
+      "view: { selected: n2 } # look here\nseed: 4\n",
+    );
   });
   it("is refused for a node that there is not", () =>
     expect(parseScenario(place(counted, "n7", 0, 0), "f.yaml")).toMatchObject({

@@ -4,12 +4,12 @@ import { formatInputError, type InputError, type Result } from "../../src/base/i
 import {
   appendFault,
   moveFault,
-  muteFault,
+  setFaultDisabled,
   plannedFaults,
   removeFault,
   replaceFault,
 } from "../../src/scenario/index.ts";
-import { flowText } from "../../src/scenario/edit/flow-text.ts";
+import { formatFlowYaml } from "../../src/scenario/edit/flow-text.ts";
 import { readYaml } from "../../src/scenario/parse/yaml-text.ts";
 import { open } from "./open.ts";
 import { tries } from "../thorough.ts";
@@ -78,11 +78,11 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
 
   it("has each fault muted and heard again, and nothing else", () => {
     [0, 1, 2].forEach((index) => {
-      const after = textOf(muteFault(before, "f", index, true));
+      const after = textOf(setFaultDisabled(before, "f", index, true));
       expect(planOf(after)).toEqual(planOf(before).with(index, `${planOf(before)[index]!} muted`));
-      expect(muteFault(after, "f", index, true)).toEqual({ ok: true, value: after });
-      expect(textOf(muteFault(after, "f", index, false))).toBe(before);
-      expect(textOf(muteFault(before, "f", index, false))).toBe(before);
+      expect(setFaultDisabled(after, "f", index, true)).toEqual({ ok: true, value: after });
+      expect(textOf(setFaultDisabled(after, "f", index, false))).toBe(before);
+      expect(textOf(setFaultDisabled(before, "f", index, false))).toBe(before);
     });
   });
 
@@ -95,7 +95,9 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
     [0, 1, 2].forEach((index) => {
       const after = textOf(replaceFault(before, "f", index, yaml));
       expect(planOf(after)).toEqual(planOf(before).with(index, `${index + 1} ${words}`));
-      const muted = textOf(replaceFault(textOf(muteFault(before, "f", index, true)), "f", index, yaml));
+      const muted = textOf(
+        replaceFault(textOf(setFaultDisabled(before, "f", index, true)), "f", index, yaml),
+      );
       expect(planOf(muted)).toEqual(planOf(before).with(index, `${index + 1} ${words} muted`));
     });
   });
@@ -113,7 +115,7 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
   it("has the line ends that it had, each edit being the same as with line feeds alone", () => {
     const edits: readonly ((text: string) => Edited)[] = [0, 1, 2].flatMap((index) => [
       (text) => moveFault(text, "f", index, 4_173_001),
-      (text) => muteFault(text, "f", index, true),
+      (text) => setFaultDisabled(text, "f", index, true),
       (text) => replaceFault(text, "f", index, "partition: [[n1, leader], [rest]]\nfor: 4ms"),
       (text) => removeFault(text, "f", index),
       (text) => appendFault(text, "f", 5, "crash: n3"),
@@ -127,7 +129,7 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
     const comments = (text: string): string[] => Array.from(text.matchAll(/#.*/g), String);
     const edits: readonly Edited[] = [
       moveFault(before, "f", 1, 1),
-      muteFault(before, "f", 1, true),
+      setFaultDisabled(before, "f", 1, true),
       replaceFault(before, "f", 1, "crash: n3"),
       appendFault(before, "f", 1, "crash: n3"),
     ];
@@ -185,7 +187,7 @@ describe("a fault that is edited", () => {
     });
     const edits: readonly ((text: string) => Edited)[] = [
       (text) => moveFault(text, "f", 0, 7),
-      (text) => muteFault(text, "f", 0, true),
+      (text) => setFaultDisabled(text, "f", 0, true),
       (text) => replaceFault(text, "f", 0, "cut: [n1, n2]"),
       (text) => appendFault(text, "f", 9, "heal: all"),
       (text) => removeFault(text, "f", 0),
@@ -220,18 +222,18 @@ describe("a fault that is edited", () => {
       "f:5:16: the time of this fault is drawn from the seed",
     );
     const alias = `${HEAD}faults:\n  - &a { at: 1s, crash: n1 }\n  - *a\n`;
-    for (const edited of [muteFault(alias, "f", 1, true), moveFault(alias, "f", 1, 1)])
+    for (const edited of [setFaultDisabled(alias, "f", 1, true), moveFault(alias, "f", 1, 1)])
       expect(problemOf(edited)).toContain("f:7:5: the fault is an alias");
-    expect(problemOf(muteFault(alias, "f", 0, true))).toContain("cannot be edited in place");
+    expect(problemOf(setFaultDisabled(alias, "f", 0, true))).toContain("cannot be edited in place");
     for (const index of [-1, 1, 0.5, NaN])
       expect(problemOf(removeFault(`${HEAD}faults: [{ at: 1s, crash: n1 }]`, "f", index))).toContain(
         `there is no fault ${index}: the plan has 1, counted from 0`,
       );
-    expect(problemOf(muteFault(HEAD, "f", 0, true))).toContain("the document has no list of faults");
-    expect(problemOf(muteFault(`${HEAD}faults: &f\n  - &g []\n`, "f", 0, true))).toContain(
+    expect(problemOf(setFaultDisabled(HEAD, "f", 0, true))).toContain("the document has no list of faults");
+    expect(problemOf(setFaultDisabled(`${HEAD}faults: &f\n  - &g []\n`, "f", 0, true))).toContain(
       "a fault is a map",
     );
-    expect(problemOf(muteFault("- a", "f", 0, true))).toContain("no list of faults");
+    expect(problemOf(setFaultDisabled("- a", "f", 0, true))).toContain("no list of faults");
     expect(problemOf(replaceFault(before, "f", 0, "crash"))).toContain("a fault is a map");
     expect(problemOf(replaceFault(before, "f", 0, "{ crash"))).toContain("the fault:1:");
     expect(problemOf(replaceFault("{ a", "f", 0, "crash: n1"))).toContain("f:1:");
@@ -259,8 +261,8 @@ describe("a document that is spoilt", () => {
       const text = layout.slice(0, from) + by + layout.slice(from + cut);
       const edits = [
         moveFault(text, "f", index, 5),
-        muteFault(text, "f", index, true),
-        muteFault(text, "f", index, false),
+        setFaultDisabled(text, "f", index, true),
+        setFaultDisabled(text, "f", index, false),
         removeFault(text, "f", index),
         replaceFault(text, "f", index, "cut: [n1, n2]"),
         appendFault(text, "f", 5, "crash: n1"),
@@ -275,12 +277,12 @@ describe("a document that is spoilt", () => {
 describe("an entry in one line", () => {
   it("says what was meant, whatever its texts are", () => {
     const property = fc.property(fc.jsonValue(), (value) => {
-      const text = `[{ at: 1s, key: ${flowText(value)} }, 1]`;
+      const text = `[{ at: 1s, key: ${formatFlowYaml(value)} }, 1]`;
       expect(readYaml(text, "f")).toMatchObject({ ok: true, value: { data: [{ at: "1s", key: value }, 1] } });
       expect(text).not.toContain("\n");
     });
     fc.assert(property, { numRuns: tries(300), seed: 5 });
-    expect(flowText({ cut: ["n1", "n2"], for: "2s", at: "1ms, 2ms", "a b": {} })).toBe(
+    expect(formatFlowYaml({ cut: ["n1", "n2"], for: "2s", at: "1ms, 2ms", "a b": {} })).toBe(
       '{ cut: [n1, n2], for: 2s, at: "1ms, 2ms", a b: {} }',
     );
   });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { metrics, scenarioReference, scenarioSchemaText } from "../../src/scenario/index.ts";
+import { metrics, scenarioReference, serializeScenarioSchema } from "../../src/scenario/index.ts";
 
 /**
  * Two files are made from the schema: one for editors, one for people; a third tells the page's engine of metrics that it
@@ -8,7 +8,7 @@ import { metrics, scenarioReference, scenarioSchemaText } from "../../src/scenar
  *     npx vitest run --project unit test/scenario/generated.test.ts -u
  */
 test("public/scenario.schema.json is what the schema says", async () => {
-  await expect(scenarioSchemaText()).toMatchFileSnapshot("../../public/scenario.schema.json");
+  await expect(serializeScenarioSchema()).toMatchFileSnapshot("../../public/scenario.schema.json");
 });
 
 test("docs/scenario-format.md is what the schema says", async () => {

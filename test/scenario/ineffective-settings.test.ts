@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { isSame } from "../../src/base/index.ts";
+import { isDeepEqual } from "../../src/base/index.ts";
 import { createRun, untriggeredSettings, warningsOf, type SettingText } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
@@ -691,7 +691,7 @@ it.each([
     open(scenarioText("s: {}", "from: 300ms, arrivals: constant", rest)),
   );
   expect(warningsOf(loaded!)).toEqual(isReported ? [expect.stringContaining("start at 300ms")] : []);
-  expect(isSame(resultOf(loaded!).operations, resultOf(plain!).operations)).toBe(isReported);
+  expect(isDeepEqual(resultOf(loaded!).operations, resultOf(plain!).operations)).toBe(isReported);
 });
 
 it.each([

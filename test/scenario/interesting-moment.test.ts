@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { createRun, interestingMoment, parseScenario, type RunMoment } from "../../src/scenario/index.ts";
+import { createRun, findKeyEvent, parseScenario, type RunPosition } from "../../src/scenario/index.ts";
 
-function momentOf(more: string, metric: string): RunMoment {
+function momentOf(more: string, metric: string): RunPosition {
   const text = `lightcone: 1
 title: A small cluster
 cluster: { nodes: 3, program: raft }
@@ -11,7 +11,7 @@ metrics: [time-to-leader, latency max, goodput]
 ${more}`;
   const parsed = parseScenario(text, "small.yaml");
   if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
-  return interestingMoment(parsed.value, "1", metric);
+  return findKeyEvent(parsed.value, "1", metric);
 }
 
 const crash = "faults: [{ at: 2s, crash: leader }]\n";
@@ -37,7 +37,7 @@ it("is the first violation wherever there is one", () => {
   const run = createRun(parsed.value, { seed: "1" });
   run.advance();
   const events = run.result().checks.flatMap(({ verdict, event }) => (verdict === "invalid" ? [event!] : []));
-  const { atUs, event } = interestingMoment(parsed.value, "1", "operations-ok");
+  const { atUs, event } = findKeyEvent(parsed.value, "1", "operations-ok");
   expect(event).toBe(Math.min(...events));
   // n5 is back at 1.001 s, and n1's write is read at 1.5 s.
   expect(atUs).toBeGreaterThan(1_001_000);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { Cluster, EventKind, isDrop } from "../../src/runtime/index.ts";
-import { toOperations, valueText, type Operation, type Value } from "../../src/history/index.ts";
+import { toOperations, toCanonicalJson, type Operation, type Value } from "../../src/history/index.ts";
 import { compile, findMetric, metrics, type Scenario } from "../../src/scenario/index.ts";
 import { staleReads } from "../../src/scenario/metrics/stores/stale-reads.ts";
 import { open } from "./open.ts";
@@ -159,11 +159,11 @@ describe("time-to-leader", () => {
 /** Stale by its definition, in the most direct way. */
 function countStaleNaively(operations: readonly Operation[]): number {
   const written = ({ f, input }: Operation): string =>
-    valueText(f === "cas" ? (input as readonly Value[])[1]! : input);
+    toCanonicalJson(f === "cas" ? (input as readonly Value[])[1]! : input);
   const writes = operations.filter(({ f }) => f !== "read");
   return operations.filter((read) => {
     if (read.f !== "read" || read.type !== "ok") return false;
-    const seen = valueText(read.output);
+    const seen = toCanonicalJson(read.output);
     const source = writes.find(
       (write) => write.key === read.key && written(write) === seen && write.type !== "fail",
     );

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isSame, valuesOf } from "../../src/base/index.ts";
+import { isDeepEqual, valuesOf } from "../../src/base/index.ts";
 import { createRun, warningsOf } from "../../src/scenario/index.ts";
 import { disturbancesOf } from "../../src/scenario/metrics/recovery/disturbances.ts";
 import { open, resultOf } from "./open.ts";
@@ -117,7 +117,7 @@ it.each([
     return { history, missed: run.result().missedFaults };
   });
   expect(stepped!.missed).toHaveLength(count);
-  expect(isSame(stepped!.history, plain!.history)).toBe(count === 1);
+  expect(isDeepEqual(stepped!.history, plain!.history)).toBe(count === 1);
 });
 
 it.each([
@@ -130,7 +130,7 @@ it.each([
     resultOf(open(source.replace("FAULTS", faults))),
   );
   expect(loaded!.missedFaults).toHaveLength(count);
-  expect(isSame(loaded!.operations, plain!.operations)).toBe(count === 1);
+  expect(isDeepEqual(loaded!.operations, plain!.operations)).toBe(count === 1);
 });
 
 it.each([

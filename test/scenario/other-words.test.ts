@@ -2,11 +2,11 @@ import { expect, it } from "vitest";
 import { parseScenario } from "../../src/scenario/index.ts";
 import { documentJsonSchema } from "../../src/scenario/schema/json-schema.ts";
 import { metricNames } from "../../src/scenario/metrics/metric-names.ts";
-import { OTHER_WORDS } from "../../src/scenario/schema/aliases.ts";
+import { TERM_ALIASES } from "../../src/scenario/schema/aliases.ts";
 
 it("leads from every word of another tool to a key, value or metric that the format has", () => {
   const format = JSON.stringify(documentJsonSchema());
-  const names = Object.values(OTHER_WORDS).flatMap((candidates) =>
+  const names = Object.values(TERM_ALIASES).flatMap((candidates) =>
     candidates.flatMap((candidate) => (metricNames.includes(candidate) ? [] : candidate.split("."))),
   );
   expect(names.filter((name) => !format.includes(`"${name}"`))).toEqual([]);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
-import { compile, createRun, parseScenario, verify } from "../../src/scenario/index.ts";
+import { compile, createRun, parseScenario, checkDeterminism } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 import { tries } from "../thorough.ts";
 
@@ -68,7 +68,7 @@ describe("random scenarios", () => {
     fc.assert(
       fc.property(scenario, fc.double({ min: 0, max: 1, noNaN: true }), (document, share) => {
         const read = open(JSON.stringify(document));
-        const { same, difference, fingerprint, events } = verify(read);
+        const { same, difference, fingerprint, events } = checkDeterminism(read);
         expect({ same, difference }).toEqual({ same: true, difference: undefined });
         const spec = compile(read);
         const first = Cluster.create(spec, read.seed, "off");

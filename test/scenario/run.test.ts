@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
 import { ping } from "../../src/protocols/ping/ping.ts";
-import { createRun, ENGINE, judge, RunBug, verify } from "../../src/scenario/index.ts";
+import { createRun, ENGINE, evaluateRun, InternalError, checkDeterminism } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
 const PING =
@@ -74,10 +74,10 @@ describe("a run", () => {
     const file = "scenarios/consensus/lease-read.yaml";
     const text = readFileSync(file, "utf8");
     const read = "    - { at: 1550ms, client: c1, read: x }\n";
-    const whyOf = (source: string): string | undefined =>
+    const explainVerdict = (source: string): string | undefined =>
       resultOf(open(source, [], file)).checks.find(({ name }) => name === "linearizable")?.why;
-    expect(whyOf(text)).toMatch(/^read x = 1 by c1 cannot be placed/);
-    expect(whyOf(text.replace(read, read + read))).toMatch(
+    expect(explainVerdict(text)).toMatch(/^read x = 1 by c1 cannot be placed/);
+    expect(explainVerdict(text.replace(read, read + read))).toMatch(
       /^read x = 1 by process \d+ of c1 cannot be placed/,
     );
   });
@@ -131,7 +131,7 @@ describe("a run", () => {
   it("leaves its claims open until it is over", () => {
     const run = createRun(open(RAFT));
     run.advance({ untilUs: 1_000_000 });
-    const judgement = judge(open(RAFT), run.cluster);
+    const judgement = evaluateRun(open(RAFT), run.cluster);
     expect(judgement).toMatchObject({ done: false, verdict: "unknown" });
     expect(judgement.claims[0]).toMatchObject({ verdict: "unknown", found: "the run is not over" });
     expect(judgement.checks.every(({ verdict }) => verdict === "valid")).toBe(true);
@@ -248,17 +248,17 @@ describe("a bug", () => {
         run.advance();
         return undefined;
       } catch (error) {
-        return error as RunBug;
+        return error as InternalError;
       }
     })();
-    expect(bug).toBeInstanceOf(RunBug);
+    expect(bug).toBeInstanceOf(InternalError);
     expect(bug).toMatchObject({
       seed: "s 1",
       replay: "npx lightcone run 'dir/a file.yaml' --seed 's 1' --set run.until=9s",
     });
     expect(bug!.message).toContain("the sixth is one too many");
     expect(bug!.event).toBe(run.cluster.events - 1);
-    expect(() => verify(open(PING))).toThrow(RunBug);
+    expect(() => checkDeterminism(open(PING))).toThrow(InternalError);
   });
 
   it("of a program that remembers what it should not is found by running twice", () => {
@@ -267,7 +267,7 @@ describe("a bug", () => {
       original(state, from, message, ctx);
       if (++calls === 40) ctx.setTimer("pass-on", 1);
     };
-    const { same, events, difference } = verify(open(PING));
+    const { same, events, difference } = checkDeterminism(open(PING));
     expect(same).toBe(false);
     expect(events).toBeGreaterThan(40);
     expect(difference).toMatch(/^event \d+ is kind \d+ .* in one execution and kind \d+ .* in the other$/);
@@ -279,7 +279,7 @@ describe("a bug", () => {
       original(state, from, message, ctx);
       state.received += ++calls === 41 ? 1 : 0;
     };
-    expect(verify(open(PING))).toMatchObject({
+    expect(checkDeterminism(open(PING))).toMatchObject({
       same: false,
       difference: "the states differ after event 999",
     });
@@ -287,7 +287,7 @@ describe("a bug", () => {
 });
 
 it("a run that is the same twice has the fingerprint that a run has", () => {
-  const verification = verify(open(RAFT));
+  const verification = checkDeterminism(open(RAFT));
   expect(verification).toEqual({
     same: true,
     seed: "1",
@@ -297,9 +297,12 @@ it("a run that is the same twice has the fingerprint that a run has", () => {
 });
 
 it("a comparison that a budget ends is not known to be the same", () => {
-  const events = verify(open(RAFT, [["run.limits", "{ events: 500 }"]]));
+  const events = checkDeterminism(open(RAFT, [["run.limits", "{ events: 500 }"]]));
   expect(events).toMatchObject({ same: null, events: 500, budget: "500 events" });
-  const memory = verify(open(RAFT, [["run.limits", "{ memory: 1kB }"]]));
+  const memory = checkDeterminism(open(RAFT, [["run.limits", "{ memory: 1kB }"]]));
   expect(memory).toMatchObject({ same: null, budget: expect.stringMatching(/memory/) });
-  expect(verify(open(RAFT), { shouldStop: () => true })).toMatchObject({ same: null, budget: "wall time" });
+  expect(checkDeterminism(open(RAFT), { shouldStop: () => true })).toMatchObject({
+    same: null,
+    budget: "wall time",
+  });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isSame, valuesOf } from "../../src/base/index.ts";
+import { isDeepEqual, valuesOf } from "../../src/base/index.ts";
 import { createRun, parseScenario, untriggeredSettings } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
@@ -418,7 +418,7 @@ run: { until: 2s }`,
       ];
       const { history, untriggered } = runWith([...common, [setting, value]]);
       expect(untriggered.includes(setting)).toBe(faults === "[]");
-      expect(isSame(history, runWith(common).history)).toBe(faults === "[]");
+      expect(isDeepEqual(history, runWith(common).history)).toBe(faults === "[]");
     }
   });
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import {
   createSession,
-  type FollowOf,
+  type FollowQuery,
   type HopInfo,
   type RunInfo,
   type SessionApi,
@@ -50,7 +50,7 @@ const said = ({ nodes }: RunInfo, hops: readonly HopInfo[]): string[] =>
 
 test("an update is followed through a queue to each consumer that got it, and to the store", async () => {
   const { session, info, events } = await opened(queue);
-  const of: FollowOf = { key: "x", operationId: 0, event: events[0]! };
+  const of: FollowQuery = { key: "x", operationId: 0, event: events[0]! };
   const { hops, untilEvent } = await session.follow(of);
   expect(said(info, hops)).toEqual([
     "ann jobs1 write 1: ok",

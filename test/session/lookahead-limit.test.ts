@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { createSession, type Judgement } from "../../src/session/index.ts";
+import { createSession, type RunReport } from "../../src/session/index.ts";
 import { isThorough } from "../thorough.ts";
 import { finish } from "./small-run.ts";
 
 /** Evaluates a run with a permanent reconfiguration, whose recovery requires a lookahead, while the clock advances a minute per reading. */
-async function judgeSlowly(rate: string): Promise<Judgement> {
+async function judgeSlowly(rate: string): Promise<RunReport> {
   const text = `lightcone: 1
 title: T
 services:

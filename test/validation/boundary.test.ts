@@ -1,19 +1,19 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import {
-  BoundarySearch,
+  ThresholdSearch,
   conditionSettings,
-  hasHeld,
+  isSatisfied,
   JobRunner,
-  readCondition,
-  type BoundaryPlan,
+  parseSearchCondition,
+  type ThresholdPlan,
   type SweepJob,
   type SweepRow,
 } from "../../src/experiments/index.ts";
 import { isThorough } from "../thorough.ts";
 
 const file = "scenarios/validation/metastability.yaml";
-const condition = readCondition("recovered");
+const condition = parseSearchCondition("recovered");
 const source = { file, text: readFileSync(file, "utf8"), set: conditionSettings(condition) };
 const runner = new JobRunner();
 
@@ -24,7 +24,7 @@ const runner = new JobRunner();
 it.runIf(isThorough)(
   "a retry storm begins at half of the server's rate, and runs with fresh seeds agree",
   () => {
-    const plan: BoundaryPlan = {
+    const plan: ThresholdPlan = {
       parameter: "rate",
       range: { low: 50, high: 290, unit: "/s" },
       isWhole: false,
@@ -34,7 +34,7 @@ it.runIf(isThorough)(
       precision: 0.02,
       mostRuns: 600,
     };
-    const search = new BoundarySearch(plan);
+    const search = new ThresholdSearch(plan);
     for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) search.take(rowsOf(jobs));
     const { kind, holds, low, high } = search.result();
     expect([kind, holds]).toEqual(["found", "up-to"]);
@@ -52,7 +52,7 @@ function shareHeld(rate: number): number {
     set: [["rate", `${rate}/s`]],
     isSearch: true,
   }));
-  return rowsOf(jobs).filter((row) => hasHeld(condition, row) === true).length / jobs.length;
+  return rowsOf(jobs).filter((row) => isSatisfied(condition, row) === true).length / jobs.length;
 }
 
 function rowsOf(jobs: readonly SweepJob[]): readonly SweepRow[] {

@@ -1,5 +1,5 @@
 import { RandomStreams } from "../../src/kernel/index.ts";
-import { createReplacement, requestKey, type PolicyName } from "../../src/services/index.ts";
+import { createReplacement, accessKey, type PolicyName } from "../../src/services/index.ts";
 import { createKeyChooser } from "../../src/workloads/index.ts";
 
 /** A trace, and the hits of caches that it is replayed through. */
@@ -114,6 +114,6 @@ export function measureHits(
     monotonicTime: () => Math.floor((request * 1_000_000) / rate),
   };
   for (; request < keys.length; request++)
-    if (requestKey(cache, keys[request]!, around) && request >= warmUp) hits++;
+    if (accessKey(cache, keys[request]!, around) && request >= warmUp) hits++;
   return (100 * hits) / (keys.length - warmUp);
 }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { check } from "../../src/judge/index.ts";
+import { checkHistory } from "../../src/judge/index.ts";
 import { findMariadb, findPostgresql, programs } from "../setup/programs.ts";
 import { needs, type SkipOptions } from "../setup/skips.ts";
 import { isThorough } from "../thorough.ts";
@@ -69,7 +69,7 @@ function testDatabase(
 
 /** The strongest level that holds, where all weaker ones do too. */
 function strongest(history: Recording["entries"]): string | undefined {
-  const { verdicts } = check(history, undefined, levels.join());
+  const { verdicts } = checkHistory(history, undefined, levels.join());
   const known = levels.map((level) => verdicts[level]);
   const first = known.indexOf("valid");
   expect(known).toEqual(levels.map((_, at) => (at < first ? "invalid" : "valid")));

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Exploration } from "../../src/experiments/index.ts";
+import { ModelChecker } from "../../src/experiments/index.ts";
 import { openText } from "../experiments/model-check/open-text.ts";
 import { refute } from "../experiments/model-check/refute.ts";
 import { isThorough } from "../thorough.ts";
@@ -13,7 +13,7 @@ it.runIf(isThorough)(
   "Raft is safe with 3 nodes, 2 terms and 2 entries, in every order of 3 time-outs",
   () => {
     const bounds = "terms: 2, capacity: 2, timeouts: 3, operations: [{ write: [x, 1] }]";
-    const exploration = new Exploration(openText(`${raft("bug: none")}\nexplore: { ${bounds} }`));
+    const exploration = new ModelChecker(openText(`${raft("bug: none")}\nexplore: { ${bounds} }`));
     exploration.advance(Infinity);
     const { ended, properties, lucky } = exploration.finish("complete");
     expect({ ended, lucky }).toEqual({ ended: "complete", lucky: [] });

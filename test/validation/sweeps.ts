@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { Tinypool } from "tinypool";
-import { shellWord } from "../../src/base/index.ts";
+import { shellQuote } from "../../src/base/index.ts";
 import { planSweep, type SweepJob, type SweepRow, type SweepSource } from "../../src/experiments/index.ts";
 import { bundle, type Bundle } from "./bundle.ts";
 
@@ -57,6 +57,6 @@ export class Sweeper {
 
 /** The command that gives the same rows. */
 export function commandOf({ file, set, seeds }: Sweep): string {
-  const settings = set.map(([path, value]) => ` --set ${shellWord(`${path}=${value}`)}`).join("");
+  const settings = set.map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`).join("");
   return `npx lightcone sweep ${file}${settings} --seeds ${seeds}`;
 }

@@ -100,7 +100,7 @@ export function forkList<T>(list: AppendList<T>): AppendList<T> {
 }
 
 /** Returns the number of values still in memory after compaction. */
-export function heldLength({ length, fold }: AppendList<unknown>): number {
+export function retainedLength({ length, fold }: AppendList<unknown>): number {
   return fold === undefined ? length : length - fold.chunks * CHUNK_SIZE;
 }
 
@@ -111,9 +111,9 @@ export function valuesOf<T>(list: AppendList<T>, start = 0, end = list.length): 
   if (first >= stop) return [];
   // Start with `slice`, which allocates the exact size. An array grown by `push` reserves 16 extra elements.
   const chunk = first >> CHUNK_BITS;
-  const isInOne = chunk === (stop - 1) >> CHUNK_BITS;
+  const isSingleChunk = chunk === (stop - 1) >> CHUNK_BITS;
   const firstAt = first & CHUNK_MASK;
-  const values = list.chunks[chunk]!.slice(firstAt, isInOne ? firstAt + stop - first : CHUNK_SIZE);
+  const values = list.chunks[chunk]!.slice(firstAt, isSingleChunk ? firstAt + stop - first : CHUNK_SIZE);
   for (let index = first + values.length; index < stop; index++) {
     values.push(list.chunks[index >> CHUNK_BITS]![index & CHUNK_MASK]!);
   }

@@ -29,7 +29,7 @@ export class DenseMap<V> implements ReadonlyMap<number, V> {
   }
 
   get(key: number): V | undefined {
-    return key < DENSE_KEYS ? this.#values[key] : this.#others?.get(key)?.value;
+    return key < MAX_DENSE_KEYS ? this.#values[key] : this.#others?.get(key)?.value;
   }
 
   has(key: number): boolean {
@@ -40,7 +40,7 @@ export class DenseMap<V> implements ReadonlyMap<number, V> {
   set(key: number, value: V): this {
     const values = this.#values;
     if (key >= values.length) {
-      if (key >= DENSE_KEYS) return this.#setOther(key, value);
+      if (key >= MAX_DENSE_KEYS) return this.#setOther(key, value);
       while (key >= values.length) {
         values.push(undefined);
         this.#insertedAs.push(0);
@@ -121,4 +121,4 @@ interface Entry<V> {
 }
 
 /** Upper bound on array-backed keys. Larger arrays would use more memory than they save. */
-const DENSE_KEYS = 65_536;
+const MAX_DENSE_KEYS = 65_536;

@@ -1,9 +1,9 @@
 import { assert } from "../assert.ts";
 import { blocksOf, CHUNK_SIZE, type AppendList } from "./append-list.ts";
-import { keepDigest } from "../hash.ts";
+import { cacheBlockDigest } from "../hash.ts";
 
 /** Number of most recent folded values to retain, because users inspect the tail of a log. */
-const KEPT = 512;
+const RETAINED_VALUES = 512;
 
 /**
  * Compacts a list by replacing its first `count` values with `result`, like replacing a log prefix with a snapshot.
@@ -13,15 +13,15 @@ const KEPT = 512;
 export function foldList(list: AppendList<unknown>, count: number, result: unknown): void {
   assert(count <= list.length, "more values are folded than the list has");
   const known = list.fold?.chunks ?? 0;
-  const folded = Math.max(known, Math.floor((count - KEPT) / CHUNK_SIZE));
+  const folded = Math.max(known, Math.floor((count - RETAINED_VALUES) / CHUNK_SIZE));
   if (list.spineShared) list.chunks = list.chunks.slice();
   list.spineShared = false;
   let chunk = known;
   for (const block of blocksOf(list, known)) {
     if (chunk === folded) break;
-    const standIn: unknown[] = [];
-    keepDigest(block, standIn);
-    list.chunks[chunk++] = standIn;
+    const placeholder: unknown[] = [];
+    cacheBlockDigest(block, placeholder);
+    list.chunks[chunk++] = placeholder;
   }
   list.fold = { count, result, chunks: folded };
 }

@@ -4,13 +4,13 @@ export class IntList {
   length = 0;
 
   push(value: number): void {
-    if (this.length === this.data.length) this.data = grown(this.data, 2 * this.length);
+    if (this.length === this.data.length) this.data = growInt32Array(this.data, 2 * this.length);
     this.data[this.length++] = value;
   }
 }
 
 /** Returns a copy of `data` enlarged to `length` elements. */
-export function grown(data: Int32Array, length: number): Int32Array {
+export function growInt32Array(data: Int32Array, length: number): Int32Array {
   const larger = new Int32Array(length);
   larger.set(data);
   return larger;

@@ -32,12 +32,12 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
 
   /** Creates a map with the given entries. Passing another `PersistentMap` forks it. */
   constructor(entries?: Iterable<readonly [K, V]>) {
-    this.#owner = ++owners;
+    this.#owner = ++lastOwnerId;
     if (entries instanceof PersistentMap) {
       const origin = entries as PersistentMap<K, V>;
       origin.#growTree();
       this.#plain = undefined;
-      origin.#owner = ++owners;
+      origin.#owner = ++lastOwnerId;
       origin.#index.isShared = true;
       this.newestKey = origin.newestKey;
       this.#size = origin.#size;
@@ -249,7 +249,7 @@ const WIDTH = 1 << BITS;
 const MASK = WIDTH - 1;
 const DELETED = Symbol("deleted");
 
-let owners = 0;
+let lastOwnerId = 0;
 
 /** An unowned node that is copied on the first write, so that an empty map allocates no tree. */
 const EMPTY_NODE: TreeNode = Array.from({ length: WIDTH + 1 });

@@ -6,7 +6,7 @@ interface KeyOrder {
   /**
    * Precomputed hash input for the sorted keys, as `mixString` would produce it. Undefined if the shape is not cached.
    */
-  readonly words: KeyWords | undefined;
+  readonly words: KeyHashInput | undefined;
   /**
    * The shape that followed this one last time. It predicts the next lookup, because a state's parts are visited in the
    * same order each time.
@@ -18,7 +18,7 @@ interface KeyOrder {
  * Precomputed hash input for a shape: the key count, then the 32-bit words of each sorted key, each followed by a slot
  * for its value.
  */
-export interface KeyWords {
+export interface KeyHashInput {
   readonly words: Int32Array;
   /** Offset of each key's value slot in `words`. The hash function writes up to two words there. */
   readonly rooms: Int32Array;
@@ -32,9 +32,9 @@ let count = 0;
 let last: KeyOrder = { keys: [], sorted: [], words: undefined, next: undefined };
 
 /** Cache limits. Objects used as dictionaries would otherwise add shapes without bound. */
-const MOST_KEYS = 64;
-const MOST_ORDERS = 1_000;
-const MOST_OF_ONE_FIRST = 8;
+const MAX_KEYS = 64;
+const MAX_ORDERS = 1_000;
+const MAX_ORDERS_PER_FIRST_KEY = 8;
 
 /** Returns an object's keys in sorted order. The result may be cached and must not be modified. */
 export function sortedKeys(record: object): readonly string[] {
@@ -55,18 +55,18 @@ export function keyOrder(record: object): Pick<KeyOrder, "sorted" | "words"> {
 
 /** Looks up or caches a shape. Returns undefined if it would exceed the cache limits. */
 function findOrder(keys: readonly string[]): KeyOrder | undefined {
-  if (keys.length > MOST_KEYS) return undefined;
+  if (keys.length > MAX_KEYS) return undefined;
   const orders = known.get(keys[0]!) ?? [];
   for (const order of orders) if (isSame(order.keys, keys)) return order;
-  if (orders.length >= MOST_OF_ONE_FIRST || count >= MOST_ORDERS) return undefined;
+  if (orders.length >= MAX_ORDERS_PER_FIRST_KEY || count >= MAX_ORDERS) return undefined;
   count++;
   const sorted = keys.toSorted();
-  const order = { keys, sorted, words: wordsOf(sorted), next: undefined };
+  const order = { keys, sorted, words: buildHashInput(sorted), next: undefined };
   if (orders.push(order) === 1) known.set(keys[0]!, orders);
   return order;
 }
 
-function wordsOf(sorted: readonly string[]): KeyWords {
+function buildHashInput(sorted: readonly string[]): KeyHashInput {
   const words = [0x50 + sorted.length];
   const rooms = sorted.map((key) => {
     words.push(0x20 + key.length);

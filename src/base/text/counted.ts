@@ -1,5 +1,5 @@
 /** Formats a count with its noun, such as `1 node` or `1,200 nodes`. Pass `plural` for irregular nouns. */
-export function counted(count: number, noun: string, plural = `${noun}s`): string {
+export function pluralize(count: number, noun: string, plural = `${noun}s`): string {
   return `${groupDigits(count)} ${count === 1 ? noun : plural}`;
 }
 

@@ -2,14 +2,14 @@
  * The parts of a fault description after its kind: the target, the arguments, and a suffix with the duration and
  * affected nodes.
  */
-interface Told {
+interface FaultParts {
   readonly whom: string;
   readonly rest: string;
   readonly tail: string;
 }
 
 /** Formatters for fault kinds whose scenario keywords do not read as English. Other kinds are displayed unchanged. */
-const PLAIN: Readonly<Record<string, (told: Told) => string>> = {
+const FORMATTERS: Readonly<Record<string, (told: FaultParts) => string>> = {
   "clock-step": ({ whom, rest, tail }) => `clock of ${whom} steps ${rest}${tail}`,
   "clock-drift": ({ whom, rest, tail }) =>
     `clock of ${whom} ${rest === "none" ? "keeps time" : `runs ${rest}`}${tail}`,
@@ -23,7 +23,7 @@ const PLAIN: Readonly<Record<string, (told: Told) => string>> = {
 };
 
 /** Patterns that match the arguments after the target, by fault kind. */
-const REST: Readonly<Record<string, RegExp>> = {
+const ARGUMENT_PATTERNS: Readonly<Record<string, RegExp>> = {
   "clock-step": / [+-]\S+$/,
   "clock-drift": / (none|[\d.]+(%| ppm) \w+)$/,
   "slow-node": / [×+].*$/,
@@ -35,26 +35,26 @@ const REST: Readonly<Record<string, RegExp>> = {
  * Formats a fault description for the UI. For example, `clock-step n2 +1s` becomes `clock of n2 steps +1 s`, and
  * `drop-message Vote n1 to n2 sent at 2.1s` becomes `drop Vote n1 to n2`. Unrecognized text is preserved.
  */
-export function faultWords(said: string): string {
-  const text = withoutEcho(said);
+export function formatFaultLabel(description: string): string {
+  const text = withoutRedundantNode(description);
   const [, ended, after, nodes = ""] = /^end of (.*) for (\S+?)( \[.*\])?$/.exec(text) ?? [];
-  if (ended !== undefined) return withUnits(endWords(ended, after!)) + nodes;
+  if (ended !== undefined) return withUnits(formatFaultEnd(ended, after!)) + nodes;
   const [, kind = "", about = "", tail = ""] = /^(\S+) (.*?)((?: for \S+)?(?: \[.*\])?)$/.exec(text) ?? [];
-  const say = Object.hasOwn(PLAIN, kind) ? PLAIN[kind]! : undefined;
-  if (say === undefined) return kind === "operation" ? text : withUnits(text);
-  const told = about.replace(/ sent at \S+/, "");
-  const rest = REST[kind]?.exec(told)?.[0] ?? "";
-  return withUnits(say({ whom: told.slice(0, told.length - rest.length), rest: rest.trim(), tail }));
+  const formatter = Object.hasOwn(FORMATTERS, kind) ? FORMATTERS[kind]! : undefined;
+  if (formatter === undefined) return kind === "operation" ? text : withUnits(text);
+  const parts = about.replace(/ sent at \S+/, "");
+  const rest = ARGUMENT_PATTERNS[kind]?.exec(parts)?.[0] ?? "";
+  return withUnits(formatter({ whom: parts.slice(0, parts.length - rest.length), rest: rest.trim(), tail }));
 }
 
 /** Formats the end of a fault, such as `partition n1 | n2 ends after 1200ms`. */
-function endWords(ended: string, after: string): string {
-  const isPlain = !Object.hasOwn(PLAIN, ended.split(" ", 1)[0]!);
+function formatFaultEnd(ended: string, after: string): string {
+  const isPlain = !Object.hasOwn(FORMATTERS, ended.split(" ", 1)[0]!);
   return isPlain ? `${ended} ends after ${after}` : `end of ${ended} after ${after}`;
 }
 
 /** Drops the redundant node list of a single-node service: `pause store [store1]` becomes `pause store`. */
-function withoutEcho(text: string): string {
+function withoutRedundantNode(text: string): string {
   const [, before, service] = /^(.*) \[(\S*\D)1\]$/.exec(text) ?? [];
   return before?.split(" ").includes(service!) === true ? before : text;
 }

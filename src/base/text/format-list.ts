@@ -1,4 +1,4 @@
-import { counted } from "./counted.ts";
+import { pluralize } from "./counted.ts";
 
 /** The number of entries that `formatList` shows. */
 export const MAX_LISTED = 5;
@@ -8,7 +8,9 @@ export function formatList(entries: readonly string[], separator = ", ", noun?: 
   const omitted = entries.length - MAX_LISTED;
   const rest =
     omitted > 0
-      ? [`and ${noun === undefined ? counted(omitted, "more", "more") : counted(omitted, `other ${noun}`)}`]
+      ? [
+          `and ${noun === undefined ? pluralize(omitted, "more", "more") : pluralize(omitted, `other ${noun}`)}`,
+        ]
       : [];
   return [...entries.slice(0, MAX_LISTED), ...rest].join(separator);
 }

@@ -21,7 +21,7 @@ export function nearestName(wanted: string, names: readonly string[]): string | 
     known.find((name) => singular(name.toLowerCase()) === singular(word)) ??
     nearestBy(known, (name) => distanceWithin(word, name)) ??
     nearestBy(known, (name) => distanceToPart(word, name)) ??
-    known.find((name) => sharesBeginning(word, name.toLowerCase()))
+    known.find((name) => hasCommonStem(word, name.toLowerCase()))
   );
 }
 
@@ -74,7 +74,7 @@ function singular(word: string): string {
 /**
  * Returns whether two words have a common prefix of at least five letters that is longer than either remaining suffix.
  */
-function sharesBeginning(a: string, b: string): boolean {
+function hasCommonStem(a: string, b: string): boolean {
   let same = 0;
   while (same < a.length && a[same] === b[same]) same++;
   return same >= 5 && same > Math.max(a.length, b.length) - same;

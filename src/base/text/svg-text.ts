@@ -16,7 +16,7 @@ export function escapeText(text: string): string {
 }
 
 /** An SVG drawing with a background color (`paper`). Width and height are in whole pixels. */
-export interface Picture {
+export interface SvgImage {
   readonly width: number;
   readonly height: number;
   readonly paper: string;
@@ -26,7 +26,7 @@ export interface Picture {
 }
 
 /** Returns a standalone SVG document with no external stylesheets, scripts or fonts. */
-export function svgDocument({ width, height, paper, title, body }: Picture, styles = ""): string {
+export function svgDocument({ width, height, paper, title, body }: SvgImage, styles = ""): string {
   const [w, h] = [String(width), String(height)];
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',

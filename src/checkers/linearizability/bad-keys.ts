@@ -12,7 +12,7 @@ export interface BadKeys {
   readonly undecided: number;
 }
 
-const KEY_STEPS = 200_000;
+const MAX_STEPS_PER_KEY = 200_000;
 
 /**
  * Finds the keys whose subhistories are not linearizable. Each is a violation on its own (Herlihy & Wing 1990, theorem
@@ -28,10 +28,10 @@ export function findBadKeys(
   let undecided = 0;
   for (const partition of partitionByKey(operations, model)) {
     const check = new PartitionCheck(partition, model, false);
-    const answer = budget.exceeded === undefined ? budget.run(check, KEY_STEPS) : "running";
+    const result = budget.exceeded === undefined ? budget.run(check, MAX_STEPS_PER_KEY) : "running";
     budget.release(check);
-    if (answer === "invalid") keys.push(partition.key);
-    if (answer === "running") undecided++;
+    if (result === "invalid") keys.push(partition.key);
+    if (result === "running") undecided++;
   }
   return { keys, undecided };
 }

@@ -36,7 +36,7 @@ export class Configurations {
     state: number,
     parent: number,
     operation: number,
-    isInVain: boolean,
+    isUnobserved: boolean,
     bits: Int32Array,
   ): number {
     const number = this.count++;
@@ -47,7 +47,7 @@ export class Configurations {
     this.words[at + PARENT] = parent;
     this.words[at + OPERATION] = operation;
     this.words[at + CURSOR] = 0;
-    this.words[at + IN_VAIN] = isInVain ? 1 : 0;
+    this.words[at + UNOBSERVED] = isUnobserved ? 1 : 0;
     this.words.set(bits, at + BITS);
     this.#link(number, this.#bucket(level, state, bits, 0));
     if (this.count > this.#heads.length) this.#growHeads();
@@ -120,5 +120,5 @@ export const OPERATION = 4;
 /** The number of candidate operations tried so far. */
 export const CURSOR = 5;
 /** 1 if the configuration was reached by an open operation whose effect has not been observed yet. */
-export const IN_VAIN = 6;
+export const UNOBSERVED = 6;
 export const BITS = 7;

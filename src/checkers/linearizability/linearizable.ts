@@ -2,9 +2,9 @@ import type { Operation } from "../../history/index.ts";
 import { Budget, type BudgetExceeded, type BudgetOptions } from "../budget.ts";
 import type { AnyModel } from "../model.ts";
 import { PartitionCheck } from "./partition-check.ts";
-import { firstEntries, partitionByKey, toPartition } from "./partition.ts";
+import { historyPrefix, partitionByKey, toPartition } from "./partition.ts";
 import { findShortestBadPrefix, type BadPrefix } from "./shortest-bad-prefix.ts";
-import { explain, type Witness } from "./witness.ts";
+import { buildWitness, type Witness } from "./witness.ts";
 
 export interface LinearizableOptions extends BudgetOptions {
   /**
@@ -36,7 +36,7 @@ export interface LinearizableResult {
  * Checks whether a history is linearizable (Herlihy & Wing 1990): whether each operation can be assigned a point
  * between its invocation and completion such that the model accepts the operations in that order.
  *
- * The operations must be valid for the model (see `fitHistory`). The contents of a history never cause an exception. If
+ * The operations must be valid for the model (see `validateHistoryForModel`). The contents of a history never cause an exception. If
  * the budget is exhausted, the verdict is `unknown`.
  */
 export function checkLinearizable(
@@ -49,7 +49,7 @@ export function checkLinearizable(
   const checks = partitions.map(
     (partition) => new PartitionCheck(partition, model, options.wantsOrder === true),
   );
-  const bad = runInTurns(checks, budget);
+  const bad = runRoundRobin(checks, budget);
   const summary = { model: model.name, operations: operations.length, partitions: partitions.length };
   if (bad !== undefined) {
     const witness = findWitness(bad, checks, model, budget, options.callerOf);
@@ -73,24 +73,24 @@ export function isLinearizable(operations: readonly Operation[], model: AnyModel
   const checks = partitionByKey(operations, model).map(
     (partition) => new PartitionCheck(partition, model, false),
   );
-  return runInTurns(checks, budget) === undefined && budget.exceeded === undefined;
+  return runRoundRobin(checks, budget) === undefined && budget.exceeded === undefined;
 }
 
-const FIRST_TURN_STEPS = 4096;
+const FIRST_ROUND_STEPS = 4096;
 
 /**
  * Runs the checks round-robin, smallest partition first, doubling the step quota each round. This finds an invalid
  * partition before a hard one can consume the budget. Returns the first check found to be invalid.
  */
-function runInTurns(checks: readonly PartitionCheck[], budget: Budget): PartitionCheck | undefined {
+function runRoundRobin(checks: readonly PartitionCheck[], budget: Budget): PartitionCheck | undefined {
   let waiting = checks.toSorted((a, b) => sizeOf(a) - sizeOf(b));
-  for (let turn = FIRST_TURN_STEPS; waiting.length > 0; turn *= 2) {
+  for (let turn = FIRST_ROUND_STEPS; waiting.length > 0; turn *= 2) {
     const next: PartitionCheck[] = [];
     for (const check of waiting) {
-      const answer = budget.run(check, turn);
-      if (answer === "invalid") return check;
+      const result = budget.run(check, turn);
+      if (result === "invalid") return check;
       if (budget.exceeded !== undefined) return undefined;
-      if (answer === "running") next.push(check);
+      if (result === "running") next.push(check);
       else budget.release(check);
     }
     waiting = next;
@@ -120,19 +120,19 @@ function findWitness(
   budget: Budget,
   callerOf: LinearizableOptions["callerOf"],
 ): Witness {
-  const aside = budget.aside(budget.steps * WITNESS_FACTOR + WITNESS_STEPS);
+  const childBudget = budget.child(budget.steps * WITNESS_FACTOR + WITNESS_STEPS);
   let worst = bad.partition.operations;
-  let { entries, isShortest } = findShortestBadPrefix(worst, model, aside, bad.search);
+  let { entries, isShortest } = findShortestBadPrefix(worst, model, childBudget, bad.search);
   for (const check of checks) {
     if (check === bad || check.isDone) continue;
-    const earlier = findBadPrefix(firstEntries(check.partition.operations, entries - 1), model, aside);
+    const earlier = findBadPrefix(historyPrefix(check.partition.operations, entries - 1), model, childBudget);
     if (earlier === "none") continue;
     isShortest = isShortest && earlier !== "unknown" && earlier.isShortest;
     if (earlier === "unknown") continue;
     worst = check.partition.operations;
     entries = earlier.entries;
   }
-  return explain(worst, model, { entries, isShortest }, aside, callerOf);
+  return buildWitness(worst, model, { entries, isShortest }, childBudget, callerOf);
 }
 
 function findBadPrefix(
@@ -142,8 +142,8 @@ function findBadPrefix(
 ): BadPrefix | "none" | "unknown" {
   if (budget.exceeded !== undefined) return "unknown";
   const check = new PartitionCheck(toPartition(operations[0]?.key, operations, model), model, false);
-  const answer = budget.finish(check);
+  const result = budget.finish(check);
   budget.release(check);
-  if (answer === "running") return "unknown";
-  return answer === "valid" ? "none" : findShortestBadPrefix(operations, model, budget, check.search);
+  if (result === "running") return "unknown";
+  return result === "valid" ? "none" : findShortestBadPrefix(operations, model, budget, check.search);
 }

@@ -1,8 +1,17 @@
 import type { Operation } from "../../history/index.ts";
-import { BITS, Configurations, CURSOR, IN_VAIN, LEVEL, OPERATION, PARENT, STATE } from "./configurations.ts";
+import {
+  BITS,
+  Configurations,
+  CURSOR,
+  UNOBSERVED,
+  LEVEL,
+  OPERATION,
+  PARENT,
+  STATE,
+} from "./configurations.ts";
 import { Lookahead } from "./lookahead.ts";
-import { Pending } from "./pending.ts";
-import type { Problem } from "./problem.ts";
+import { PendingOperations } from "./pending.ts";
+import type { SearchProblem } from "./problem.ts";
 
 /**
  * Searches for a linearization of one partition: an order that the model accepts and that places every operation
@@ -38,10 +47,10 @@ export class LinearizationSearch {
   /** The latest completion for which rule 4 pruned a configuration, or -1 if it pruned none. */
   doomed = -1;
 
-  readonly problem: Problem;
+  readonly problem: SearchProblem;
   readonly #lookahead: Lookahead | undefined;
-  readonly #observers: Pending;
-  readonly #mutators: Pending;
+  readonly #observers: PendingOperations;
+  readonly #mutators: PendingOperations;
   readonly #configurations: Configurations;
   /** The configuration being expanded, or -1 when the search is exhausted. */
   #current = -1;
@@ -52,16 +61,16 @@ export class LinearizationSearch {
   #seen = 0;
   readonly #isDone = (operation: number): boolean => this.#isSet(operation);
 
-  constructor(problem: Problem, options: { looksAhead: boolean } = { looksAhead: true }) {
+  constructor(problem: SearchProblem, options: { looksAhead: boolean } = { looksAhead: true }) {
     const openWords = (problem.operations.length - problem.levels + 31) >> 5;
     this.problem = problem;
-    this.#observers = new Pending(problem, problem.isObserver);
-    this.#mutators = new Pending(problem, problem.isMutator);
+    this.#observers = new PendingOperations(problem, problem.isObserver);
+    this.#mutators = new PendingOperations(problem, problem.isMutator);
     this.#lookahead = options.looksAhead ? new Lookahead(problem, this.#mutators) : undefined;
     this.#pendingWords = (problem.slots + 31) >> 5;
     this.#configurations = new Configurations(this.#pendingWords, openWords);
     this.#bits = new Int32Array(this.#pendingWords + openWords);
-    this.doomed = this.#lookahead?.findHopeless() ?? -1;
+    this.doomed = this.#lookahead?.findUnsatisfiable() ?? -1;
     if (this.doomed < 0) this.#enter(-1, -1, problem.transitions.initial, 0);
   }
 
@@ -130,18 +139,19 @@ export class LinearizationSearch {
     const level = this.#settle(from, state, undefined);
     if (level > this.reached) this.reached = level;
     if (level < this.problem.levels) {
-      if (this.#isLost(level, state, parent) || this.#configurations.covers(level, state, this.#bits)) return;
+      if (this.#isDeadEnd(level, state, parent) || this.#configurations.covers(level, state, this.#bits))
+        return;
     }
-    const isInVain = operation >= this.problem.levels && this.#seen === 0;
-    this.#current = this.#configurations.add(level, state, parent, operation, isInVain, this.#bits);
+    const isUnobserved = operation >= this.problem.levels && this.#seen === 0;
+    this.#current = this.#configurations.add(level, state, parent, operation, isUnobserved, this.#bits);
   }
 
   /** Returns whether rule 4 prunes the configuration. */
-  #isLost(level: number, state: number, parent: number): boolean {
+  #isDeadEnd(level: number, state: number, parent: number): boolean {
     if (this.#lookahead === undefined) return false;
     const { words, stride } = this.#configurations;
     const before = parent < 0 ? state : words[parent * stride + STATE]!;
-    const lost = this.#lookahead.findLost(level, before, state, this.#isDone);
+    const lost = this.#lookahead.findBlocked(level, before, state, this.#isDone);
     if (lost > this.doomed) this.doomed = lost;
     return lost >= 0;
   }
@@ -151,7 +161,7 @@ export class LinearizationSearch {
     const { levels, openUpTo, overwrites } = this.problem;
     const level = words[at + LEVEL]!;
     if (level >= levels) return -1;
-    const isInVain = words[at + IN_VAIN] === 1;
+    const isUnobserved = words[at + UNOBSERVED] === 1;
     const { items, starts } = this.#mutators;
     const pending = starts[level + 1]! - starts[level]!;
     const total = pending + openUpTo[level]!;
@@ -160,7 +170,7 @@ export class LinearizationSearch {
     while (candidate < 0 && cursor < total) {
       const operation = cursor < pending ? items[starts[level]! + cursor]! : levels + cursor - pending;
       cursor++;
-      if (isInVain && overwrites[operation] === 1) continue;
+      if (isUnobserved && overwrites[operation] === 1) continue;
       if (!this.#isSetIn(words, at, operation) && !this.#hasWaitingTwin(words, at, operation))
         candidate = operation;
     }
@@ -188,7 +198,7 @@ export class LinearizationSearch {
     const { levels, transitions } = this.problem;
     let level = from;
     while (level < levels) {
-      this.#observers.reach(level);
+      this.#observers.buildThrough(level);
       const { items, starts } = this.#observers;
       for (let index = starts[level]!; index < starts[level + 1]!; index++) {
         const observer = items[index]!;
@@ -201,7 +211,7 @@ export class LinearizationSearch {
       this.#clear(level);
       level++;
     }
-    if (level < levels) this.#mutators.reach(level);
+    if (level < levels) this.#mutators.buildThrough(level);
     return level;
   }
 

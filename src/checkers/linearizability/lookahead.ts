@@ -1,6 +1,6 @@
 import { NeededValues } from "./needed-values.ts";
-import type { Pending } from "./pending.ts";
-import type { Problem } from "./problem.ts";
+import type { PendingOperations } from "./pending.ts";
+import type { SearchProblem } from "./problem.ts";
 
 /**
  * Returns whether an operation has taken effect in the current configuration. Called only for operations that were
@@ -13,8 +13,8 @@ type IsDone = (operation: number) => boolean;
  * immediately instead of trying every order up to that operation's completion.
  */
 export class Lookahead {
-  readonly #problem: Problem;
-  readonly #mutators: Pending;
+  readonly #problem: SearchProblem;
+  readonly #mutators: PendingOperations;
   readonly #neededValues: NeededValues | undefined;
   /**
    * The first observer at or after each level, or `levels` if there is none. Empty if the model does not implement
@@ -25,7 +25,7 @@ export class Lookahead {
   readonly #overwritesUpTo: Int32Array;
   readonly #hasOpenOverwrites: boolean;
 
-  constructor(problem: Problem, mutators: Pending) {
+  constructor(problem: SearchProblem, mutators: PendingOperations) {
     const { model } = problem.transitions;
     this.#problem = problem;
     this.#mutators = mutators;
@@ -36,24 +36,24 @@ export class Lookahead {
   }
 
   /** Returns an operation that no order can explain, or -1 if none is known. */
-  findHopeless(): number {
-    return this.#neededValues?.findHopeless() ?? -1;
+  findUnsatisfiable(): number {
+    return this.#neededValues?.findUnsatisfiableReader() ?? -1;
   }
 
   /** Returns an operation that can no longer take effect after the transition from `before` to `state`, or -1. */
-  findLost(level: number, before: number, state: number, isDone: IsDone): number {
+  findBlocked(level: number, before: number, state: number, isDone: IsDone): number {
     if (this.#neededValues !== undefined && before !== state) {
-      const deprived = this.#neededValues.findDeprived(before, level, isDone);
-      if (deprived >= 0) return deprived;
+      const blocked = this.#neededValues.findBlockedReader(before, level, isDone);
+      if (blocked >= 0) return blocked;
     }
-    return this.#nextObserver.length === 0 ? -1 : this.#findBlinded(level, state, isDone);
+    return this.#nextObserver.length === 0 ? -1 : this.#findBlockedObserver(level, state, isDone);
   }
 
   /**
    * Returns the next observer to complete if its result is unreachable from `state` without an overwrite and no
    * overwrite can occur before it completes. Otherwise, returns -1.
    */
-  #findBlinded(level: number, state: number, isDone: IsDone): number {
+  #findBlockedObserver(level: number, state: number, isDone: IsDone): number {
     const { levels, invoked, completed, transitions, operations } = this.#problem;
     let observer = this.#nextObserver[level]!;
     while (observer < levels && invoked[observer]! < completed[level]! && isDone(observer)) {
@@ -79,7 +79,7 @@ export class Lookahead {
   }
 }
 
-function findNextObservers(problem: Problem): Int32Array {
+function findNextObservers(problem: SearchProblem): Int32Array {
   const next = new Int32Array(problem.levels + 1).fill(problem.levels);
   for (let level = problem.levels - 1; level >= 0; level--) {
     next[level] = problem.isObserver[level] === 1 ? level : next[level + 1]!;
@@ -87,7 +87,7 @@ function findNextObservers(problem: Problem): Int32Array {
   return next;
 }
 
-function countOverwrites(problem: Problem): Int32Array {
+function countOverwrites(problem: SearchProblem): Int32Array {
   const { levels, byInvoke, invokedUpTo, overwrites } = problem;
   const counts = new Int32Array(levels);
   let count = 0;

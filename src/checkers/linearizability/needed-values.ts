@@ -1,8 +1,8 @@
 import { countLeading } from "../../base/index.ts";
-import type { Problem } from "./problem.ts";
+import type { SearchProblem } from "./problem.ts";
 
 /** The maximum number of writers of a value to examine. Beyond this limit, the value is assumed to be restorable. */
-const MAX_LOOKED_AT = 64;
+const MAX_WRITERS_EXAMINED = 64;
 
 /**
  * Indexes which operations need each value and which can write it, for objects that hold one value at a time. This lets
@@ -10,7 +10,7 @@ const MAX_LOOKED_AT = 64;
  * that needed the value.
  */
 export class NeededValues {
-  readonly #problem: Problem;
+  readonly #problem: SearchProblem;
   readonly #numbers = new Map<string, number>();
   /**
    * For each value, the completed operations that need it, in completion order. `#sources` lists the operations that
@@ -19,7 +19,7 @@ export class NeededValues {
   readonly #needers: number[][] = [];
   readonly #sources: number[][] = [];
 
-  constructor(problem: Problem) {
+  constructor(problem: SearchProblem) {
     const { operations, levels } = problem;
     const { needs, leaves } = problem.transitions.model.holding!;
     this.#problem = problem;
@@ -35,29 +35,29 @@ export class NeededValues {
    * Returns an operation that still needs the value just overwritten in `state` and can never see it again, or -1.
    * `isDone` reports whether an operation invoked by this level has taken effect.
    */
-  findDeprived(state: number, level: number, isDone: (operation: number) => boolean): number {
+  findBlockedReader(state: number, level: number, isDone: (operation: number) => boolean): number {
     const { transitions, invoked, completed } = this.#problem;
     const value = this.#numbers.get(transitions.model.holding!.held(transitions.stateOf(state)));
     if (value === undefined) return -1;
     const { levels } = this.#problem;
     const hasTakenEffect = (operation: number): boolean =>
       (operation >= levels || invoked[operation]! < completed[level]!) && isDone(operation);
-    const needer = firstNotDone(this.#needers[value]!, level, hasTakenEffect);
-    if (needer < 0) return -1;
+    const reader = firstNotDone(this.#needers[value]!, level, hasTakenEffect);
+    if (reader < 0) return -1;
     const sources = this.#sources[value]!;
-    let lookedAt = 0;
+    let examined = 0;
     for (let at = lowerBound(sources, level); at < sources.length; at++) {
-      if (++lookedAt > MAX_LOOKED_AT) return -1;
-      if (invoked[sources[at]!]! < completed[needer]! && !hasTakenEffect(sources[at]!)) return -1;
+      if (++examined > MAX_WRITERS_EXAMINED) return -1;
+      if (invoked[sources[at]!]! < completed[reader]! && !hasTakenEffect(sources[at]!)) return -1;
     }
-    return needer;
+    return reader;
   }
 
   /**
    * Returns a completed operation that needs a value for which no write was invoked before it completed, or -1. No
    * order can explain such an operation.
    */
-  findHopeless(): number {
+  findUnsatisfiableReader(): number {
     const { transitions, invoked, completed } = this.#problem;
     const initial = this.#numbers.get(transitions.model.holding!.held(transitions.model.init));
     let first = -1;
@@ -67,8 +67,8 @@ export class NeededValues {
         (least, source) => Math.min(least, invoked[source]!),
         Infinity,
       );
-      const needer = needers.find((operation) => completed[operation]! < firstInvoked);
-      if (needer !== undefined && (first < 0 || needer < first)) first = needer;
+      const reader = needers.find((operation) => completed[operation]! < firstInvoked);
+      if (reader !== undefined && (first < 0 || reader < first)) first = reader;
     });
     return first;
   }

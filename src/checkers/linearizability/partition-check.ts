@@ -1,10 +1,10 @@
 import type { Operation } from "../../history/index.ts";
 import type { Interruptible } from "../budget.ts";
-import { modelUnder } from "../initial-value.ts";
+import { modelForKey } from "../initial-value.ts";
 import { LinearizationSearch } from "./linearization-search.ts";
 import type { AnyModel } from "../model.ts";
 import type { Partition } from "./partition.ts";
-import { toProblem } from "./problem.ts";
+import { toSearchProblem } from "./problem.ts";
 import { Transitions } from "./transitions.ts";
 
 /** Checks one partition, using the model's fast decision procedure if it applies and a search otherwise. */
@@ -20,7 +20,7 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
   /** @param wantsOrder - Whether to always search, so that a linearization is available. */
   constructor(partition: Partition, model: AnyModel, wantsOrder: boolean) {
     this.partition = partition;
-    this.#model = modelUnder(model, partition.key);
+    this.#model = modelForKey(model, partition.key);
     this.#wantsOrder = wantsOrder;
   }
 
@@ -43,9 +43,9 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
       }
       this.#search = createSearch(this.partition, this.#model);
     }
-    const answer = this.#search.run(steps);
-    this.isDone = answer !== "running";
-    return answer === "running" ? answer : answer === "found" ? "valid" : "invalid";
+    const result = this.#search.run(steps);
+    this.isDone = result !== "running";
+    return result === "running" ? result : result === "found" ? "valid" : "invalid";
   }
 
   /** The search, which records how much of the partition is linearizable. Undefined if no search has run. */
@@ -61,13 +61,13 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
 
 /** Creates the transition function for operations on one key, narrowing the model to the states that they need. */
 export function createTransitions(operations: readonly Operation[], model: AnyModel): Transitions {
-  const one = modelUnder(model, operations[0]?.key);
+  const one = modelForKey(model, operations[0]?.key);
   return new Transitions(one.narrow?.(operations) ?? one, operations);
 }
 
 /** Creates the search for a partition, narrowing the model to the states that it needs. */
 export function createSearch(partition: Partition, model: AnyModel): LinearizationSearch {
-  const one = modelUnder(model, partition.key);
+  const one = modelForKey(model, partition.key);
   const narrowed = one.narrow?.([...partition.completed, ...partition.open]) ?? one;
-  return new LinearizationSearch(toProblem(partition, narrowed));
+  return new LinearizationSearch(toSearchProblem(partition, narrowed));
 }

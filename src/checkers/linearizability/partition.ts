@@ -56,7 +56,7 @@ export function toPartition(
  * Returns the operations in the first `entries` entries of the history. Later invocations are dropped, and operations
  * that complete later become open.
  */
-export function firstEntries(operations: readonly Operation[], entries: number): Operation[] {
+export function historyPrefix(operations: readonly Operation[], entries: number): Operation[] {
   const result: Operation[] = [];
   for (const operation of operations) {
     if (operation.invokeEntry >= entries) continue;

@@ -3,7 +3,7 @@
  * is the point just before operation L completes. An operation is pending at a level if it has been invoked but has not
  * completed. Each list is in completion order and is built lazily from the previous level's list.
  */
-export class Pending {
+export class PendingOperations {
   /** The concatenated lists. Level L occupies the index range [starts[L], starts[L + 1]). */
   items = new Int32Array(256);
   readonly starts: Int32Array;
@@ -24,7 +24,7 @@ export class Pending {
   }
 
   /** Builds any missing lists up to and including `level`. Requires 0 <= level < levels. */
-  reach(level: number): void {
+  buildThrough(level: number): void {
     while (this.#levels <= level) this.#make(this.#levels++);
   }
 

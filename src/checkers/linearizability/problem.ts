@@ -8,7 +8,7 @@ import { Transitions } from "./transitions.ts";
  * A partition preprocessed for the search. Operations are numbered: completed operations come first, from 0 to
  * `levels - 1` in completion order, followed by open operations in invocation order.
  */
-export interface Problem extends Schedule {
+export interface SearchProblem extends Schedule {
   readonly operations: readonly Operation[];
   readonly transitions: Transitions;
   /**
@@ -32,7 +32,7 @@ export interface Problem extends Schedule {
   readonly slots: number;
 }
 
-export function toProblem(partition: Partition, model: AnyModel): Problem {
+export function toSearchProblem(partition: Partition, model: AnyModel): SearchProblem {
   const operations = [...partition.completed, ...partition.open];
   const levels = partition.completed.length;
   const invoked = Int32Array.from(operations, (operation) => operation.invokeEntry);

@@ -1,10 +1,10 @@
 import type { Operation } from "../../history/index.ts";
 import type { Budget } from "../budget.ts";
-import { modelUnder } from "../initial-value.ts";
+import { modelForKey } from "../initial-value.ts";
 import type { LinearizationSearch } from "./linearization-search.ts";
 import type { AnyModel } from "../model.ts";
 import { createSearch } from "./partition-check.ts";
-import { firstEntries, toPartition } from "./partition.ts";
+import { historyPrefix, toPartition } from "./partition.ts";
 
 export interface BadPrefix {
   /** The length, in history entries, of a prefix that is not linearizable. */
@@ -28,19 +28,19 @@ export function findShortestBadPrefix(
   failed?: LinearizationSearch,
 ): BadPrefix {
   const key = operations[0]?.key;
-  const decide = modelUnder(model, key).decide?.(operations);
+  const decide = modelForKey(model, key).decide?.(operations);
   const isLinearizable = (entries: number): boolean | undefined =>
     decide?.(entries) ?? searchPrefix(operations, key, model, entries, budget);
   const ends = findEnds(operations);
   let low = failed === undefined ? -1 : ends.indexOf(completionAt(failed, failed.reached - 1) + 1);
   let high = ends.length - 1;
-  let probe = failed === undefined ? (low + high) >> 1 : suspect(failed, ends);
+  let probe = failed === undefined ? (low + high) >> 1 : initialProbe(failed, ends);
   for (let stride = 1; high - low > 1; stride *= 4) {
-    const answer = isLinearizable(ends[probe]!);
-    if (answer === undefined) return { entries: ends[high]!, isShortest: false };
-    if (answer) low = probe;
+    const result = isLinearizable(ends[probe]!);
+    if (result === undefined) return { entries: ends[high]!, isShortest: false };
+    if (result) low = probe;
     else high = probe;
-    const isGalloping = failed !== undefined && !answer && high - stride > (low + high) >> 1;
+    const isGalloping = failed !== undefined && !result && high - stride > (low + high) >> 1;
     probe = isGalloping ? high - stride : (low + high) >> 1;
   }
   return { entries: ends[high]!, isShortest: true };
@@ -50,7 +50,7 @@ export function findShortestBadPrefix(
  * Returns the index in `ends` of the first completion that a failed search could not pass, or of a later one that
  * caused pruning.
  */
-function suspect(failed: LinearizationSearch, ends: readonly number[]): number {
+function initialProbe(failed: LinearizationSearch, ends: readonly number[]): number {
   return ends.indexOf(completionAt(failed, Math.max(failed.reached, failed.doomed)) + 1);
 }
 
@@ -74,8 +74,8 @@ function searchPrefix(
   entries: number,
   budget: Budget,
 ): boolean | undefined {
-  const search = createSearch(toPartition(key, firstEntries(operations, entries), model), model);
-  const answer = budget.finish(search);
+  const search = createSearch(toPartition(key, historyPrefix(operations, entries), model), model);
+  const result = budget.finish(search);
   budget.release(search);
-  return answer === "running" ? undefined : answer === "found";
+  return result === "running" ? undefined : result === "found";
 }

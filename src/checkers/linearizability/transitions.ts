@@ -1,4 +1,4 @@
-import { valueText, type Operation } from "../../history/index.ts";
+import { toCanonicalJson, type Operation } from "../../history/index.ts";
 import type { AnyModel } from "../model.ts";
 
 const NOT_POSSIBLE = -1;
@@ -32,7 +32,7 @@ export class Transitions {
     this.model = model;
     this.#operations = operations;
     this.actions = numberActions(operations, model.action ?? describeAction);
-    this.#number(model.init);
+    this.#intern(model.init);
   }
 
   /** The number of the initial state. */
@@ -55,15 +55,15 @@ export class Transitions {
     for (;;) {
       const at = 3 * slot;
       const held = table[at]!;
-      if (held === 0) return this.#ask(state, action, operation, slot);
+      if (held === 0) return this.#computeStep(state, action, operation, slot);
       if (held === state + 1 && table[at + 1] === action) return table[at + 2]!;
       slot = (slot + 1) & mask;
     }
   }
 
-  #ask(state: number, action: number, operation: number, slot: number): number {
+  #computeStep(state: number, action: number, operation: number, slot: number): number {
     const next = this.model.step(this.#states[state], this.#operations[operation]!);
-    const number = next === undefined ? NOT_POSSIBLE : this.#number(next);
+    const number = next === undefined ? NOT_POSSIBLE : this.#intern(next);
     this.#table[3 * slot] = state + 1;
     this.#table[3 * slot + 1] = action;
     this.#table[3 * slot + 2] = number;
@@ -71,7 +71,7 @@ export class Transitions {
     return number;
   }
 
-  #number(state: unknown): number {
+  #intern(state: unknown): number {
     const key = this.model.key(state);
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
@@ -119,5 +119,5 @@ function numberActions(
 }
 
 function describeAction({ type, f, input, output }: Operation): string {
-  return `${type} ${f} ${valueText(input)} ${valueText(output)}`;
+  return `${type} ${f} ${toCanonicalJson(input)} ${toCanonicalJson(output)}`;
 }

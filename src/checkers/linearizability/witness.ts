@@ -1,12 +1,12 @@
 import { callerName, isObservedMismatch, type Operation } from "../../history/index.ts";
 import type { Budget } from "../budget.ts";
-import { countOperations, describeOperation } from "../describe.ts";
-import { modelUnder } from "../initial-value.ts";
+import { formatOperationCount, describeOperation } from "../describe.ts";
+import { modelForKey } from "../initial-value.ts";
 import { LinearizationSearch } from "./linearization-search.ts";
 import type { AnyModel } from "../model.ts";
 import { createSearch } from "./partition-check.ts";
-import { firstEntries, toPartition } from "./partition.ts";
-import { toProblem } from "./problem.ts";
+import { historyPrefix, toPartition } from "./partition.ts";
+import { toSearchProblem } from "./problem.ts";
 import type { BadPrefix } from "./shortest-bad-prefix.ts";
 
 /** Minimal evidence that a history is not linearizable. */
@@ -25,37 +25,37 @@ export interface Witness {
    */
   readonly concurrent: readonly Operation[];
   /** The tail of a linearization of the operations before the culprit, each with its resulting state. */
-  readonly order: readonly Placed[];
+  readonly order: readonly LinearizedOperation[];
   /** The number of operations omitted from the start of `order`. */
   readonly orderSkipped: number;
   /** A one-sentence explanation, without a final period. */
   readonly because: string;
 }
 
-export interface Placed {
+export interface LinearizedOperation {
   readonly operation: Operation;
   readonly state: string;
 }
 
 /** The maximum number of operations for which the search is repeated to produce an explanation. */
-const MOST_EXPLAINED = 50_000;
+const MAX_EXPLAINED_OPERATIONS = 50_000;
 /** The limit is lower for sets because their states grow with the number of elements. */
-const MOST_EXPLAINED_OF_SETS = 2_000;
+const MAX_EXPLAINED_SET_OPERATIONS = 2_000;
 /** The maximum number of operations in `Witness.order`. */
-const MAX_PLACED = 100;
+const MAX_ORDER_LENGTH = 100;
 /** The step limit for linearizing the operations before the culprit. */
 const ORDER_STEPS = 1_000_000;
 /** The step limit for enumerating the object's possible states. */
 const EXPLAIN_STEPS = 50_000;
 const EXPLAIN_BYTES = 64 * 1024 * 1024;
 /** More than three states are listed only if they fit in this many characters. */
-const MOST_CHARACTERS = 40;
+const MAX_STATE_LIST_LENGTH = 40;
 
 /**
  * Explains why the first `prefix.entries` entries of a history are not linearizable. `operations` is the subhistory of
  * one key.
  */
-export function explain(
+export function buildWitness(
   operations: readonly Operation[],
   anyModel: AnyModel,
   prefix: BadPrefix,
@@ -63,9 +63,9 @@ export function explain(
   callerOf: (operation: Operation) => string = callerName,
 ): Witness {
   const key = operations[0]?.key;
-  const model = modelUnder(anyModel, key);
+  const model = modelForKey(anyModel, key);
   const culprit = operations.find((operation) => operation.completeEntry === prefix.entries - 1)!;
-  const before = firstEntries(operations, prefix.entries - 1);
+  const before = historyPrefix(operations, prefix.entries - 1);
   const order = findOrder(before, model, budget).filter((operation) => operation.index !== culprit.index);
   return {
     ...(key === undefined ? {} : { key }),
@@ -73,23 +73,23 @@ export function explain(
     culprit,
     concurrent: findConcurrent(operations, culprit),
     order: withStates(order, model),
-    orderSkipped: Math.max(0, order.length - MAX_PLACED),
-    because: `${describeOperation(culprit)} by ${callerOf(culprit)} ${giveReason(operations, model, prefix, culprit, budget)}`,
+    orderSkipped: Math.max(0, order.length - MAX_ORDER_LENGTH),
+    because: `${describeOperation(culprit)} by ${callerOf(culprit)} ${describeCulprit(operations, model, prefix, culprit, budget)}`,
   };
 }
 
-function mostExplained(model: AnyModel): number {
-  return model.isSetRead === undefined ? MOST_EXPLAINED : MOST_EXPLAINED_OF_SETS;
+function maxExplainedOperations(model: AnyModel): number {
+  return model.isSetRead === undefined ? MAX_EXPLAINED_OPERATIONS : MAX_EXPLAINED_SET_OPERATIONS;
 }
 
 /**
  * Returns a linearization of the operations before the culprit, or an empty array if none is found within the budget.
  */
 function findOrder(before: readonly Operation[], model: AnyModel, budget: Budget): Operation[] {
-  if (before.length > mostExplained(model)) return [];
+  if (before.length > maxExplainedOperations(model)) return [];
   const search = createSearch(toPartition(before[0]?.key, before, model), model);
-  const answer = budget.aside(ORDER_STEPS, EXPLAIN_BYTES).finish(search);
-  return answer === "found" ? search.order() : [];
+  const result = budget.child(ORDER_STEPS, EXPLAIN_BYTES).finish(search);
+  return result === "found" ? search.order() : [];
 }
 
 function findConcurrent(operations: readonly Operation[], culprit: Operation): Operation[] {
@@ -102,19 +102,19 @@ function findConcurrent(operations: readonly Operation[], culprit: Operation): O
   );
 }
 
-function withStates(order: readonly Operation[], model: AnyModel): Placed[] {
-  const placed: Placed[] = [];
+function withStates(order: readonly Operation[], model: AnyModel): LinearizedOperation[] {
+  const linearized: LinearizedOperation[] = [];
   let state = model.init;
   for (let index = 0; index < order.length; index++) {
     state = model.step(state, order[index]!) ?? state;
-    if (order.length - index <= MAX_PLACED)
-      placed.push({ operation: order[index]!, state: model.describe(state) });
+    if (order.length - index <= MAX_ORDER_LENGTH)
+      linearized.push({ operation: order[index]!, state: model.describe(state) });
   }
-  return placed;
+  return linearized;
 }
 
 /** Describes what is wrong with the culprit, as the rest of a sentence that starts with the culprit. */
-function giveReason(
+function describeCulprit(
   operations: readonly Operation[],
   model: AnyModel,
   prefix: BadPrefix,
@@ -126,21 +126,21 @@ function giveReason(
   }
   const wrong = model.blame?.(culprit, operations);
   if (wrong !== undefined) return wrong;
-  if (operations.length > mostExplained(model))
-    return `cannot be placed: no order of the ${countOperations(operations.length - 1)} on ${culprit.key ?? model.noun} agrees with it`;
+  if (operations.length > maxExplainedOperations(model))
+    return `cannot be placed: no order of the ${formatOperationCount(operations.length - 1)} on ${culprit.key ?? model.noun} agrees with it`;
   const { findUseful: _, ...whole } = model;
-  const partition = toPartition(culprit.key, firstEntries(operations, prefix.entries), whole);
-  const others = countOperations(partition.completed.length + partition.open.length - 1);
+  const partition = toPartition(culprit.key, historyPrefix(operations, prefix.entries), whole);
+  const others = formatOperationCount(partition.completed.length + partition.open.length - 1);
   const object = culprit.key ?? model.noun;
   const states = findStates(partition, model, budget);
   if (states === undefined) return `cannot be placed: no order of the ${others} before it agrees with it`;
   if (others === "0 operations") return `cannot be placed: ${object} is ${states[0] ?? "?"} at first`;
   const every =
     others === "1 operation" ? "the only operation before it" : `every order of the ${others} before it`;
-  const told = states.join(" or ");
-  if (states.length > 3 && told.length > MOST_CHARACTERS)
+  const stateList = states.join(" or ");
+  if (states.length > 3 && stateList.length > MAX_STATE_LIST_LENGTH)
     return `cannot be placed: ${every} leaves ${object} in one of ${states.length} states, none of which agrees with it`;
-  return `cannot be placed: ${every} leaves ${object} = ${told}`;
+  return `cannot be placed: ${every} leaves ${object} = ${stateList}`;
 }
 
 /**
@@ -153,8 +153,8 @@ function findStates(
   model: AnyModel,
   budget: Budget,
 ): string[] | undefined {
-  const search = new LinearizationSearch(toProblem(partition, model), { looksAhead: false });
-  if (budget.aside(EXPLAIN_STEPS, EXPLAIN_BYTES).finish(search) !== "exhausted") return undefined;
+  const search = new LinearizationSearch(toSearchProblem(partition, model), { looksAhead: false });
+  if (budget.child(EXPLAIN_STEPS, EXPLAIN_BYTES).finish(search) !== "exhausted") return undefined;
   const states = search.statesAt(partition.completed.length - 1).map((state) => model.describe(state));
   return [...new Set(states)].sort();
 }

@@ -1,5 +1,5 @@
 import type { Operation, Value } from "../../history/index.ts";
-import type { Misfit, Model } from "../model.ts";
+import type { ModelMismatch, Model } from "../model.ts";
 
 const READS = ["read", "get"];
 
@@ -24,21 +24,21 @@ export const overdraftBank = createBank(
 
 function createBank(
   name: string,
-  also: string,
+  balanceRule: string,
   hasOverdraft: boolean,
   amount: number | undefined,
 ): Model<Total> {
   return {
     name,
-    about: `transfer {from, to, amount}, read all balances: their sum stays, ${also}`,
+    about: `transfer {from, to, amount}, read all balances: their sum stays, ${balanceRule}`,
     noun: "the bank",
     operations: [...READS, "transfer"],
-    misfit,
+    misfit: findMismatch,
     init: { amount },
     startingWith: (value) =>
       createBank(
         name,
-        also,
+        balanceRule,
         hasOverdraft,
         typeof value === "object" && value !== null
           ? sumOf(balancesOf(value))
@@ -60,7 +60,7 @@ function createBank(
     isObserver: (operation) => !isRead(operation) || amount !== undefined,
     decide: (operations) => decide(operations, amount, hasOverdraft),
     learn(operations) {
-      return createBank(name, also, hasOverdraft, amount ?? totalOf(operations));
+      return createBank(name, balanceRule, hasOverdraft, amount ?? totalOf(operations));
     },
   };
 }
@@ -89,8 +89,8 @@ function blame({ output }: Operation, total: number | undefined, hasOverdraft: b
 function read(total: Total, { type, output }: Operation, hasOverdraft: boolean): Total | undefined {
   if (type !== "ok") return total;
   const balances = balancesOf(output);
-  const isRight = balances.every((one) => typeof one === "number" && (hasOverdraft || one >= 0));
-  if (!isRight) return undefined;
+  const isValid = balances.every((one) => typeof one === "number" && (hasOverdraft || one >= 0));
+  if (!isValid) return undefined;
   const amount = sumOf(balances);
   return total.amount === undefined || total.amount === amount ? { amount } : undefined;
 }
@@ -126,7 +126,7 @@ function decide(
   return (entries) => wrong === undefined || wrong.completeEntry >= entries;
 }
 
-function misfit(operation: Operation): Misfit | undefined {
+function findMismatch(operation: Operation): ModelMismatch | undefined {
   const { type, input, output } = operation;
   if (isRead(operation)) {
     if (type !== "ok") return undefined;

@@ -1,5 +1,5 @@
 import type { Operation, Value } from "../../history/index.ts";
-import type { Misfit, Model } from "../model.ts";
+import type { ModelMismatch, Model } from "../model.ts";
 
 const READS = ["read", "get"];
 const INCREMENTS = ["inc", "increment"];
@@ -14,7 +14,7 @@ function createCounter(init: number): Model<number> {
     about: "add to a number (also inc, dec), read it",
     noun: "the counter",
     operations: [...READS, "add", ...INCREMENTS, ...DECREMENTS],
-    misfit,
+    misfit: findMismatch,
     init,
     startingWith: (value) => createCounter(typeof value === "number" ? value : 0),
     rejectInitial: (value) =>
@@ -24,7 +24,7 @@ function createCounter(init: number): Model<number> {
     key: String,
     describe: String,
     isObserver: isRead,
-    narrow: (operations) => refuseOvershoot(createCounter(init), operations),
+    narrow: (operations) => withOvershootPruning(createCounter(init), operations),
     action: (operation) =>
       isRead(operation) ? `read ${readBy(operation)}` : `${operation.type} ${addedBy(operation)}`,
     overwrites: () => false,
@@ -36,7 +36,7 @@ function createCounter(init: number): Model<number> {
  * Adds lookahead for monotonic counters: once the counter has passed the value that a read returned, it cannot reach
  * that value again.
  */
-function refuseOvershoot(model: Model<number>, operations: readonly Operation[]): Model<unknown> {
+function withOvershootPruning(model: Model<number>, operations: readonly Operation[]): Model<unknown> {
   const signs = new Set(
     operations.filter((operation) => !isRead(operation)).map((one) => Math.sign(addedBy(one))),
   );
@@ -63,7 +63,7 @@ function addedBy({ f, input }: Operation): number {
   return DECREMENTS.includes(f) ? -amount : amount;
 }
 
-function misfit(operation: Operation): Misfit | undefined {
+function findMismatch(operation: Operation): ModelMismatch | undefined {
   const { f, type, input, output } = operation;
   const isNumber = (value: Value): boolean => value === null || typeof value === "number";
   if (isRead(operation))

@@ -89,7 +89,7 @@ function findFirstSizes(reads: readonly Read[], count: number): Float64Array | u
 }
 
 /** An operation and its block. If `isFree` is true, the operation may also go in a later block. */
-interface Placed {
+interface BlockOperation {
   readonly block: number;
   readonly invoked: number;
   readonly completed: number;
@@ -102,7 +102,7 @@ function blocksFit(
   firstSizes: Float64Array,
   entries: number,
 ): boolean {
-  const placed: Placed[] = reads.map(({ elements, invoked, completed }) => {
+  const placed: BlockOperation[] = reads.map(({ elements, invoked, completed }) => {
     return { block: 2 * elements.size + 1, invoked, completed, isFree: false };
   });
   const isAdded = new Uint8Array(firstSizes.length);
@@ -122,7 +122,7 @@ function blocksFit(
   return isInOrder(placed.sort((a, b) => (a.block === b.block ? 0 : a.block - b.block)));
 }
 
-function isInOrder(placed: readonly Placed[]): boolean {
+function isInOrder(placed: readonly BlockOperation[]): boolean {
   let invokedBefore = -1;
   for (let start = 0; start < placed.length;) {
     const { block } = placed[start]!;

@@ -35,7 +35,9 @@ export const modelNames: readonly string[] = Object.keys(models);
 /** Returns the named model, or an input error that suggests the closest name. */
 export function findModel(
   name: string,
-  place = { file: "--model", line: 0, column: 0 },
+  location = { file: "--model", line: 0, column: 0 },
 ): Result<AnyModel, InputError> {
-  return Object.hasOwn(models, name) ? ok(models[name]!) : err(unknownName(place, "model", name, modelNames));
+  return Object.hasOwn(models, name)
+    ? ok(models[name]!)
+    : err(unknownName(location, "model", name, modelNames));
 }

@@ -1,10 +1,10 @@
 import { isObservedMismatch, type Operation, type Value } from "../../history/index.ts";
-import { describeText } from "../describe.ts";
-import type { Misfit, Model } from "../model.ts";
+import { abbreviateJson } from "../describe.ts";
+import type { ModelMismatch, Model } from "../model.ts";
 import { findMisplacedValue } from "./misplaced-value.ts";
 import { narrowToPrefixes } from "./observed-prefixes.ts";
 import { decideUniqueWrites } from "./unique-writes.ts";
-import { describeTextOfValue, textOfValue } from "./value-as-text.ts";
+import { formatAppendable, encodeAppendable } from "./value-as-text.ts";
 
 const GETS = ["get", "read"];
 const PUTS = ["put", "write"];
@@ -12,7 +12,7 @@ const PUTS = ["put", "write"];
 /**
  * A key-value model that supports get, put and compare-and-set on any value, and append on strings. Unless an initial
  * value is given, a key starts empty and reads as nil or the empty string. The state is the value encoded by
- * `textOfValue`.
+ * `encodeAppendable`.
  */
 export const kv: Model<string> = createKv("");
 
@@ -22,12 +22,12 @@ function createKv(init: string): Model<string> {
     about: "get, put, append text to and compare-and-set the value under a key",
     noun: "the value",
     operations: [...GETS, ...PUTS, "append", "cas"],
-    misfit,
+    misfit: findMismatch,
     init,
-    startingWith: (value) => createKv(textOfValue(value)),
+    startingWith: (value) => createKv(encodeAppendable(value)),
     step,
     key: (state) => state,
-    describe: (state) => describeText(describeTextOfValue(state)),
+    describe: (state) => abbreviateJson(formatAppendable(state)),
     isObserver: (operation) => isGet(operation) || isObservedMismatch(operation),
     narrow: (operations) =>
       operations.some(isCas)
@@ -36,15 +36,15 @@ function createKv(init: string): Model<string> {
             initial: init,
             isObserver: isGet,
             overwrites: isPut,
-            seen: textOfValue,
-            written: textOfValue,
+            seen: encodeAppendable,
+            written: encodeAppendable,
           }),
     decide: (operations) =>
-      decideUniqueWrites(operations, init, { isRead: isGet, isWrite: isPut, textOf: textOfValue }),
+      decideUniqueWrites(operations, init, { isRead: isGet, isWrite: isPut, textOf: encodeAppendable }),
     findUseful,
     overwrites: isPut,
     texts: {
-      seen: (operation) => (isCas(operation) ? expectedBy(operation) : gotBy(operation)),
+      seen: (operation) => (isCas(operation) ? expectedBy(operation) : readBy(operation)),
       written: writtenBy,
       appends: (operation) => operation.f === "append",
     },
@@ -63,37 +63,37 @@ function isCas(operation: Operation): boolean {
   return operation.f === "cas";
 }
 
-function gotBy(operation: Operation): string | undefined {
-  return isGet(operation) ? textOfValue(operation.output) : undefined;
+function readBy(operation: Operation): string | undefined {
+  return isGet(operation) ? encodeAppendable(operation.output) : undefined;
 }
 
 function writtenBy(operation: Operation): string | undefined {
   if (isGet(operation)) return undefined;
-  if (!isCas(operation)) return textOfValue(operation.input);
-  return operation.type === "fail" ? undefined : newBy(operation);
+  if (!isCas(operation)) return encodeAppendable(operation.input);
+  return operation.type === "fail" ? undefined : newValueOf(operation);
 }
 
 function expectedBy(cas: Operation): string {
-  return textOfValue((cas.input as readonly Value[])[0]!);
+  return encodeAppendable((cas.input as readonly Value[])[0]!);
 }
 
-function newBy(cas: Operation): string {
-  return textOfValue((cas.input as readonly Value[])[1]!);
+function newValueOf(cas: Operation): string {
+  return encodeAppendable((cas.input as readonly Value[])[1]!);
 }
 
-function misfit(operation: Operation): Misfit | undefined {
+function findMismatch(operation: Operation): ModelMismatch | undefined {
   if (operation.f === "append" && typeof operation.input !== "string")
     return { part: "input", problem: "append takes text", accepted: ['text, such as "x 0 1 y"'] };
   return findMisplacedValue(operation, { isRead: isGet(operation), isWrite: isPut(operation) });
 }
 
 function step(state: string, operation: Operation): string | undefined {
-  if (isGet(operation)) return state === gotBy(operation) ? state : undefined;
-  if (isPut(operation)) return textOfValue(operation.input);
-  if (!isCas(operation)) return state + textOfValue(operation.input);
+  if (isGet(operation)) return state === readBy(operation) ? state : undefined;
+  if (isPut(operation)) return encodeAppendable(operation.input);
+  if (!isCas(operation)) return state + encodeAppendable(operation.input);
   const holds = state === expectedBy(operation);
   if (operation.type === "fail") return holds ? undefined : state;
-  return holds ? newBy(operation) : undefined;
+  return holds ? newValueOf(operation) : undefined;
 }
 
 /**
@@ -104,9 +104,11 @@ function step(state: string, operation: Operation): string | undefined {
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isCas)) return () => true;
-  const seen = longestOf(operations.filter(isGet).map((operation) => textOfValue(operation.output)));
+  const seen = removePrefixes(
+    operations.filter(isGet).map((operation) => encodeAppendable(operation.output)),
+  );
   return (info) => {
-    const text = textOfValue(info.input);
+    const text = encodeAppendable(info.input);
     return isPut(info)
       ? seen.some((got) => got.startsWith(text))
       : text !== "" && seen.some((got) => got.includes(text));
@@ -117,7 +119,7 @@ function findUseful(operations: readonly Operation[]): (info: Operation) => bool
  * Removes strings that are prefixes of others, since the longer string contains everything they do. Usually one string
  * remains.
  */
-function longestOf(texts: readonly string[]): string[] {
+function removePrefixes(texts: readonly string[]): string[] {
   const sorted = [...new Set(texts)].sort((a, b) => (a < b ? -1 : 1));
   return sorted.filter((text, index) => sorted[index + 1]?.startsWith(text) !== true);
 }

@@ -1,8 +1,8 @@
-import { valueText, type Operation, type Value } from "../../history/index.ts";
-import { describeText } from "../describe.ts";
-import type { Misfit, Model } from "../model.ts";
+import { toCanonicalJson, type Operation, type Value } from "../../history/index.ts";
+import { abbreviateJson } from "../describe.ts";
+import type { ModelMismatch, Model } from "../model.ts";
 import { narrowToPrefixes } from "./observed-prefixes.ts";
-import { perOperation } from "./per-operation.ts";
+import { memoizeByOperation } from "./per-operation.ts";
 
 const READS = ["read", "get"];
 
@@ -17,12 +17,12 @@ export const listAppend: Model<string> = {
   about: "append one element to a list, read the whole list",
   noun: "the list",
   operations: [...READS, "append"],
-  misfit,
+  misfit: findMismatch,
   transactions: "list-append",
   init: "",
   step,
   key: (state) => state,
-  describe: (state) => describeText(`[${state.slice(0, -1)}]`),
+  describe: (state) => abbreviateJson(`[${state.slice(0, -1)}]`),
   isObserver: isRead,
   narrow: (operations) =>
     narrowToPrefixes(listAppend, operations, {
@@ -45,7 +45,7 @@ function isRead(operation: Operation): boolean {
   return READS.includes(operation.f);
 }
 
-function misfit(operation: Operation): Misfit | undefined {
+function findMismatch(operation: Operation): ModelMismatch | undefined {
   if (
     !isRead(operation) ||
     operation.type !== "ok" ||
@@ -65,7 +65,7 @@ function step(state: string, operation: Operation): string | undefined {
   return state + elementText(operation.input);
 }
 
-const seenBy = perOperation((read) => listText(read.output));
+const seenBy = memoizeByOperation((read) => listText(read.output));
 
 /**
  * Encodes the list that a read returned. An appended element may itself be a list, so appends use `elementText`
@@ -76,7 +76,7 @@ function listText(value: Value): string {
 }
 
 function elementText(value: Value): string {
-  return `${valueText(value)},`;
+  return `${toCanonicalJson(value)},`;
 }
 
 /** Drops an indeterminate append whose element no read returned, because no read could take effect after it. */
@@ -84,7 +84,7 @@ function findUseful(operations: readonly Operation[]): (info: Operation) => bool
   const seen = new Set(
     operations
       .filter(isRead)
-      .flatMap(({ output }) => (output === null ? [] : (output as readonly Value[]).map(valueText))),
+      .flatMap(({ output }) => (output === null ? [] : (output as readonly Value[]).map(toCanonicalJson))),
   );
-  return (info) => seen.has(valueText(info.input));
+  return (info) => seen.has(toCanonicalJson(info.input));
 }

@@ -1,5 +1,5 @@
-import { valueText, type Operation } from "../../history/index.ts";
-import type { Misfit } from "../model.ts";
+import { toCanonicalJson, type Operation } from "../../history/index.ts";
+import type { ModelMismatch } from "../model.ts";
 
 /**
  * Detects misplaced values in a register or key-value operation. A read that is invoked with a value usually has the
@@ -9,8 +9,8 @@ import type { Misfit } from "../model.ts";
 export function findMisplacedValue(
   { f, type, input, output }: Operation,
   kind: { readonly isRead: boolean; readonly isWrite: boolean },
-): Misfit | undefined {
-  if (type === "ok" && kind.isRead && input !== null && valueText(input) !== valueText(output))
+): ModelMismatch | undefined {
+  if (type === "ok" && kind.isRead && input !== null && toCanonicalJson(input) !== toCanonicalJson(output))
     return {
       part: "input",
       problem: `a ${f} takes no value, and the object is named by \`key\``,

@@ -1,13 +1,13 @@
 import {
-  keyText,
+  toKeyString,
   microOperationsOf,
   TRANSACTION,
-  valueText,
+  toCanonicalJson,
   type Operation,
   type Value,
 } from "../../history/index.ts";
-import { describeText } from "../describe.ts";
-import type { Misfit, Model } from "../model.ts";
+import { abbreviateJson } from "../describe.ts";
+import type { ModelMismatch, Model } from "../model.ts";
 
 const READS = ["read", "get"];
 const WRITES = ["write", "put"];
@@ -36,7 +36,7 @@ function createMultiRegister(initialOf: (name: string) => string): Model<Registe
     about: "read and write several registers at once",
     noun: "the registers",
     operations: [...READS, ...WRITES, TRANSACTION],
-    misfit,
+    misfit: findMismatch,
     init: new Map(),
     startingWith: (value) => createMultiRegister(toInitial(value)),
     partsOf: (operation) => stepsOf(operation).map(({ name }) => name),
@@ -49,15 +49,16 @@ function createMultiRegister(initialOf: (name: string) => string): Model<Registe
       return next;
     },
     key: (state) => textOf(state, initialOf),
-    describe: (state) => describeText(textOf(state, initialOf)),
+    describe: (state) => abbreviateJson(textOf(state, initialOf)),
     isObserver: (operation) => stepsOf(operation).every(({ isRead }) => isRead),
   };
 }
 
 /** Converts an initial value, either one value for all registers or a map by name, to a lookup function. */
 function toInitial(value: Value): (name: string) => string {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return () => valueText(value);
-  const texts = new Map(Object.entries(value).map(([name, one]) => [name, valueText(one)]));
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    return () => toCanonicalJson(value);
+  const texts = new Map(Object.entries(value).map(([name, one]) => [name, toCanonicalJson(one)]));
   return (name) => texts.get(name) ?? "null";
 }
 
@@ -74,23 +75,27 @@ function stepsOf({ f, type, input, output }: Operation): Step[] {
   if (f === TRANSACTION)
     return (microOperationsOf(isDone ? output : input) ?? []).map(([step, name, value]) => {
       const isRead = step === "r";
-      return { isRead, name: keyText(name), text: isRead && !isDone ? undefined : valueText(value) };
+      return {
+        isRead,
+        name: toKeyString(name),
+        text: isRead && !isDone ? undefined : toCanonicalJson(value),
+      };
     });
   const isRead = READS.includes(f);
   const registers = isRead && isDone ? output : input;
   return Object.entries((registers ?? {}) as Readonly<Record<string, Value>>).map(([name, value]) => {
-    return { isRead, name, text: isRead && !isDone ? undefined : valueText(value) };
+    return { isRead, name, text: isRead && !isDone ? undefined : toCanonicalJson(value) };
   });
 }
 
-function misfit({ f, type, input, output }: Operation): Misfit | undefined {
+function findMismatch({ f, type, input, output }: Operation): ModelMismatch | undefined {
   const accepted = ["{:x 1 :y 2}"];
   const isMap = (value: Value): boolean =>
     typeof value === "object" && value !== null && !Array.isArray(value);
   if (f === TRANSACTION) {
     const part = type === "ok" ? "output" : "input";
-    const isRight = microOperationsOf(part === "output" ? output : input) !== undefined;
-    if (isRight) return undefined;
+    const isValid = microOperationsOf(part === "output" ? output : input) !== undefined;
+    if (isValid) return undefined;
     return {
       part,
       problem: "a transaction is a list of micro-operations",

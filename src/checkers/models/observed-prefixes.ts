@@ -31,7 +31,7 @@ interface Prefix {
   readonly length: number;
 }
 
-const LOST: Prefix = { low: 0, high: 0, length: 0 };
+const DEAD_STATE: Prefix = { low: 0, high: 0, length: 0 };
 
 /** Returns a model that is equivalent to `model` on these operations and whose states are observed prefixes. */
 export function narrowToPrefixes<State>(
@@ -41,20 +41,21 @@ export function narrowToPrefixes<State>(
 ): Model<unknown> {
   const seen = operations.filter(appendable.isObserver).map((operation) => appendable.seen(operation.output));
   const texts = [...new Set(seen)].sort(compareText);
-  const places = new Map(texts.map((text, place) => [text, place]));
-  const placeOf = new Map(
+  const textIndexes = new Map(texts.map((text, textIndex) => [text, textIndex]));
+  const observerIndexes = new Map(
     operations
       .filter(appendable.isObserver)
-      .map((operation, index) => [operation, places.get(seen[index]!)!]),
+      .map((operation, index) => [operation, textIndexes.get(seen[index]!)!]),
   );
-  const empty: Prefix = texts.length === 0 ? LOST : { low: 0, high: texts.length, length: 0 };
+  const empty: Prefix = texts.length === 0 ? DEAD_STATE : { low: 0, high: texts.length, length: 0 };
 
   const narrowed: Model<Prefix> = {
     ...(model as unknown as Model<Prefix>),
     init: extend(texts, empty, appendable.initial ?? ""),
     step(state, operation) {
-      const place = placeOf.get(operation);
-      if (place !== undefined) return state.low === place && isWhole(texts, state) ? state : undefined;
+      const textIndex = observerIndexes.get(operation);
+      if (textIndex !== undefined)
+        return state.low === textIndex && isWhole(texts, state) ? state : undefined;
       return extend(
         texts,
         appendable.overwrites(operation) ? empty : state,
@@ -63,8 +64,8 @@ export function narrowToPrefixes<State>(
     },
     key: (state) => (state.low === state.high ? "lost" : `${state.low}:${state.length}`),
     canLeadTo(state, observer) {
-      const place = placeOf.get(observer)!;
-      return state.low <= place && place < state.high;
+      const textIndex = observerIndexes.get(observer)!;
+      return state.low <= textIndex && textIndex < state.high;
     },
   };
   return narrowed;
@@ -85,7 +86,7 @@ function extend(texts: readonly string[], state: Prefix, text: string): Prefix {
   const end = length + text.length;
   const first = firstWhere(low, high, (index) => texts[index]!.slice(length, end) >= text);
   const last = firstWhere(first, high, (index) => texts[index]!.slice(length, end) > text);
-  return first === last ? LOST : { low: first, high: last, length: end };
+  return first === last ? DEAD_STATE : { low: first, high: last, length: end };
 }
 
 /** Returns the first index in [low, high) for which a monotonic predicate holds, or `high`. */

@@ -4,7 +4,7 @@ import type { Operation } from "../../history/index.ts";
  * Memoizes a function of an operation. A search needs the result of a long read in every state that it tries, but that
  * result depends only on the operation.
  */
-export function perOperation<T>(compute: (operation: Operation) => T): (operation: Operation) => T {
+export function memoizeByOperation<T>(compute: (operation: Operation) => T): (operation: Operation) => T {
   const known = new WeakMap<Operation, { readonly value: T }>();
   return (operation) => {
     const found = known.get(operation);

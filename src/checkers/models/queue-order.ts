@@ -1,5 +1,5 @@
 import { countLeading } from "../../base/index.ts";
-import { valueText, type Operation } from "../../history/index.ts";
+import { toCanonicalJson, type Operation } from "../../history/index.ts";
 
 const NEVER = Infinity;
 
@@ -29,11 +29,13 @@ export function decideQueue(
   const enqueues = operations
     .filter(({ f }) => f === "enqueue")
     .sort((a, b) => a.invokeEntry - b.invokeEntry);
-  const places = new Map(enqueues.map((enqueue, place) => [valueText(enqueue.input), place]));
-  if (places.size < enqueues.length) return undefined;
+  const enqueueIndexes = new Map(
+    enqueues.map((enqueue, enqueueIndex) => [toCanonicalJson(enqueue.input), enqueueIndex]),
+  );
+  if (enqueueIndexes.size < enqueues.length) return undefined;
   const dequeues = operations.filter(({ f }) => f === "dequeue");
   const takes = Int32Array.from(dequeues, ({ type, output }) =>
-    type === "ok" && output !== null ? (places.get(valueText(output)) ?? -1) : -1,
+    type === "ok" && output !== null ? (enqueueIndexes.get(toCanonicalJson(output)) ?? -1) : -1,
   );
   return (entries) => {
     const taken: (Operation | undefined)[] = Array.from({ length: enqueues.length });
@@ -52,16 +54,16 @@ export function decideQueue(
         taken[takes[index]!] = dequeue;
       }
     }
-    const elements = enqueues.flatMap((enqueue, place): Element[] =>
+    const elements = enqueues.flatMap((enqueue, enqueueIndex): Element[] =>
       enqueue.invokeEntry < entries && !hasFailed(enqueue, entries)
-        ? [{ enqueue, dequeue: taken[place] }]
+        ? [{ enqueue, dequeue: taken[enqueueIndex] }]
         : [],
     );
-    const answers = [
+    const results = [
       isFifo ? isInOrder(elements, entries, firstOpen) : true,
-      isEmptyAtTimes(empty, elements, entries, firstOpen),
+      couldBeEmpty(empty, elements, entries, firstOpen),
     ];
-    return answers.includes(false) ? false : answers.includes(undefined) ? undefined : true;
+    return results.includes(false) ? false : results.includes(undefined) ? undefined : true;
   };
 }
 
@@ -81,7 +83,7 @@ function isInOrder(elements: readonly Element[], entries: number, firstOpen: num
   let next = 0;
   let latest = -1;
   let hasLeft = false;
-  let answer: boolean | undefined = true;
+  let result: boolean | undefined = true;
   for (const { enqueue, dequeue } of elements) {
     for (; next < byEnd.length && byEnd[next]!.enqueue.completeEntry < enqueue.invokeEntry; next++) {
       const before = byEnd[next]!.dequeue;
@@ -92,37 +94,37 @@ function isInOrder(elements: readonly Element[], entries: number, firstOpen: num
     if (latest > dequeue.completeEntry) return false;
     if (!hasLeft) continue;
     if (firstOpen > dequeue.completeEntry) return false;
-    answer = undefined;
+    result = undefined;
   }
-  return answer;
+  return result;
 }
 
 /** Returns whether the queue could have been empty at some point during each dequeue in `empty`. */
-function isEmptyAtTimes(
+function couldBeEmpty(
   empty: readonly Operation[],
   elements: readonly Element[],
   entries: number,
   firstOpen: number,
 ): boolean | undefined {
   if (empty.length === 0) return true;
-  const inside = elements
+  const occupied = elements
     .map(({ enqueue, dequeue }) => [endOf(enqueue, entries), dequeue?.invokeEntry ?? NEVER] as const)
     .filter(([from, to]) => from < to)
     .sort(([a], [b]) => a - b);
   const isPossible = (zones: readonly (readonly [from: number, to: number])[]): boolean => {
-    const joined = joinZones(zones);
+    const joined = mergeIntervals(zones);
     return empty.every(({ invokeEntry, completeEntry }) => {
-      const zone = joined[lastFrom(joined, invokeEntry)];
+      const zone = joined[lastStartingBefore(joined, invokeEntry)];
       return zone === undefined || zone[1] < completeEntry;
     });
   };
-  if (isPossible(inside)) return true;
+  if (isPossible(occupied)) return true;
   if (firstOpen === NEVER) return false;
-  return isPossible(inside.filter(([, to]) => to < NEVER)) ? undefined : false;
+  return isPossible(occupied.filter(([, to]) => to < NEVER)) ? undefined : false;
 }
 
 /** Merges overlapping intervals. */
-function joinZones(zones: readonly (readonly [number, number])[]): [number, number][] {
+function mergeIntervals(zones: readonly (readonly [number, number])[]): [number, number][] {
   const joined: [number, number][] = [];
   for (const [from, to] of zones) {
     const last = joined.at(-1);
@@ -133,6 +135,6 @@ function joinZones(zones: readonly (readonly [number, number])[]): [number, numb
 }
 
 /** Returns the index of the last interval that starts before `entry`, or -1. */
-function lastFrom(zones: readonly (readonly [number, number])[], entry: number): number {
+function lastStartingBefore(zones: readonly (readonly [number, number])[], entry: number): number {
   return countLeading(zones.length, (index) => zones[index]![0] < entry) - 1;
 }

@@ -1,6 +1,6 @@
-import { valueText, type Operation } from "../../history/index.ts";
-import { describeText } from "../describe.ts";
-import type { Misfit, Model } from "../model.ts";
+import { toCanonicalJson, type Operation } from "../../history/index.ts";
+import { abbreviateJson } from "../describe.ts";
+import type { ModelMismatch, Model } from "../model.ts";
 import { expandDrains } from "./drains.ts";
 import { decideQueue } from "./queue-order.ts";
 
@@ -13,30 +13,30 @@ export const queue: Model<readonly string[]> = {
   about: "enqueue an element, dequeue the oldest (nil when empty); drain the rest",
   noun: "the queue",
   operations: ["enqueue", "dequeue", "drain"],
-  misfit,
+  misfit: findQueueMismatch,
   init: [],
   step: (state, operation) =>
-    operation.f === "enqueue" ? [...state, valueText(operation.input)] : dequeue(state, operation),
+    operation.f === "enqueue" ? [...state, toCanonicalJson(operation.input)] : dequeue(state, operation),
   key: (state) => state.join(","),
-  describe: (state) => describeText(`[${state.join(",")}]`),
-  isObserver: isEmptyAnswer,
+  describe: (state) => abbreviateJson(`[${state.join(",")}]`),
+  isObserver: isEmptyDequeue,
   findUseful,
   expand: expandDrains,
   elementOf,
   decide: (operations) => decideQueue(operations, true),
-  narrow: refuseWrongOrders,
+  narrow: withOrderPruning,
 };
 
 export function elementOf({ f, input, output }: Operation): string {
-  return valueText(f === "enqueue" ? input : output);
+  return toCanonicalJson(f === "enqueue" ? input : output);
 }
 
 /** Returns whether the operation is a dequeue that found the queue empty. */
-export function isEmptyAnswer({ f, type, output }: Operation): boolean {
+export function isEmptyDequeue({ f, type, output }: Operation): boolean {
   return f === "dequeue" && type === "ok" && output === null;
 }
 
-export function misfit(operation: Operation): Misfit | undefined {
+export function findQueueMismatch(operation: Operation): ModelMismatch | undefined {
   const { f, type, output } = operation;
   if (f === "drain" && type === "ok" && output !== null && !Array.isArray(output))
     return { part: "output", problem: "a drain returns the elements", accepted: ["[1 2]", "nil for none"] };
@@ -53,9 +53,11 @@ export function misfit(operation: Operation): Misfit | undefined {
  * taking effect.
  */
 function dequeue(state: readonly string[], operation: Operation): readonly string[] | undefined {
-  if (isEmptyAnswer(operation)) return state.length === 0 ? state : undefined;
+  if (isEmptyDequeue(operation)) return state.length === 0 ? state : undefined;
   if (state.length === 0) return undefined;
-  return operation.type === "info" || state[0] === valueText(operation.output) ? state.slice(1) : undefined;
+  return operation.type === "info" || state[0] === toCanonicalJson(operation.output)
+    ? state.slice(1)
+    : undefined;
 }
 
 /**
@@ -67,16 +69,16 @@ export function findUseful(operations: readonly Operation[]): (info: Operation) 
   const seen = new Set(
     operations
       .filter(({ f, type }) => f === "dequeue" && type === "ok")
-      .map(({ output }) => valueText(output)),
+      .map(({ output }) => toCanonicalJson(output)),
   );
-  return (info) => info.f === "dequeue" || seen.has(valueText(info.input));
+  return (info) => info.f === "dequeue" || seen.has(toCanonicalJson(info.input));
 }
 
 /**
  * The queue contents, and which of the elements that must be dequeued have been enqueued: all ranks below `next`, plus
  * those in `ahead`.
  */
-interface Progress {
+interface OrderedQueueState {
   readonly items: readonly string[];
   readonly next: number;
   readonly ahead: readonly number[];
@@ -89,19 +91,19 @@ interface Progress {
  * detect two misordered enqueues only when the second must take effect or the queue drains down to them, after trying
  * every order of the operations in between.
  */
-function refuseWrongOrders(operations: readonly Operation[]): Model<unknown> {
-  const takes = findTakes(operations);
+function withOrderPruning(operations: readonly Operation[]): Model<unknown> {
+  const takes = findDequeueWindows(operations);
   const due = [...takes]
     .filter(([, take]) => take.enqueues === 1 && take.dequeues === 1)
     .sort(([, a], [, b]) => a.latest - b.latest);
   const ranks = new Map(due.map(([element], rank) => [element, rank]));
-  const narrowed: Model<Progress> = {
-    ...(queue as unknown as Model<Progress>),
+  const narrowed: Model<OrderedQueueState> = {
+    ...(queue as unknown as Model<OrderedQueueState>),
     init: { items: [], next: 0, ahead: [] },
     step({ items, next, ahead }, operation) {
       const after = queue.step(items, operation);
       if (after === undefined || operation.f !== "enqueue") return after && { items: after, next, ahead };
-      const element = valueText(operation.input);
+      const element = toCanonicalJson(operation.input);
       const progress = advance(next, ahead, ranks.get(element));
       const firstMissing = due[progress.next]?.[1].latest ?? Infinity;
       return firstMissing < takes.get(element)!.earliest ? undefined : { items: after, ...progress };
@@ -111,7 +113,11 @@ function refuseWrongOrders(operations: readonly Operation[]): Model<unknown> {
   return narrowed;
 }
 
-function advance(next: number, ahead: readonly number[], rank: number | undefined): Omit<Progress, "items"> {
+function advance(
+  next: number,
+  ahead: readonly number[],
+  rank: number | undefined,
+): Omit<OrderedQueueState, "items"> {
   if (rank === undefined) return { next, ahead };
   const done = [...ahead, rank].sort((a, b) => a - b);
   let count = 0;
@@ -123,7 +129,7 @@ function advance(next: number, ahead: readonly number[], rank: number | undefine
  * The number of enqueues and known dequeues of an element, the earliest entry at which it can be dequeued, and the
  * latest by which it must be.
  */
-interface Take {
+interface DequeueWindow {
   enqueues: number;
   dequeues: number;
   earliest: number;
@@ -134,12 +140,12 @@ interface Take {
  * Computes the dequeue window of each element. An element with more enqueues than known dequeues may be taken by an
  * indeterminate dequeue, or never.
  */
-function findTakes(operations: readonly Operation[]): Map<string, Take> {
-  const takes = new Map<string, Take>();
+function findDequeueWindows(operations: readonly Operation[]): Map<string, DequeueWindow> {
+  const takes = new Map<string, DequeueWindow>();
   let earliestUnknown = Infinity;
   for (const operation of operations) {
     const { f, type, input, output, invokeEntry, completeEntry } = operation;
-    const element = valueText(f === "enqueue" ? input : output);
+    const element = toCanonicalJson(f === "enqueue" ? input : output);
     const take = takes.get(element) ?? { enqueues: 0, dequeues: 0, earliest: Infinity, latest: -1 };
     takes.set(element, take);
     if (f === "enqueue") {

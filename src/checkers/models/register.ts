@@ -1,6 +1,6 @@
-import { valueText, type Operation, type Value } from "../../history/index.ts";
-import type { Misfit, Model } from "../model.ts";
-import { describeText } from "../describe.ts";
+import { toCanonicalJson, type Operation, type Value } from "../../history/index.ts";
+import type { ModelMismatch, Model } from "../model.ts";
+import { abbreviateJson } from "../describe.ts";
 import { findMisplacedValue } from "./misplaced-value.ts";
 import { decideUniqueWrites } from "./unique-writes.ts";
 
@@ -28,15 +28,15 @@ function createRegister(name: string, about: string, hasCas: boolean, init = "nu
     about,
     noun: "the register",
     operations,
-    misfit,
+    misfit: findModelMismatch,
     init,
-    startingWith: (value) => createRegister(name, about, hasCas, valueText(value)),
+    startingWith: (value) => createRegister(name, about, hasCas, toCanonicalJson(value)),
     step,
     key: (state) => state,
-    describe: describeText,
+    describe: abbreviateJson,
     isObserver: (operation) => isRead(operation) || isMismatch(operation),
     narrow: (partition) => narrow(partition, init),
-    decide: (partition) => decideUniqueWrites(partition, init, { isRead, isWrite, textOf: valueText }),
+    decide: (partition) => decideUniqueWrites(partition, init, { isRead, isWrite, textOf: toCanonicalJson }),
     findUseful,
     overwrites: isWrite,
     texts: {
@@ -65,40 +65,40 @@ function isMismatch(operation: Operation): boolean {
  * no specific value.
  */
 function needs(operation: Operation): string | undefined {
-  if (isRead(operation)) return valueText(operation.output);
+  if (isRead(operation)) return toCanonicalJson(operation.output);
   return operation.f === "cas" && operation.type === "ok" ? expectedBy(operation) : undefined;
 }
 
 function leaves(operation: Operation): string | undefined {
-  if (isWrite(operation)) return valueText(operation.input);
-  return operation.f === "cas" && operation.type !== "fail" ? newBy(operation) : undefined;
+  if (isWrite(operation)) return toCanonicalJson(operation.input);
+  return operation.f === "cas" && operation.type !== "fail" ? newValueOf(operation) : undefined;
 }
 
 function expectedBy(cas: Operation): string {
-  return valueText((cas.input as readonly Value[])[0]!);
+  return toCanonicalJson((cas.input as readonly Value[])[0]!);
 }
 
-function newBy(cas: Operation): string {
-  return valueText((cas.input as readonly Value[])[1]!);
+function newValueOf(cas: Operation): string {
+  return toCanonicalJson((cas.input as readonly Value[])[1]!);
 }
 
-function misfit(operation: Operation): Misfit | undefined {
+function findModelMismatch(operation: Operation): ModelMismatch | undefined {
   return findMisplacedValue(operation, { isRead: isRead(operation), isWrite: isWrite(operation) });
 }
 
 function step(state: string, operation: Operation): string | undefined {
-  if (isRead(operation)) return state === valueText(operation.output) ? state : undefined;
-  if (isWrite(operation)) return valueText(operation.input);
+  if (isRead(operation)) return state === toCanonicalJson(operation.output) ? state : undefined;
+  if (isWrite(operation)) return toCanonicalJson(operation.input);
   const holds = state === expectedBy(operation);
   if (operation.type === "fail") return holds ? undefined : state;
-  return holds ? newBy(operation) : undefined;
+  return holds ? newValueOf(operation) : undefined;
 }
 
 /** Returns the observed values: those that a read returned or a cas expected. */
 function findObserved(operations: readonly Operation[]): Set<string> {
   const observed = new Set<string>();
   for (const operation of operations) {
-    if (isRead(operation)) observed.add(valueText(operation.output));
+    if (isRead(operation)) observed.add(toCanonicalJson(operation.output));
     else if (operation.f === "cas") observed.add(expectedBy(operation));
   }
   return observed;

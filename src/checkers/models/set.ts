@@ -1,9 +1,9 @@
 import { countLeading } from "../../base/index.ts";
-import { valueText, type Operation, type Value } from "../../history/index.ts";
-import { describeText, tellSome } from "../describe.ts";
-import type { Misfit, Model } from "../model.ts";
+import { toCanonicalJson, type Operation, type Value } from "../../history/index.ts";
+import { abbreviateJson, joinTruncated } from "../describe.ts";
+import type { ModelMismatch, Model } from "../model.ts";
 import { decideGrowOnlySet } from "./grow-only-set.ts";
-import { perOperation } from "./per-operation.ts";
+import { memoizeByOperation } from "./per-operation.ts";
 
 const READS = ["read", "get"];
 
@@ -13,11 +13,11 @@ export const set: Model<readonly string[]> = {
   about: "add an element to a set, read the whole set",
   noun: "the set",
   operations: [...READS, "add"],
-  misfit,
+  misfit: findMismatch,
   init: [],
   step,
   key: (state) => state.join(","),
-  describe: (state) => describeText(`{${state.join(",")}}`),
+  describe: (state) => abbreviateJson(`{${state.join(",")}}`),
   blame,
   isObserver: isSetRead,
   decide: (operations) => decideGrowOnlySet(operations, isSetRead),
@@ -32,12 +32,12 @@ function isSetRead(operation: Operation): boolean {
 }
 
 /** Returns the distinct elements that a read returned. */
-const seenBy = perOperation((read): ReadonlySet<string> => {
+const seenBy = memoizeByOperation((read): ReadonlySet<string> => {
   const values = read.output === null ? [] : (read.output as readonly Value[]);
-  return new Set(values.map(valueText));
+  return new Set(values.map(toCanonicalJson));
 });
 
-function misfit(operation: Operation): Misfit | undefined {
+function findMismatch(operation: Operation): ModelMismatch | undefined {
   if (
     !isSetRead(operation) ||
     operation.type !== "ok" ||
@@ -53,7 +53,7 @@ function misfit(operation: Operation): Misfit | undefined {
 }
 
 function step(state: readonly string[], operation: Operation): readonly string[] | undefined {
-  if (!isSetRead(operation)) return add(state, valueText(operation.input));
+  if (!isSetRead(operation)) return add(state, toCanonicalJson(operation.input));
   const seen = seenBy(operation);
   return seen.size === state.length && state.every((element) => seen.has(element)) ? state : undefined;
 }
@@ -69,13 +69,15 @@ function blame(read: Operation, operations: readonly Operation[]): string | unde
   const missing = new Set<string>();
   for (const { f, type, input, invokeEntry, completeEntry } of operations) {
     if (f !== "add" || type === "fail") continue;
-    const element = valueText(input);
+    const element = toCanonicalJson(input);
     if (invokeEntry < read.completeEntry) unexplained.delete(element);
     if (type === "ok" && completeEntry < read.invokeEntry && !seen.has(element)) missing.add(element);
   }
   if (missing.size > 0)
-    return `lacks ${tellSome([...missing], ", ")}, which ${missing.size === 1 ? "was" : "were"} added before it began`;
-  return unexplained.size > 0 ? `has ${tellSome([...unexplained], ", ")}, which nobody had added` : undefined;
+    return `lacks ${joinTruncated([...missing], ", ")}, which ${missing.size === 1 ? "was" : "were"} added before it began`;
+  return unexplained.size > 0
+    ? `has ${joinTruncated([...unexplained], ", ")}, which nobody had added`
+    : undefined;
 }
 
 function add(state: readonly string[], element: string): readonly string[] {
@@ -86,5 +88,5 @@ function add(state: readonly string[], element: string): readonly string[] {
 /** Drops an indeterminate add whose element no read returned, because no read could take effect after it. */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(operations.filter(isSetRead).flatMap((read) => [...seenBy(read)]));
-  return (info) => seen.has(valueText(info.input));
+  return (info) => seen.has(toCanonicalJson(info.input));
 }

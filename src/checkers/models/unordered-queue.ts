@@ -1,8 +1,8 @@
-import { valueText } from "../../history/index.ts";
-import { describeText } from "../describe.ts";
+import { toCanonicalJson } from "../../history/index.ts";
+import { abbreviateJson } from "../describe.ts";
 import type { Model } from "../model.ts";
 import { expandDrains } from "./drains.ts";
-import { elementOf, findUseful, isEmptyAnswer, misfit } from "./queue.ts";
+import { elementOf, findUseful, isEmptyDequeue, findQueueMismatch } from "./queue.ts";
 import { decideQueue } from "./queue-order.ts";
 
 /** A marker that records that an unknown element before it has been dequeued. */
@@ -18,17 +18,18 @@ export const unorderedQueue: Model<readonly string[]> = {
   about: "enqueue elements, dequeue them in any order, each at most once; drain the rest",
   noun: "the queue",
   operations: ["enqueue", "dequeue", "drain"],
-  misfit,
+  misfit: findQueueMismatch,
   init: [],
   step(state, operation) {
-    if (operation.f === "enqueue") return enqueue(state, valueText(operation.input));
-    if (isEmptyAnswer(operation)) return state.length === 0 ? state : undefined;
-    const next = operation.type === "info" ? [...state, TAKEN] : take(state, valueText(operation.output));
+    if (operation.f === "enqueue") return enqueue(state, toCanonicalJson(operation.input));
+    if (isEmptyDequeue(operation)) return state.length === 0 ? state : undefined;
+    const next =
+      operation.type === "info" ? [...state, TAKEN] : take(state, toCanonicalJson(operation.output));
     return next === undefined ? undefined : settle(next);
   },
   key: (state) => state.join(","),
-  describe: (state) => describeText(`{${state.filter((element) => element !== TAKEN).join(",")}}`),
-  isObserver: isEmptyAnswer,
+  describe: (state) => abbreviateJson(`{${state.filter((element) => element !== TAKEN).join(",")}}`),
+  isObserver: isEmptyDequeue,
   findUseful,
   expand: expandDrains,
   elementOf,

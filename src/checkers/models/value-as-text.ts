@@ -1,4 +1,4 @@
-import { valueText, type Value } from "../../history/index.ts";
+import { toCanonicalJson, type Value } from "../../history/index.ts";
 
 const BEGIN = "\0";
 const END = "\0.";
@@ -9,15 +9,15 @@ const END = "\0.";
  * of a + b is the concatenation of their encodings. Appending to a non-string value produces an encoding that no read
  * can return.
  */
-export function textOfValue(value: Value): string {
+export function encodeAppendable(value: Value): string {
   if (value === null) return "";
   if (typeof value === "string")
     return value.includes(BEGIN) ? value.replaceAll(BEGIN, BEGIN + BEGIN) : value;
-  return BEGIN + valueText(value) + END;
+  return BEGIN + toCanonicalJson(value) + END;
 }
 
-/** Formats a string produced by `textOfValue` for display. */
-export function describeTextOfValue(text: string): string {
+/** Formats a string produced by `encodeAppendable` for display. */
+export function formatAppendable(text: string): string {
   const isMarked = text.startsWith(BEGIN) && !text.startsWith(BEGIN + BEGIN);
   const end = isMarked ? text.indexOf(END) : 0;
   const json = text.slice(1, end);

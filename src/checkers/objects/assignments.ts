@@ -1,12 +1,12 @@
 import { countLeading } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
-import { MOST_WAYS } from "./decompose.ts";
+import { MAX_DECOMPOSITIONS } from "./decompose.ts";
 import { NOTHING, type ObservedHistory } from "./observed-history.ts";
-import { toObserved, type Readings } from "./readings.ts";
+import { toObserved, type ReadCandidates } from "./readings.ts";
 import type { FindViolation, Violation } from "./violation.ts";
 
 /** The result of searching for an assignment of reads to writes. */
-export type Tried =
+export type AssignmentResult =
   | { readonly verdict: "valid"; readonly isCertain: boolean }
   /** These operations are a violation under every assignment of the ambiguous reads. */
   | { readonly verdict: "invalid"; readonly history: ObservedHistory; readonly violation: Violation }
@@ -19,31 +19,38 @@ export type Tried =
  * is valid if and only if some assignment of ambiguous reads to writes is valid. A partial assignment with a violation
  * is not extended, because ignoring a read never makes a valid history invalid.
  */
-export function tryAssignments(readings: Readings, find: FindViolation, budget: Budget): Tried {
-  const certain = explore(readings, new Map());
+export function tryAssignments(
+  readings: ReadCandidates,
+  find: FindViolation,
+  budget: Budget,
+): AssignmentResult {
+  const certain = applyAssignment(readings, new Map());
   const violation = find(certain.history, budget);
   if (violation !== undefined) return { verdict: "invalid", history: certain.history, violation };
   if (budget.exceeded !== undefined) return { verdict: "unknown" };
   if (certain.uncertain === undefined) return { verdict: "valid", isCertain: true };
-  for (const moment of ["completeEntry", "invokeEntry"] as const) {
-    const likely = toObserved(readings, (read) => findLikeliest(readings, read, moment));
+  for (const entryField of ["completeEntry", "invokeEntry"] as const) {
+    const likely = toObserved(readings, (read) => findLikeliest(readings, read, entryField));
     if (find(likely, budget) === undefined && budget.exceeded === undefined)
       return { verdict: "valid", isCertain: false };
   }
-  return budget.within(SEARCH_STEPS, (aside) => search(readings, find, aside));
+  return budget.within(SEARCH_STEPS, (childBudget) => search(readings, find, childBudget));
 }
 
 /** The step limit for the assignment search, which is roughly one second per level. */
 const SEARCH_STEPS = 3_000_000;
 
-interface Explored {
+interface PartialAssignment {
   readonly history: ObservedHistory;
   /** The earliest unassigned read, if any. */
   readonly uncertain: number | undefined;
 }
 
 /** Builds the history for a partial assignment. Unassigned ambiguous reads are treated as observing nothing. */
-export function explore(readings: Readings, chosen: ReadonlyMap<number, number>): Explored {
+export function applyAssignment(
+  readings: ReadCandidates,
+  chosen: ReadonlyMap<number, number>,
+): PartialAssignment {
   const { operations } = readings.layout;
   let uncertain: number | undefined;
   const history = toObserved(readings, (operation) => {
@@ -61,12 +68,12 @@ function isEarlier(a: { readonly invokeEntry: number }, b: { readonly invokeEntr
 }
 
 /** Runs a backtracking search that assigns reads in invocation order, trying the most likely write first. */
-function search(readings: Readings, find: FindViolation, budget: Budget): Tried {
+function search(readings: ReadCandidates, find: FindViolation, budget: Budget): AssignmentResult {
   const chosen = new Map<number, number>();
   const stack: { read: number; left: number[] }[] = [];
   let ways = 0;
-  const first = explore(readings, chosen).uncertain!;
-  stack.push({ read: first, left: likeliestLast(readings, first) });
+  const first = applyAssignment(readings, chosen).uncertain!;
+  stack.push({ read: first, left: sortByLikelihood(readings, first) });
   for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
     const version = top.left.pop();
     chosen.delete(top.read);
@@ -76,25 +83,29 @@ function search(readings: Readings, find: FindViolation, budget: Budget): Tried 
     }
     chosen.set(top.read, version);
     ways++;
-    const { history, uncertain } = explore(readings, chosen);
+    const { history, uncertain } = applyAssignment(readings, chosen);
     const isViolated = find(history, budget) !== undefined;
     if (!budget.spend(history.reads.length)) return { verdict: "unknown" };
     if (isViolated) continue;
     if (uncertain === undefined) return { verdict: "valid", isCertain: false };
-    stack.push({ read: uncertain, left: likeliestLast(readings, uncertain) });
+    stack.push({ read: uncertain, left: sortByLikelihood(readings, uncertain) });
   }
   return { verdict: "exhausted", ways };
 }
 
 /**
- * Returns the last element of `likeliestLast`. Long candidate lists are in invocation order, so it uses binary search
+ * Returns the last element of `sortByLikelihood`. Long candidate lists are in invocation order, so it uses binary search
  * for those.
  */
-function findLikeliest(readings: Readings, read: number, moment: "completeEntry" | "invokeEntry"): number {
+function findLikeliest(
+  readings: ReadCandidates,
+  read: number,
+  entryField: "completeEntry" | "invokeEntry",
+): number {
   const { layout, versions, candidates } = readings;
   const all = candidates[read]!;
-  if (all.length <= MOST_WAYS) return likeliestLast(readings, read, moment).at(-1)!;
-  const returned = layout.operations[read]![moment];
+  if (all.length <= MAX_DECOMPOSITIONS) return sortByLikelihood(readings, read, entryField).at(-1)!;
+  const returned = layout.operations[read]![entryField];
   const begun = countLeading(all.length, (at) => {
     const write = versions.lastOf(all[at]!);
     return write < 0 || layout.operations[write]!.invokeEntry < returned;
@@ -106,12 +117,12 @@ function findLikeliest(readings: Readings, read: number, moment: "completeEntry"
  * Sorts a read's candidate versions from least to most likely. The most likely is the last write invoked before the
  * read completed or, optionally, before the read was invoked.
  */
-function likeliestLast(
-  { layout, versions, candidates }: Readings,
+function sortByLikelihood(
+  { layout, versions, candidates }: ReadCandidates,
   read: number,
-  moment: "completeEntry" | "invokeEntry" = "completeEntry",
+  entryField: "completeEntry" | "invokeEntry" = "completeEntry",
 ): number[] {
-  const returned = layout.operations[read]![moment];
+  const returned = layout.operations[read]![entryField];
   const begun = (version: number): number => {
     const write = versions.lastOf(version);
     const entry = write < 0 ? -1 : layout.operations[write]!.invokeEntry;

@@ -2,15 +2,15 @@ import { countLeading } from "../../base/index.ts";
 import type { Versions } from "./versions.ts";
 
 /** The writes to one key, indexed by the string that they write. */
-export interface Texts {
+export interface WritesByText {
   readonly bases: ReadonlyMap<string, readonly number[]>;
   readonly appends: ReadonlyMap<string, readonly number[]>;
   readonly initial: string;
 }
 
 /** Search limits: the number of decompositions of a string, and the steps per search. */
-export const MOST_WAYS = 16;
-const MOST_STEPS = 20_000;
+export const MAX_DECOMPOSITIONS = 16;
+const MAX_STEPS = 20_000;
 
 /**
  * Decomposes the strings read from one key into a base (the initial string or a put) and a sequence of appends. A
@@ -18,7 +18,7 @@ const MOST_STEPS = 20_000;
  */
 export class Decomposer {
   readonly #versions: Versions;
-  readonly #texts: Texts;
+  readonly #texts: WritesByText;
   readonly #key: number;
   readonly #known = new Map<string, readonly number[] | undefined>();
   /** The distinct lengths of the appended strings, used to look up candidate substrings. */
@@ -32,7 +32,7 @@ export class Decomposer {
   readonly #ends: number[] = [];
   readonly #reached: number[] = [];
 
-  constructor(versions: Versions, key: number, texts: Texts) {
+  constructor(versions: Versions, key: number, texts: WritesByText) {
     this.#versions = versions;
     this.#texts = texts;
     this.#key = key;
@@ -53,7 +53,7 @@ export class Decomposer {
 
   #find(text: string): readonly number[] | undefined {
     if (this.#texts.appends.size === 0) return this.#whole(text);
-    return this.#isPrefixFree ? this.#readOn(text) : this.#readAll(text);
+    return this.#isPrefixFree ? this.#decomposeGreedily(text) : this.#decomposeExhaustively(text);
   }
 
   #whole(text: string): readonly number[] {
@@ -86,7 +86,7 @@ export class Decomposer {
    * Decomposes a string greedily, resuming from its longest common prefix with the previous string. Requires
    * prefix-free writes.
    */
-  #readOn(text: string): readonly number[] {
+  #decomposeGreedily(text: string): readonly number[] {
     const ends = this.#ends;
     const common = countLeading(ends.length, (index) => text.startsWith(this.#last.slice(0, ends[index])));
     // An empty common prefix does not identify the base.
@@ -101,7 +101,7 @@ export class Decomposer {
     while (ends.at(-1)! < text.length) {
       const version = this.#reached.at(-1)!;
       const step = this.#steps(text, ends.at(-1)!)[0];
-      if (step === undefined || this.#versions.holds(version, step[0])) return [];
+      if (step === undefined || this.#versions.contains(version, step[0])) return [];
       this.#reach(this.#versions.append(version, step[0]), ends.at(-1)! + step[1]);
     }
     return [this.#reached.at(-1)!];
@@ -113,22 +113,23 @@ export class Decomposer {
   }
 
   /** Returns every decomposition that uses no write twice. */
-  #readAll(text: string): readonly number[] | undefined {
+  #decomposeExhaustively(text: string): readonly number[] | undefined {
     const found: number[] = [];
     let steps = 0;
     const visit = (version: number, at: number): void => {
-      if (++steps > MOST_STEPS || found.length >= MOST_WAYS) return;
+      if (++steps > MAX_STEPS || found.length >= MAX_DECOMPOSITIONS) return;
       if (at === text.length) found.push(version);
       for (const [write, length] of this.#steps(text, at)) {
-        if (!this.#versions.holds(version, write)) visit(this.#versions.append(version, write), at + length);
+        if (!this.#versions.contains(version, write))
+          visit(this.#versions.append(version, write), at + length);
       }
     };
     for (const [version, length] of this.#starts(text)) visit(version, length);
-    return steps > MOST_STEPS || found.length >= MOST_WAYS ? undefined : found;
+    return steps > MAX_STEPS || found.length >= MAX_DECOMPOSITIONS ? undefined : found;
   }
 }
 
-function isPrefixFree({ bases, appends, initial }: Texts): boolean {
+function isPrefixFree({ bases, appends, initial }: WritesByText): boolean {
   const all = [...bases, ...appends];
   if (all.some(([text, writes]) => writes.length > 1 || text === initial)) return false;
   const sorted = all.map(([text]) => text).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));

@@ -1,5 +1,5 @@
 import type { Budget } from "../budget.ts";
-import { tellSome } from "../describe.ts";
+import { joinTruncated } from "../describe.ts";
 import type { Graph, Step } from "./graph.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 import type { Arrow, Violation } from "./violation.ts";
@@ -8,7 +8,7 @@ import type { Arrow, Violation } from "./violation.ts";
  * An inferred edge: `from` precedes `to` because of the value that `read` observed and because `since[0]` precedes
  * `since[1]`.
  */
-export interface Conclusion {
+export interface InferredEdge {
   readonly from: number;
   readonly to: number;
   readonly read: number;
@@ -23,42 +23,42 @@ export class Explanation {
   readonly #history: ObservedHistory;
   readonly #graph: Graph;
   /** The inferred edges, indexed by label. Each depends only on earlier ones. */
-  readonly #concluded: readonly Conclusion[];
+  readonly #concluded: readonly InferredEdge[];
 
-  constructor(history: ObservedHistory, graph: Graph, concluded: readonly Conclusion[]) {
+  constructor(history: ObservedHistory, graph: Graph, concluded: readonly InferredEdge[]) {
     this.#history = history;
     this.#graph = graph;
     this.#concluded = concluded;
   }
 
   /** Explains a write that precedes a read of the initial value. */
-  ofInitial(write: number, reader: number, pattern: string): Violation {
-    const way = this.#graph.findWay(write, reader)!;
+  explainInitialRead(write: number, reader: number, pattern: string): Violation {
+    const path = this.#graph.findPath(write, reader)!;
     return {
       pattern,
-      operations: this.#involved(way),
-      arrows: this.#arrows(way),
+      operations: this.#involved(path),
+      arrows: this.#arrows(path),
       explain: (name) =>
-        `${name(reader)} misses ${name(write)}, which must come before it: what it shows goes on from the initial value without it.${this.#reasons(way, name)}`,
+        `${name(reader)} misses ${name(write)}, which must come before it: what it shows goes on from the initial value without it.${this.#reasons(path, name)}`,
     };
   }
 
   /** Explains the shortest cycle through any of the given operations. */
-  ofCycle(cyclic: readonly number[], pattern: string, budget: Budget): Violation {
-    const way = this.#graph.findShortestCycle(cyclic, budget);
+  explainCycle(cyclic: readonly number[], pattern: string, budget: Budget): Violation {
+    const path = this.#graph.findShortestCycle(cyclic, budget);
     return {
       pattern,
-      operations: this.#involved(way),
-      arrows: this.#arrows(way),
+      operations: this.#involved(path),
+      arrows: this.#arrows(path),
       explain: (name) => {
-        const circle = way.map(({ from }) => from).filter((from) => this.#isOperation(from));
-        return `No order explains what was read: it would have to go in a circle, ${tellSome(circle.map(name), ", then ")}, and back to the first.${this.#reasons(way, name)}`;
+        const cycle = path.map(({ from }) => from).filter((from) => this.#isOperation(from));
+        return `No order explains what was read: it would have to go in a circle, ${joinTruncated(cycle.map(name), ", then ")}, and back to the first.${this.#reasons(path, name)}`;
       },
     };
   }
 
   /** Returns the operations on a path, plus those that justify each of its inferred edges. */
-  #involved(way: readonly Step[]): number[] {
+  #involved(path: readonly Step[]): number[] {
     const operations = new Set<number>();
     const shown = new Set<number>();
     const visit = (steps: readonly Step[]): void => {
@@ -69,10 +69,10 @@ export class Explanation {
         const { read, since } = this.#concluded[label]!;
         operations.add(read);
         if (since[0] === since[1]) continue;
-        visit(this.#graph.findWay(since[0], since[1], (other) => other < label) ?? []);
+        visit(this.#graph.findPath(since[0], since[1], (other) => other < label) ?? []);
       }
     };
-    visit(way);
+    visit(path);
     return Array.from(operations);
   }
 
@@ -81,19 +81,19 @@ export class Explanation {
     return node < this.#history.reads.length;
   }
 
-  #arrows(way: readonly Step[]): Arrow[] {
-    return this.#conclusionsOf(way).map(({ from, to }) => ({ from, to, kind: "write order" }));
+  #arrows(path: readonly Step[]): Arrow[] {
+    return this.#conclusionsOf(path).map(({ from, to }) => ({ from, to, kind: "write order" }));
   }
 
-  #reasons(way: readonly Step[], name: (operation: number) => string): string {
-    const reasons = this.#conclusionsOf(way).map(
+  #reasons(path: readonly Step[], name: (operation: number) => string): string {
+    const reasons = this.#conclusionsOf(path).map(
       ({ from, to, read }) =>
         `the result of ${name(read)} puts ${from === read ? "it" : name(from)} before ${name(to)}`,
     );
-    return reasons.length === 0 ? "" : ` This is because ${tellSome(reasons, "; ")}.`;
+    return reasons.length === 0 ? "" : ` This is because ${joinTruncated(reasons, "; ")}.`;
   }
 
-  #conclusionsOf(way: readonly Step[]): Conclusion[] {
-    return way.flatMap(({ label }) => (label >= 0 ? [this.#concluded[label]!] : []));
+  #conclusionsOf(path: readonly Step[]): InferredEdge[] {
+    return path.flatMap(({ label }) => (label >= 0 ? [this.#concluded[label]!] : []));
   }
 }

@@ -22,10 +22,10 @@ export class Graph {
   /** The outgoing edges of each node. Nodes without edges share one empty list. */
   readonly #edges: Edge[][];
 
-  constructor(history: ObservedHistory, more = 0) {
+  constructor(history: ObservedHistory, extraNodes = 0) {
     this.#history = history;
     const none: Edge[] = [];
-    this.#edges = Array.from({ length: history.reads.length + more }, () => none);
+    this.#edges = Array.from({ length: history.reads.length + extraNodes }, () => none);
   }
 
   add(from: number, to: number, label: number): void {
@@ -48,28 +48,36 @@ export class Graph {
    * `order`.
    */
   sort(): { readonly order: readonly number[]; readonly cyclic: readonly number[] } {
-    const waits = new Int32Array(this.#edges.length);
+    const inDegrees = new Int32Array(this.#edges.length);
     const each = (operation: number, visit: (to: number) => void): void => {
       for (const { to } of this.#edges[operation]!) visit(to);
       const next = this.nextOf(operation);
       if (next >= 0) visit(next);
     };
-    for (let operation = 0; operation < waits.length; operation++) each(operation, (to) => waits[to]!++);
-    const order = Array.from(waits.keys()).filter((operation) => waits[operation] === 0);
+    for (let operation = 0; operation < inDegrees.length; operation++)
+      each(operation, (to) => inDegrees[to]!++);
+    const order = Array.from(inDegrees.keys()).filter((operation) => inDegrees[operation] === 0);
     for (let at = 0; at < order.length; at++) {
       each(order[at]!, (to) => {
-        if (--waits[to]! === 0) order.push(to);
+        if (--inDegrees[to]! === 0) order.push(to);
       });
     }
-    const isLeft = order.length < waits.length;
-    return { order, cyclic: isLeft ? Array.from(waits.keys()).filter((node) => waits[node]! > 0) : [] };
+    const isLeft = order.length < inDegrees.length;
+    return {
+      order,
+      cyclic: isLeft ? Array.from(inDegrees.keys()).filter((node) => inDegrees[node]! > 0) : [],
+    };
   }
 
   /**
    * Returns the path from `from` to `target` with the fewest edges, not counting process order, or undefined if there
    * is none. `allows` filters edges by label. If the two nodes are the same, the result is a cycle.
    */
-  findWay(from: number, target: number, allows: (label: number) => boolean = () => true): Step[] | undefined {
+  findPath(
+    from: number,
+    target: number,
+    allows: (label: number) => boolean = () => true,
+  ): Step[] | undefined {
     const cameFrom = new Map<number, Step>();
     let layer = [from];
     while (layer.length > 0) {
@@ -83,9 +91,10 @@ export class Graph {
           return to === target;
         };
         const follower = this.nextOf(operation);
-        if (follower >= 0 && visit(follower, PROCESS_ORDER, layer)) return collectWay(from, target, cameFrom);
+        if (follower >= 0 && visit(follower, PROCESS_ORDER, layer))
+          return collectPath(from, target, cameFrom);
         for (const { to, label } of this.#edges[operation]!) {
-          if (allows(label) && visit(to, label, next)) return collectWay(from, target, cameFrom);
+          if (allows(label) && visit(to, label, next)) return collectPath(from, target, cameFrom);
         }
       }
       layer = next;
@@ -98,7 +107,7 @@ export class Graph {
     let shortest: Step[] | undefined;
     for (const operation of operations) {
       if (shortest !== undefined && !budget.spend(operations.length)) break;
-      const cycle = this.findWay(operation, operation);
+      const cycle = this.findPath(operation, operation);
       if (cycle !== undefined && (shortest === undefined || cycle.length < shortest.length)) shortest = cycle;
     }
     return shortest!;
@@ -111,7 +120,7 @@ export interface Step {
   readonly label: number;
 }
 
-function collectWay(from: number, target: number, cameFrom: ReadonlyMap<number, Step>): Step[] {
+function collectPath(from: number, target: number, cameFrom: ReadonlyMap<number, Step>): Step[] {
   const steps: Step[] = [];
   let at = target;
   do {

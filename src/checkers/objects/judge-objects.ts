@@ -1,29 +1,35 @@
 import { callerName, type Operation } from "../../history/index.ts";
 import { Budget } from "../budget.ts";
 import { OBJECT_LEVELS, weakerThan } from "../consistency-levels.ts";
-import { countOperations, describeOperation } from "../describe.ts";
+import { formatOperationCount, describeOperation } from "../describe.ts";
 import { describeExceeded, type LevelOptions, type LevelResult } from "../level-result.ts";
 import { isLinearizable } from "../linearizability/linearizable.ts";
 import type { AnyModel } from "../model.ts";
-import { explore, tryAssignments } from "./assignments.ts";
+import { applyAssignment, tryAssignments } from "./assignments.ts";
 import { findConvergenceViolation } from "./causal/causal-convergence.ts";
 import { isCausal } from "./causal/causality-search.ts";
 import { findMemoryViolation } from "./causal/causal-memory.ts";
 import { findCausalViolation } from "./causal/causal.ts";
-import { judgeLinearizable } from "./linearizable-level.ts";
+import { checkLinearizableLevel } from "./linearizable-level.ts";
 import { findMonotonicReadsViolation } from "./sessions/monotonic-reads.ts";
 import { findMonotonicWritesViolation } from "./sessions/monotonic-writes.ts";
 import { toModelMachine } from "./model-machine.ts";
 import type { ObservedHistory } from "./observed-history.ts";
-import { judgeByContent, judgeCausality, judgeOwnViews } from "./judge-unread.ts";
+import { checkByContent, checkCausalBySearch, checkPramBySearch } from "./judge-unread.ts";
 import { findPramViolation } from "./pram.ts";
 import { findReadYourWritesViolation } from "./sessions/read-your-writes.ts";
-import { describeSiblings, findReadings, hasSiblings, type Readings, type Unreadable } from "./readings.ts";
-import { findOrder, findSequentialViolation, SEARCH_STEPS } from "./sequential.ts";
+import {
+  describeSiblings,
+  findReadCandidates,
+  hasSiblings,
+  type ReadCandidates,
+  type UnknownReadsFrom,
+} from "./readings.ts";
+import { findTotalOrderViolation, findSequentialViolation, SEARCH_STEPS } from "./sequential.ts";
 import { SequentialSearch } from "./sequential-search.ts";
-import { plainRelations, shrinkOperations } from "./shrink-operations.ts";
+import { orderRelations, shrinkOperations } from "./shrink-operations.ts";
 import { shrink, toWitness } from "./shrink.ts";
-import { SetJudge } from "../sets/judge-sets.ts";
+import { SetChecker } from "../sets/judge-sets.ts";
 import type { FindViolation, Violation } from "./violation.ts";
 import { findWritesFollowReadsViolation } from "./sessions/writes-follow-reads.ts";
 
@@ -43,7 +49,7 @@ const finders: Readonly<Record<string, FindViolation>> = {
 };
 
 /** Checks a history of single-object operations against the named levels, which must be ordered strongest first. */
-export function judgeObjects(
+export function checkObjectLevels(
   operations: readonly Operation[],
   model: AnyModel,
   names: readonly string[],
@@ -54,73 +60,73 @@ export function judgeObjects(
     const why = describeSiblings(siblings);
     return Object.fromEntries(names.map((name) => [name, { verdict: "unknown", why }]));
   }
-  const judge = new ObjectJudge(operations, model, options);
-  for (const name of names) judge.judge(name);
-  return Object.fromEntries(names.map((name) => [name, judge.followInvalid(name)]));
+  const check = new ObjectChecker(operations, model, options);
+  for (const name of names) check.check(name);
+  return Object.fromEntries(names.map((name) => [name, check.checkOrInferInvalid(name)]));
 }
 
-const REFUSED_WHY =
+const FAILED_CAS_EXPLANATION =
   "All that was read and written can be put in orders that keep the order of each process, but in none of them was every cas that was refused rightly refused.";
 
 /** For histories with at least this many operations, the cheap levels are checked before stronger ones. */
-const LONG = 50_000;
-const QUICK = ["monotonic-reads", "read-your-writes", "monotonic-writes", "writes-follow-reads"];
-const STRONGEST = ["linearizable", "sequential"];
+const LONG_HISTORY_OPERATIONS = 50_000;
+const CHEAP_LEVELS = ["monotonic-reads", "read-your-writes", "monotonic-writes", "writes-follow-reads"];
+const STRONGEST_LEVELS = ["linearizable", "sequential"];
 /** The steps per operation spent on testing whether a stronger level holds. */
-const QUICK_STEPS = 16;
+const PROBE_STEPS_PER_OPERATION = 16;
 /** The step limit for the sequential consistency search that ignores ambiguous reads. */
-const FORGETFUL_STEPS = 200_000;
+const MAX_RELAXED_SEARCH_STEPS = 200_000;
 /** Limits for shrinking a witness. `why` lists the witness's operations only if there are at most `MOST_NAMED`. */
-const SHRINK_TRIES = 500;
+const MAX_SHRINK_ATTEMPTS = 500;
 const SHRINK_STEPS = 20_000;
-const MOST_NAMED = 8;
+const MAX_LISTED_OPERATIONS = 8;
 
-class ObjectJudge {
+class ObjectChecker {
   readonly #operations: readonly Operation[];
   readonly #model: AnyModel;
   readonly #options: LevelOptions;
-  readonly #isPart: boolean;
+  readonly #verdictOnly: boolean;
   readonly #known = new Map<string, LevelResult>();
-  #sets: SetJudge | undefined;
-  #found: { readonly readings: Readings | Unreadable; readonly isCertain: boolean } | undefined;
+  #sets: SetChecker | undefined;
+  #found: { readonly readings: ReadCandidates | UnknownReadsFrom; readonly isCertain: boolean } | undefined;
 
   /**
-   * @param isPart - Whether the operations are a subset being tested during shrinking, so that only the verdict is
+   * @param verdictOnly - Whether the operations are a subset being tested during shrinking, so that only the verdict is
    *   needed.
    */
-  constructor(operations: readonly Operation[], model: AnyModel, options: LevelOptions, isPart = false) {
-    this.#isPart = isPart;
+  constructor(operations: readonly Operation[], model: AnyModel, options: LevelOptions, verdictOnly = false) {
+    this.#verdictOnly = verdictOnly;
     this.#operations = model.expand?.(operations) ?? operations;
     this.#model = model.learn?.(operations) ?? model;
     this.#options = options;
   }
 
   /** Returns the candidate writes for each read and whether they are unambiguous. Computed on first use. */
-  #readings(): { readonly readings: Readings | Unreadable; readonly isCertain: boolean } {
+  #readings(): { readonly readings: ReadCandidates | UnknownReadsFrom; readonly isCertain: boolean } {
     if (this.#found === undefined) {
-      const readings = findReadings(this.#operations, this.#model);
-      const isCertain = !("why" in readings) && explore(readings, new Map()).uncertain === undefined;
+      const readings = findReadCandidates(this.#operations, this.#model);
+      const isCertain = !("why" in readings) && applyAssignment(readings, new Map()).uncertain === undefined;
       this.#found = { readings, isCertain };
     }
     return this.#found;
   }
 
-  judge(name: string): LevelResult {
+  check(name: string): LevelResult {
     const known = this.#known.get(name);
     if (known !== undefined) return known;
-    const result = this.#followValid(name) ?? this.#followQuick(name) ?? this.#judgeItself(name);
+    const result = this.#inferValid(name) ?? this.#inferFromCheapLevels(name) ?? this.#checkDirectly(name);
     this.#known.set(name, result);
     return result;
   }
 
   /** Checks a level, replacing an `unknown` verdict with `invalid` if a weaker level is known to be violated. */
-  followInvalid(name: string): LevelResult {
-    const result = this.judge(name);
+  checkOrInferInvalid(name: string): LevelResult {
+    const result = this.check(name);
     if (result.verdict !== "unknown") return result;
     for (const weaker of weakerThan(OBJECT_LEVELS, name)) {
       const other = this.#known.get(weaker);
       if (other?.verdict !== "invalid") continue;
-      return this.#follow(weaker, other);
+      return this.#inferInvalid(weaker, other);
     }
     return result;
   }
@@ -129,21 +135,23 @@ class ObjectJudge {
    * For long histories, checks the cheap weak levels first. A violation of any of them implies a violation of this
    * level.
    */
-  #followQuick(name: string): LevelResult | undefined {
-    if (name === "linearizable" || this.#operations.length < LONG) return undefined;
+  #inferFromCheapLevels(name: string): LevelResult | undefined {
+    if (name === "linearizable" || this.#operations.length < LONG_HISTORY_OPERATIONS) return undefined;
     const isCertain = this.#model.isSetRead !== undefined || this.#readings().isCertain;
-    const weaker = isCertain ? weakerThan(OBJECT_LEVELS, name).filter((one) => QUICK.includes(one)) : [];
-    const violated = weaker.find((one) => this.judge(one).verdict === "invalid");
-    return violated === undefined ? undefined : this.#follow(violated, this.#known.get(violated)!);
+    const weaker = isCertain
+      ? weakerThan(OBJECT_LEVELS, name).filter((one) => CHEAP_LEVELS.includes(one))
+      : [];
+    const violated = weaker.find((one) => this.check(one).verdict === "invalid");
+    return violated === undefined ? undefined : this.#inferInvalid(violated, this.#known.get(violated)!);
   }
 
-  #follow(weaker: string, result: LevelResult): LevelResult {
+  #inferInvalid(weaker: string, result: LevelResult): LevelResult {
     const why = `It follows from ${weaker}, which is weaker and does not hold. ${result.why}`;
     return { ...result, why, follows: weaker };
   }
 
   /** Returns a `valid` result if a stronger level is known to hold. */
-  #followValid(name: string): LevelResult | undefined {
+  #inferValid(name: string): LevelResult | undefined {
     for (const [stronger, { verdict, why }] of this.#known) {
       if (verdict !== "valid" || !weakerThan(OBJECT_LEVELS, stronger).includes(name)) continue;
       return {
@@ -155,50 +163,52 @@ class ObjectJudge {
     return undefined;
   }
 
-  #judgeItself(name: string): LevelResult {
-    if (name === "linearizable") return judgeLinearizable(this.#operations, this.#model, this.#options);
+  #checkDirectly(name: string): LevelResult {
+    if (name === "linearizable") return checkLinearizableLevel(this.#operations, this.#model, this.#options);
     const { isSetRead } = this.#model;
     if (isSetRead !== undefined) {
       const nameOf = (operation: Operation): string => this.#nameOf(operation);
-      this.#sets ??= new SetJudge(this.#operations, isSetRead, this.#options, nameOf);
-      return this.#sets.judge(name);
+      this.#sets ??= new SetChecker(this.#operations, isSetRead, this.#options, nameOf);
+      return this.#sets.checkLevel(name);
     }
     const { readings, isCertain } = this.#readings();
     // With ambiguous reads, finding a total order is faster than proving that none exists.
-    for (const other of isCertain ? [] : STRONGEST) {
+    for (const other of isCertain ? [] : STRONGEST_LEVELS) {
       if (other === name) break;
-      this.judge(other);
-      const followed = this.#followValid(name);
-      if (followed !== undefined) return followed;
+      this.check(other);
+      const inferred = this.#inferValid(name);
+      if (inferred !== undefined) return inferred;
     }
-    if (name === "sequential") return this.#judgeSequential();
+    if (name === "sequential") return this.#checkSequential();
     const find = finders[name]!;
-    if ("why" in readings) return this.#judgeUnread(name, readings.why);
-    return this.#judgeOn(readings, name, find);
+    if ("why" in readings) return this.#checkWithoutReadsFrom(name, readings.why);
+    return this.#checkWithReadsFrom(readings, name, find);
   }
 
   /**
    * Checks a level when the results do not reveal the reads-from relation. PRAM and the causal levels are decided by
    * search, and they imply the session guarantees.
    */
-  #judgeUnread(name: string, why: string): LevelResult {
+  #checkWithoutReadsFrom(name: string, why: string): LevelResult {
     const isSearched = name === "pram" || isCausal(name);
     for (const stronger of isSearched ? [] : ["pram", "causal"]) {
-      this.judge(stronger);
-      const followed = this.#followValid(name);
-      if (followed !== undefined) return followed;
+      this.check(stronger);
+      const inferred = this.#inferValid(name);
+      if (inferred !== undefined) return inferred;
     }
     if (name === "causal-memory") {
-      const pram = this.judge("pram");
-      if (pram.verdict === "invalid") return this.#follow("pram", pram);
+      const pram = this.check("pram");
+      if (pram.verdict === "invalid") return this.#inferInvalid("pram", pram);
     }
     const { callerOf = callerName } = this.#options;
     const found =
       name === "pram"
-        ? (judgeOwnViews(this.#operations, this.#model, this.#options, callerOf) ??
-          judgeByContent(this.#operations, this.#model, name, this.#options))
-        : (judgeByContent(this.#operations, this.#model, name, this.#options) ??
-          (isCausal(name) ? judgeCausality(this.#operations, this.#model, name, this.#options) : undefined));
+        ? (checkPramBySearch(this.#operations, this.#model, this.#options, callerOf) ??
+          checkByContent(this.#operations, this.#model, name, this.#options))
+        : (checkByContent(this.#operations, this.#model, name, this.#options) ??
+          (isCausal(name)
+            ? checkCausalBySearch(this.#operations, this.#model, name, this.#options)
+            : undefined));
     if (found === undefined) return { verdict: "unknown", why };
     const { stranger, pattern, ...result } = found;
     if (result.verdict === "valid") return result;
@@ -209,29 +219,31 @@ class ObjectJudge {
     };
   }
 
-  #judgeSequential(): LevelResult {
+  #checkSequential(): LevelResult {
     const budget = new Budget(this.#options);
     // A linearization also respects process order, and it is much faster to find.
-    const quick = budget.aside(QUICK_STEPS * this.#operations.length);
-    const mayKeepTime = !this.#isPart && this.#known.get("linearizable")?.verdict !== "invalid";
-    if (mayKeepTime && isLinearizable(this.#operations, this.#model, quick))
+    const quick = budget.child(PROBE_STEPS_PER_OPERATION * this.#operations.length);
+    const mayBeLinearizable = !this.#verdictOnly && this.#known.get("linearizable")?.verdict !== "invalid";
+    if (mayBeLinearizable && isLinearizable(this.#operations, this.#model, quick))
       return { verdict: "valid", why: this.#orderFound() };
     const { readings, isCertain } = this.#readings();
     if (!("why" in readings)) {
       const { refused, candidates } = readings;
-      const { history } = explore(readings, new Map());
-      const first = isCertain ? budget : budget.aside(FORGETFUL_STEPS);
+      const { history } = applyAssignment(readings, new Map());
+      const first = isCertain ? budget : budget.child(MAX_RELAXED_SEARCH_STEPS);
       const violation = findSequentialViolation(history, first);
       if (violation !== undefined) return this.#explain(history, violation, findSequentialViolation, budget);
       if (isCertain && budget.exceeded === undefined) {
-        const isBad = refused.length > 0 && findOrder(history, { refused, candidates }, budget) !== undefined;
-        if (isBad) return this.#withWitness(REFUSED_WHY, "sequential");
+        const isBad =
+          refused.length > 0 &&
+          findTotalOrderViolation(history, { refused, candidates }, budget) !== undefined;
+        if (isBad) return this.#withWitness(FAILED_CAS_EXPLANATION, "sequential");
         if (budget.exceeded === undefined) return { verdict: "valid", why: this.#orderFound() };
       }
     }
     if (budget.exceeded === undefined) {
       const search = new SequentialSearch(toModelMachine(this.#operations, this.#model));
-      const found = budget.within(SEARCH_STEPS, (aside) => search.run(aside));
+      const found = budget.within(SEARCH_STEPS, (childBudget) => search.run(childBudget));
       if (found === "found") return { verdict: "valid", why: this.#orderFound() };
       if (found === "exhausted") return this.#withWitness(this.#noOrder(), "sequential");
     }
@@ -247,34 +259,34 @@ class ObjectJudge {
    * found.
    */
   #withWitness(why: string, name: string): LevelResult {
-    if (this.#isPart) return { verdict: "invalid", why };
+    if (this.#verdictOnly) return { verdict: "invalid", why };
     const options = { ...this.#options, maxSteps: SHRINK_STEPS };
     let tries = 0;
     const operations = shrinkOperations(this.#operations, this.#model, (some) =>
-      ++tries > SHRINK_TRIES || this.#options.shouldStop?.() === true
+      ++tries > MAX_SHRINK_ATTEMPTS || this.#options.shouldStop?.() === true
         ? undefined
-        : new ObjectJudge(some, this.#model, options, true).judge(name).verdict === "invalid",
+        : new ObjectChecker(some, this.#model, options, true).check(name).verdict === "invalid",
     );
     const named = operations.map((operation) => this.#nameOf(operation)).join("; ");
     return {
       verdict: "invalid",
-      why: operations.length <= MOST_NAMED ? `${why} So it is with these alone: ${named}.` : why,
-      witness: { operations, relations: plainRelations(operations, false) },
+      why: operations.length <= MAX_LISTED_OPERATIONS ? `${why} So it is with these alone: ${named}.` : why,
+      witness: { operations, relations: orderRelations(operations, false) },
     };
   }
 
   #orderFound(): string {
-    return `One order of the ${countOperations(this.#operations.length)} was found that keeps the order of each process and explains every answer.`;
+    return `One order of the ${formatOperationCount(this.#operations.length)} was found that keeps the order of each process and explains every answer.`;
   }
 
   #noOrder(): string {
-    return `Every order of the ${countOperations(this.#operations.length)} that keeps the order of each process was tried, and none explains every answer.`;
+    return `Every order of the ${formatOperationCount(this.#operations.length)} that keeps the order of each process was tried, and none explains every answer.`;
   }
 
-  #judgeOn(readings: Readings, name: string, find: FindViolation): LevelResult {
+  #checkWithReadsFrom(readings: ReadCandidates, name: string, find: FindViolation): LevelResult {
     const budget = new Budget(this.#options);
     const tried = tryAssignments(readings, find, budget);
-    const size = `${countOperations(readings.layout.operations.length)} of ${readings.layout.processes === 1 ? "1 process" : `${readings.layout.processes} processes`}`;
+    const size = `${formatOperationCount(readings.layout.operations.length)} of ${readings.layout.processes === 1 ? "1 process" : `${readings.layout.processes} processes`}`;
     switch (tried.verdict) {
       case "valid":
         return {
@@ -298,7 +310,7 @@ class ObjectJudge {
   }
 
   #explain(history: ObservedHistory, violation: Violation, find: FindViolation, budget: Budget): LevelResult {
-    if (this.#isPart) return { verdict: "invalid", why: violation.pattern };
+    if (this.#verdictOnly) return { verdict: "invalid", why: violation.pattern };
     const small = shrink(history, violation, find, budget);
     const { operations } = small.history.layout;
     return {

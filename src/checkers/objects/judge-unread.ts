@@ -1,10 +1,10 @@
-import { valueText, type Operation } from "../../history/index.ts";
+import { toCanonicalJson, type Operation } from "../../history/index.ts";
 import { Budget } from "../budget.ts";
 import { describeOperation } from "../describe.ts";
-import { modelUnder } from "../initial-value.ts";
+import { modelForKey } from "../initial-value.ts";
 import type { LevelOptions } from "../level-result.ts";
 import type { AnyModel } from "../model.ts";
-import { canCount } from "../sets/counters.ts";
+import { isCounterConsistent } from "../sets/counters.ts";
 import { CausalitySearch, type CausalLevel } from "./causal/causality-search.ts";
 import { setFinders } from "../sets/judge-sets.ts";
 import { findUnexplainedProcess } from "./own-view.ts";
@@ -13,14 +13,14 @@ import { findUnexplainedProcess } from "./own-view.ts";
  * Maximum history lengths for the PRAM search and the causality search. Longer histories are checked only at the
  * strongest levels.
  */
-const MOST_SEARCHED = 5_000;
-const MOST_RELATED = 300;
+const MAX_PRAM_OPERATIONS = 5_000;
+const MAX_CAUSAL_OPERATIONS = 300;
 
 /**
  * A verdict without a witness. `stranger` is an operation that is a violation on its own, and `pattern` names that
  * violation.
  */
-export interface Unread {
+export interface SearchVerdict {
   readonly verdict: "valid" | "invalid";
   readonly why: string;
   readonly stranger?: Operation;
@@ -31,13 +31,13 @@ export interface Unread {
  * Checks PRAM by search, for objects whose results do not reveal the reads-from relation. Returns undefined if the
  * search is too expensive or if initial values differ by key.
  */
-export function judgeOwnViews(
+export function checkPramBySearch(
   operations: readonly Operation[],
   model: AnyModel,
   options: LevelOptions,
   callerOf: (operation: Operation) => string,
-): Unread | undefined {
-  if (operations.length > MOST_SEARCHED || model.under !== undefined) return undefined;
+): SearchVerdict | undefined {
+  if (operations.length > MAX_PRAM_OPERATIONS || model.under !== undefined) return undefined;
   const budget = new Budget(options);
   const process = findUnexplainedProcess(operations, model, budget);
   if (budget.exceeded !== undefined) return undefined;
@@ -57,12 +57,12 @@ const CAUSALITY_STEPS = 100_000;
  * Checks a causal level by search, for objects whose results do not reveal the reads-from relation. Returns undefined
  * if the search is too expensive.
  */
-export function judgeCausality(
+export function checkCausalBySearch(
   operations: readonly Operation[],
   model: AnyModel,
   level: CausalLevel,
   options: LevelOptions,
-): Unread | undefined {
+): SearchVerdict | undefined {
   const wrong = model.blame && operations.find((one) => one.type === "ok" && model.blame!(one, operations));
   if (wrong !== undefined)
     return {
@@ -70,8 +70,8 @@ export function judgeCausality(
       why: `${describeOperation(wrong)} ${model.blame!(wrong, operations)}, whatever it has seen.`,
       stranger: wrong,
     };
-  if (operations.length > MOST_RELATED || model.under !== undefined) return undefined;
-  const budget = new Budget(options).aside(CAUSALITY_STEPS);
+  if (operations.length > MAX_CAUSAL_OPERATIONS || model.under !== undefined) return undefined;
+  const budget = new Budget(options).child(CAUSALITY_STEPS);
   const found = new CausalitySearch(operations, model, level, budget).run();
   if (found === "running") return undefined;
   return found === "found"
@@ -83,30 +83,33 @@ export function judgeCausality(
 }
 
 /** Checks a level using a counter's sums or a queue's elements. Returns undefined if they are inconclusive. */
-export function judgeByContent(
+export function checkByContent(
   operations: readonly Operation[],
   model: AnyModel,
   name: string,
   options: LevelOptions,
-): Unread | undefined {
+): SearchVerdict | undefined {
   const { amountOf, elementOf } = model;
   if (elementOf !== undefined && name.startsWith("causal")) {
-    const stranger = findStranger(operations, elementOf);
+    const stranger = findThinAirDequeue(operations, elementOf);
     if (stranger === undefined) return undefined;
-    const why = `${valueText(stranger.output)} was taken out of the queue, and never put in.`;
+    const why = `${toCanonicalJson(stranger.output)} was taken out of the queue, and never put in.`;
     return { verdict: "invalid", why, stranger, pattern: "ThinAirRead" };
   }
   if (amountOf === undefined) return undefined;
-  const counter = { amountOf, initialOf: (key: string | undefined) => modelUnder(model, key).init as number };
-  const canBe = canCount(operations, counter, setFinders[name]!, new Budget(options));
-  if (canBe === undefined) return undefined;
-  return canBe
+  const counter = {
+    amountOf,
+    initialOf: (key: string | undefined) => modelForKey(model, key).init as number,
+  };
+  const isSatisfiable = isCounterConsistent(operations, counter, setFinders[name]!, new Budget(options));
+  if (isSatisfiable === undefined) return undefined;
+  return isSatisfiable
     ? { verdict: "valid", why: "What was read is the sum of adds that each read may have seen." }
     : { verdict: "invalid", why: "Whichever adds this level lets the reads see, their sums are others." };
 }
 
 /** Returns a dequeue of an element that was never enqueued. */
-function findStranger(
+function findThinAirDequeue(
   operations: readonly Operation[],
   elementOf: (operation: Operation) => string,
 ): Operation | undefined {

@@ -1,6 +1,6 @@
 import { countLeading } from "../../base/index.ts";
 import type { Operation } from "../../history/index.ts";
-import type { Place } from "./versions.ts";
+import type { WritePosition } from "./versions.ts";
 
 /**
  * Indexes operations by process and key. Processes and keys are numbered in order of appearance, and operations by
@@ -56,7 +56,7 @@ export class Layout {
     return countLeading(writes.length, (rank) => this.position[writes[rank]!]! < count) - 1;
   }
 
-  placeOf(write: number): Place {
+  positionOfWrite(write: number): WritePosition {
     return { process: this.process[write]!, rank: this.rank[write]! };
   }
 

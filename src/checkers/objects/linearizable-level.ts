@@ -1,17 +1,17 @@
 import { isObservedMismatch, type Operation } from "../../history/index.ts";
 import { Budget } from "../budget.ts";
-import { countOperations } from "../describe.ts";
+import { formatOperationCount } from "../describe.ts";
 import { describeExceeded, type LevelOptions, type LevelResult, type LevelWitness } from "../level-result.ts";
 import { checkLinearizable, type LinearizableResult } from "../linearizability/linearizable.ts";
 import type { AnyModel } from "../model.ts";
 import { PartitionCheck } from "../linearizability/partition-check.ts";
-import { firstEntries, toPartition } from "../linearizability/partition.ts";
+import { historyPrefix, toPartition } from "../linearizability/partition.ts";
 import type { Witness } from "../linearizability/witness.ts";
 import { shrinkLinearizable } from "../sets/shrink-linearizable.ts";
-import { leaveOut, plainRelations, shrinkOperations } from "./shrink-operations.ts";
+import { removeWithDependents, orderRelations, shrinkOperations } from "./shrink-operations.ts";
 
 /** Checks linearizability (Herlihy & Wing 1990) and returns the result in the format common to all levels. */
-export function judgeLinearizable(
+export function checkLinearizableLevel(
   operations: readonly Operation[],
   model: AnyModel,
   options: LevelOptions,
@@ -26,7 +26,7 @@ export function explainLinearizable(
   model: AnyModel,
   options: LevelOptions,
 ): LevelResult {
-  const size = `${countOperations(result.operations)} on ${result.partitions} ${result.partitions === 1 ? "key" : "keys"}`;
+  const size = `${formatOperationCount(result.operations)} on ${result.partitions} ${result.partitions === 1 ? "key" : "keys"}`;
   switch (result.verdict) {
     case "valid":
       return {
@@ -68,7 +68,7 @@ function explainWitness({ because, key, culprit, isShortest }: Witness): string 
 /** The step limit for shrinking the witness. */
 const SHRINK_STEPS = 2_000_000;
 /** Shrinking considers only this many of the latest operations if they are enough to show the violation. */
-const LAST = 1_000;
+const SHRINK_WINDOW = 1_000;
 
 /** Shrinks the operations invoked before the culprit completed to a small subset that is still not linearizable. */
 function toLevelWitness(
@@ -81,21 +81,21 @@ function toLevelWitness(
   const isViolated = (some: readonly Operation[]): boolean | undefined => {
     if (!budget.spend(some.length)) return undefined;
     const check = new PartitionCheck(toPartition(culprit.key, some, model), model, false);
-    const answer = budget.finish(check);
+    const outcome = budget.finish(check);
     budget.release(check);
-    return answer === "running" ? undefined : answer === "invalid";
+    return outcome === "running" ? undefined : outcome === "invalid";
   };
   // Treat later completions as open so that writes that complete after the culprit are still included.
   const onKey = operations.filter(({ key }) => key === culprit.key);
-  const before = firstEntries(onKey, culprit.completeEntry + 1);
+  const before = historyPrefix(onKey, culprit.completeEntry + 1);
   const { isSetRead } = model;
   const fewest = isSetRead === undefined ? undefined : shrinkLinearizable(before, isSetRead, budget);
-  if (fewest !== undefined) return { operations: fewest, relations: plainRelations(fewest, true) };
-  const last = leaveOut(before, before.slice(0, -LAST), model);
+  if (fewest !== undefined) return { operations: fewest, relations: orderRelations(fewest, true) };
+  const last = removeWithDependents(before, before.slice(0, -SHRINK_WINDOW), model);
   const isEnough = last.length < before.length && isViolated(last) === true;
   const kept = new Set(
     shrinkOperations(isEnough ? last : before, model, isViolated).map(({ index }) => index),
   );
   const small = onKey.filter(({ index }) => kept.has(index));
-  return { operations: small, relations: plainRelations(small, true) };
+  return { operations: small, relations: orderRelations(small, true) };
 }

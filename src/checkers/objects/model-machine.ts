@@ -12,13 +12,13 @@ export function toModelMachine(operations: readonly Operation[], model: AnyModel
   const partitions = partitionByKey(operations, model);
   const listed: Operation[] = [];
   const key: number[] = [];
-  const place: number[] = [];
+  const partitionIndex: number[] = [];
   const transitions = partitions.map((partition, number) => {
     const all = [...partition.completed, ...partition.open];
     all.forEach((operation, index) => {
       listed.push(operation);
       key.push(number);
-      place.push(index);
+      partitionIndex.push(index);
     });
     return createTransitions(all, model);
   });
@@ -27,7 +27,7 @@ export function toModelMachine(operations: readonly Operation[], model: AnyModel
     key,
     keys: partitions.length,
     initialOf: (number) => transitions[number]!.initial,
-    step: (state, operation) => transitions[key[operation]!]!.step(state, place[operation]!),
+    step: (state, operation) => transitions[key[operation]!]!.step(state, partitionIndex[operation]!),
     isObserver: (operation) => model.isObserver(listed[operation]!) || isObservedMismatch(listed[operation]!),
     isOptional: (operation) => listed[operation]!.type === "info",
     rankOf(operation) {

@@ -38,9 +38,9 @@ interface Seen {
  * becomes a plain write. Removed appends are deleted from the values that other reads observed. This preserves
  * validity, because the same operations can be deleted from any order that explains the history.
  */
-export function restrict(history: ObservedHistory, kept: Iterable<number>): ObservedHistory {
+export function restrict(history: ObservedHistory, retained: Iterable<number>): ObservedHistory {
   const { layout, versions, reads } = history;
-  const wanted = withoutBaseless(history, new Set(kept));
+  const wanted = dropReadsWithoutBase(history, new Set(retained));
   const numbers = new Map(wanted.map((operation, index) => [operation, index]));
   const effective = findEffective(history, numbers);
   const seen = wanted.flatMap((operation, reader): Seen[] => {
@@ -68,26 +68,31 @@ export function restrict(history: ObservedHistory, kept: Iterable<number>): Obse
  */
 function findEffective(
   { layout, versions, reads }: ObservedHistory,
-  kept: ReadonlyMap<number, number>,
+  retained: ReadonlyMap<number, number>,
 ): Set<number> {
   const effective = new Set<number>();
-  const waiting = Array.from(kept.keys()).filter((operation) => layout.operations[operation]!.type === "ok");
+  const waiting = Array.from(retained.keys()).filter(
+    (operation) => layout.operations[operation]!.type === "ok",
+  );
   for (let operation = waiting.pop(); operation !== undefined; operation = waiting.pop()) {
     if (effective.has(operation)) continue;
     effective.add(operation);
     const last = reads[operation]! < 0 ? -1 : versions.lastOf(reads[operation]!);
-    if (kept.has(last)) waiting.push(last);
+    if (retained.has(last)) waiting.push(last);
   }
   return effective;
 }
 
 /** Drops reads whose base write was removed, and returns the remaining operations in invocation order. */
-function withoutBaseless({ layout, versions, reads }: ObservedHistory, kept: ReadonlySet<number>): number[] {
+function dropReadsWithoutBase(
+  { layout, versions, reads }: ObservedHistory,
+  retained: ReadonlySet<number>,
+): number[] {
   const hasBase = (operation: number): boolean => {
     const base = reads[operation]! < 0 ? -1 : versions.baseOf(reads[operation]!);
-    return base < 0 || kept.has(base) || layout.isWrite(operation);
+    return base < 0 || retained.has(base) || layout.isWrite(operation);
   };
-  return Array.from(kept)
+  return Array.from(retained)
     .filter(hasBase)
     .sort((a, b) => a - b);
 }
@@ -98,7 +103,7 @@ function createHistory(
   seen: readonly Seen[],
 ): ObservedHistory {
   const layout = new Layout(operations, (operation) => writes.has(operation));
-  const versions = new Versions((write) => layout.placeOf(write));
+  const versions = new Versions((write) => layout.positionOfWrite(write));
   const reads = new Int32Array(operations.length).fill(NOTHING);
   for (const { reader, writes: path, fromInitial } of seen)
     reads[reader] = path === undefined ? THIN_AIR : toVersion(layout, versions, reader, path, fromInitial);

@@ -19,6 +19,6 @@ export function findOlder(
   limit: number,
 ): number | undefined {
   const version = reads[reader]!;
-  if (limit < 0 || versions.oldFrom(version, process) > limit) return undefined;
+  if (limit < 0 || versions.firstStaleRank(version, process) > limit) return undefined;
   return layout.writesOf(process, layout.key[reader]!)[versions.newestMissing(version, process, limit)];
 }

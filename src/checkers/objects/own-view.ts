@@ -5,7 +5,7 @@ import { Transitions } from "../linearizability/transitions.ts";
 import { SequentialSearch, type Machine } from "./sequential-search.ts";
 
 /** The step limit for each process's search. */
-const MOST_STEPS = 300_000;
+const MAX_STEPS = 300_000;
 
 /**
  * Checks PRAM for any object by search. Each process needs an order of all mutations and its own operations that
@@ -22,15 +22,15 @@ export function findUnexplainedProcess(
 ): number | undefined {
   const counted = operations.filter((one) => one.type !== "fail" || isObservedMismatch(one));
   for (const process of new Set(counted.map((one) => one.process))) {
-    const machine = toOwnView(counted, process, model);
-    const answer = budget.within(MOST_STEPS, (aside) => new SequentialSearch(machine).run(aside));
-    if (answer === "running") return undefined;
-    if (answer === "exhausted") return process;
+    const machine = toProcessView(counted, process, model);
+    const result = budget.within(MAX_STEPS, (childBudget) => new SequentialSearch(machine).run(childBudget));
+    if (result === "running") return undefined;
+    if (result === "exhausted") return process;
   }
   return undefined;
 }
 
-function toOwnView(operations: readonly Operation[], process: number, model: AnyModel): Machine {
+function toProcessView(operations: readonly Operation[], process: number, model: AnyModel): Machine {
   const isObserver = (one: Operation): boolean => model.isObserver(one) || isObservedMismatch(one);
   const seen = operations
     .map((one): Operation => (one.process === process ? one : { ...one, type: "info", output: null }))

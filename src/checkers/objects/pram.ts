@@ -12,14 +12,14 @@ export function findPramViolation(history: ObservedHistory, budget: Budget): Vio
   const thinAir = findThinAir(history);
   if (thinAir !== undefined) return thinAir;
   const { operations, processes, byProcess } = history.layout;
-  if (!budget.hold(4 * operations.length * processes)) return undefined;
+  if (!budget.reserveMemory(4 * operations.length * processes)) return undefined;
   for (const own of byProcess) {
     const readers = own.filter((operation) => history.reads[operation] !== NOTHING);
     if (readers.length === 0) continue;
     if (!budget.spend(operations.length)) return undefined;
     const saturation = new Saturation(history, budget);
     for (const reader of readers) saturation.addReadsFrom(reader);
-    const violation = saturation.grow(readers, { cyclic: "CyclicPRAM", initial: "WritePRAMInitRead" });
+    const violation = saturation.saturate(readers, { cyclic: "CyclicPRAM", initial: "WritePRAMInitRead" });
     if (violation !== undefined) return violation;
   }
   return undefined;

@@ -1,16 +1,16 @@
 import { isObservedMismatch, type Operation, type Value } from "../../history/index.ts";
 import { describeOperation } from "../describe.ts";
-import { modelUnder } from "../initial-value.ts";
+import { modelForKey } from "../initial-value.ts";
 import type { AnyModel, TextAccess } from "../model.ts";
 import { partitionByKey } from "../linearizability/partition.ts";
-import { Decomposer, type Texts } from "./decompose.ts";
+import { Decomposer, type WritesByText } from "./decompose.ts";
 import { Layout } from "./layout.ts";
 import { NOTHING, THIN_AIR, type ObservedHistory } from "./observed-history.ts";
-import type { Refusals } from "./sequential.ts";
+import type { FailedCasConstraints } from "./sequential.ts";
 import { Versions } from "./versions.ts";
 
 /** The candidate writes for each read. */
-export interface Readings {
+export interface ReadCandidates {
   readonly layout: Layout;
   readonly versions: Versions;
   /**
@@ -18,11 +18,11 @@ export interface Readings {
    */
   readonly candidates: readonly (readonly number[] | undefined)[];
   /** The failed cas operations. Only levels that require a single global order must explain them. */
-  readonly refused: Refusals["refused"];
+  readonly refused: FailedCasConstraints["refused"];
 }
 
 /** A sentence that explains why the reads-from relation cannot be determined. */
-export interface Unreadable {
+export interface UnknownReadsFrom {
   readonly why: string;
 }
 
@@ -30,19 +30,22 @@ export interface Unreadable {
  * Finds the versions that each operation may have observed. Omits failed operations and indeterminate operations that
  * write nothing. An empty append does not count as a write.
  */
-export function findReadings(operations: readonly Operation[], model: AnyModel): Readings | Unreadable {
+export function findReadCandidates(
+  operations: readonly Operation[],
+  model: AnyModel,
+): ReadCandidates | UnknownReadsFrom {
   const { texts } = model;
   if (texts === undefined)
     return { why: `Who read from whom cannot be told from what ${model.noun} answered.` };
   const siblings = operations.find(hasSiblings);
   if (siblings !== undefined) return { why: describeSiblings(siblings) };
   const isUseful = findUseful(operations, model);
-  const counted = operations.filter((operation) => countsIn(operation, texts) && isUseful(operation));
+  const counted = operations.filter((operation) => isRelevant(operation, texts) && isUseful(operation));
   const layout = new Layout(counted, (operation) => isWrite(operation, texts));
-  const versions = new Versions((write) => layout.placeOf(write));
+  const versions = new Versions((write) => layout.positionOfWrite(write));
   const names = new Map(counted.map(({ key }, index) => [layout.key[index]!, key]));
-  const initialUnder = (key: number): string => modelUnder(model, names.get(key)).init as string;
-  const decomposers = createDecomposers(layout, versions, texts, initialUnder);
+  const initialTextOf = (key: number): string => modelForKey(model, names.get(key)).init as string;
+  const decomposers = createDecomposers(layout, versions, texts, initialTextOf);
   const candidates: (readonly number[] | undefined)[] = [];
   for (let index = 0; index < counted.length; index++) {
     const text = texts.seen(counted[index]!);
@@ -59,7 +62,7 @@ export function findReadings(operations: readonly Operation[], model: AnyModel):
     const found =
       known.get(name) ??
       new Set(
-        decomposers[key]?.versionsOf(text) ?? (text === initialUnder(key) ? [versions.initial(key)] : []),
+        decomposers[key]?.versionsOf(text) ?? (text === initialTextOf(key) ? [versions.initial(key)] : []),
       );
     known.set(name, found);
     return found;
@@ -68,7 +71,7 @@ export function findReadings(operations: readonly Operation[], model: AnyModel):
     layout,
     versions,
     candidates,
-    refused: findRefused(operations, layout, versionsOf, texts.seen),
+    refused: findFailedCas(operations, layout, versionsOf, texts.seen),
   };
 }
 
@@ -76,21 +79,21 @@ export function findReadings(operations: readonly Operation[], model: AnyModel):
  * Resolves the expected value of each failed cas to versions. Processes and keys that are not in the layout get the
  * next free numbers.
  */
-function findRefused(
+function findFailedCas(
   operations: readonly Operation[],
   layout: Layout,
   versionsOf: (key: number, text: string) => ReadonlySet<number>,
   seen: TextAccess["seen"],
-): Refusals["refused"] {
+): FailedCasConstraints["refused"] {
   if (!operations.some(isObservedMismatch)) return [];
-  const places = new Map(layout.operations.map((operation, index) => [operation, index]));
+  const layoutIndexes = new Map(layout.operations.map((operation, index) => [operation, index]));
   const processes = new Map(layout.operations.map(({ process }, index) => [process, layout.process[index]!]));
   const keys = new Map(layout.operations.map(({ key }, index) => [key, layout.key[index]!]));
   const latest = new Map<number, number>();
-  const refused: Refusals["refused"][number][] = [];
+  const refused: FailedCasConstraints["refused"][number][] = [];
   for (const operation of operations) {
-    const place = places.get(operation);
-    if (place !== undefined) latest.set(operation.process, place);
+    const layoutIndex = layoutIndexes.get(operation);
+    if (layoutIndex !== undefined) latest.set(operation.process, layoutIndex);
     if (!isObservedMismatch(operation)) continue;
     const process = numberIn(processes, operation.process);
     const key = numberIn(keys, operation.key);
@@ -129,7 +132,7 @@ function findUseful(operations: readonly Operation[], model: AnyModel): (operati
   return (operation) => operation.type !== "info" || open.has(operation);
 }
 
-function countsIn(operation: Operation, texts: TextAccess): boolean {
+function isRelevant(operation: Operation, texts: TextAccess): boolean {
   return operation.type === "ok" || (operation.type === "info" && isWrite(operation, texts));
 }
 
@@ -142,12 +145,12 @@ function createDecomposers(
   layout: Layout,
   versions: Versions,
   { written, appends }: TextAccess,
-  initialUnder: (key: number) => string,
+  initialTextOf: (key: number) => string,
 ): Decomposer[] {
   const byKey = Array.from({ length: layout.keys }, (_, key) => ({
     bases: new Map<string, number[]>(),
     appends: new Map<string, number[]>(),
-    initial: initialUnder(key),
+    initial: initialTextOf(key),
   }));
   layout.operations.forEach((operation, index) => {
     if (!layout.isWrite(index)) return;
@@ -158,7 +161,7 @@ function createDecomposers(
     if (writers === undefined) group.set(text, [index]);
     else writers.push(index);
   });
-  return byKey.map((texts: Texts, key) => new Decomposer(versions, key, texts));
+  return byKey.map((texts: WritesByText, key) => new Decomposer(versions, key, texts));
 }
 
 /**
@@ -167,7 +170,7 @@ function createDecomposers(
  * write was observed.
  */
 export function toObserved(
-  { layout, versions, candidates }: Readings,
+  { layout, versions, candidates }: ReadCandidates,
   choose: (operation: number, versions: readonly number[]) => number,
 ): ObservedHistory {
   const reads = new Int32Array(candidates.length).fill(NOTHING);

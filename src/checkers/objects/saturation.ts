@@ -1,7 +1,7 @@
 import { countLeading } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
 import type { CausalOrder } from "./causal/causal-order.ts";
-import { Explanation, type Conclusion } from "./explanation.ts";
+import { Explanation, type InferredEdge } from "./explanation.ts";
 import { Graph, READS_FROM } from "./graph.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 import type { Violation } from "./violation.ts";
@@ -13,7 +13,7 @@ export interface SaturationNames {
 }
 
 /** The step limit for finding a shorter cycle. */
-const CYCLE_STEPS = 2_000_000;
+const MAX_CYCLE_SEARCH_STEPS = 2_000_000;
 
 /**
  * Computes the order in which one process must have observed the writes (hb in Bouajjani et al., POPL 2017, §5.3) by
@@ -32,7 +32,7 @@ export class Saturation {
   readonly #processes: number;
   readonly #budget: Budget;
   /** The inferred edges, indexed by label. */
-  readonly #concluded: Conclusion[] = [];
+  readonly #concluded: InferredEdge[] = [];
   /** The multi-write versions that have their own graph node, numbered as the operation count plus the version. */
   readonly #isNode = new Set<number>();
   readonly #known = new Set<number>();
@@ -103,7 +103,7 @@ export class Saturation {
       this.#isShown.add(at);
       const before = versions.lastOf(versions.parentOf(at));
       if (before >= 0)
-        this.#conclude({ from: before, to: versions.lastOf(at), read: reader, since: [reader, reader] });
+        this.#infer({ from: before, to: versions.lastOf(at), read: reader, since: [reader, reader] });
     }
   }
 
@@ -125,7 +125,7 @@ export class Saturation {
   }
 
   /** Adds an inferred edge. Returns whether it is new. */
-  #conclude(conclusion: Conclusion): boolean {
+  #infer(conclusion: InferredEdge): boolean {
     const { from, to } = conclusion;
     const name = from * this.#history.reads.length + to;
     if (from === to || this.#reaches(from, to) || this.#known.has(name)) return false;
@@ -140,15 +140,15 @@ export class Saturation {
     const { order, cyclic } = this.#graph.sort();
     for (const node of order) {
       const next = this.#graph.nextOf(node);
-      if (next >= 0) this.#take(node, next);
-      for (const { to } of this.#graph.edgesOf(node)) this.#take(node, to);
+      if (next >= 0) this.#joinClock(node, next);
+      for (const { to } of this.#graph.edgesOf(node)) this.#joinClock(node, to);
     }
     this.#budget.spend(((order.length + this.#concluded.length) * this.#processes) >> 3);
     return cyclic;
   }
 
   /** Joins the clock of `from` into that of `to`. */
-  #take(from: number, to: number): void {
+  #joinClock(from: number, to: number): void {
     const clocks = this.#clocks;
     const processes = this.#processes;
     const [source, target] = [from * processes, to * processes];
@@ -161,21 +161,21 @@ export class Saturation {
    * Extends the order to a fixed point for the given reads. Returns a violation, or undefined if there is none or the
    * budget is exhausted.
    *
-   * @param isForAll - Whether all processes have one common order. If so, an unobserved write that follows the version
+   * @param isGlobalOrder - Whether all processes have one common order. If so, an unobserved write that follows the version
    *   that a read observed must also follow the read.
    */
-  grow(readers: readonly number[], names: SaturationNames, isForAll = false): Violation | undefined {
+  saturate(readers: readonly number[], names: SaturationNames, isGlobalOrder = false): Violation | undefined {
     for (let isGrowing = true; isGrowing;) {
       const cyclic = this.#propagate();
       const explanation = new Explanation(this.#history, this.#graph, this.#concluded);
       if (cyclic.length > 0)
-        return explanation.ofCycle(cyclic, names.cyclic, this.#budget.aside(CYCLE_STEPS));
+        return explanation.explainCycle(cyclic, names.cyclic, this.#budget.child(MAX_CYCLE_SEARCH_STEPS));
       isGrowing = false;
       const onNew = (): boolean => (isGrowing = true);
       for (const reader of readers) {
         const initial = this.#growAt(reader, onNew);
-        if (initial >= 0) return explanation.ofInitial(initial, reader, names.initial);
-        if (isForAll) this.#growAfter(reader, onNew);
+        if (initial >= 0) return explanation.explainInitialRead(initial, reader, names.initial);
+        if (isGlobalOrder) this.#growAfter(reader, onNew);
         if (!this.#budget.spend(this.#processes)) return undefined;
       }
     }
@@ -199,7 +199,7 @@ export class Saturation {
       if (rank < 0) continue;
       const missing = layout.writesOf(process, key)[rank]!;
       if (base < 0) return missing;
-      if (this.#conclude({ from: missing, to: base, read: reader, since: [missing, reader] })) onNew();
+      if (this.#infer({ from: missing, to: base, read: reader, since: [missing, reader] })) onNew();
     }
     return -1;
   }
@@ -216,7 +216,7 @@ export class Saturation {
       const later = writes[versions.nextMissing(version, process, after)];
       if (later === undefined || later === reader) continue;
       const since = base < 0 ? ([reader, reader] as const) : ([base, later] as const);
-      if (this.#conclude({ from: reader, to: later, read: reader, since })) onNew();
+      if (this.#infer({ from: reader, to: later, read: reader, since })) onNew();
     }
   }
 }

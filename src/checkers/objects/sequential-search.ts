@@ -27,7 +27,7 @@ export interface Machine {
 }
 
 /** A search stack frame: the candidate operations and the length of the order at that point. */
-interface Place {
+interface SearchFrame {
   readonly candidates: readonly number[];
   tried: number;
   readonly length: number;
@@ -73,27 +73,27 @@ export class SequentialSearch {
   /** Runs the search. Returns `running` if the budget is exhausted. */
   run(budget: Budget): "found" | "exhausted" | "running" {
     this.#settle();
-    const stack: Place[] = [this.#open()];
-    for (let place = stack.at(-1); place !== undefined; place = stack.at(-1)) {
+    const stack: SearchFrame[] = [this.#open()];
+    for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
       if (this.#settled === this.#total) return "found";
       if (!budget.spend(this.#positions.length)) return "running";
-      this.#takeBack(place.length);
-      const operation = place.candidates[place.tried++];
+      this.#backtrack(frame.length);
+      const operation = frame.candidates[frame.tried++];
       if (operation === undefined) {
-        const name = this.#nameHere();
+        const name = this.#memoKey();
         this.#exhausted.add(name);
-        if (!budget.hold(2 * name.length + 64)) return "running";
+        if (!budget.reserveMemory(2 * name.length + 64)) return "running";
         stack.pop();
         continue;
       }
       this.#take(operation);
       this.#settle();
-      if (this.#exhausted.size === 0 || !this.#exhausted.has(this.#nameHere())) stack.push(this.#open());
+      if (this.#exhausted.size === 0 || !this.#exhausted.has(this.#memoKey())) stack.push(this.#open());
     }
     return "exhausted";
   }
 
-  #open(): Place {
+  #open(): SearchFrame {
     const { byProcess } = this.#machine;
     const candidates: number[] = [];
     for (let process = 0; process < byProcess.length; process++) {
@@ -104,7 +104,7 @@ export class SequentialSearch {
     return { candidates, tried: 0, length: this.#order.length };
   }
 
-  #nameHere(): string {
+  #memoKey(): string {
     return `${this.#positions.join()};${this.#states.join()}`;
   }
 
@@ -145,7 +145,7 @@ export class SequentialSearch {
     this.#mark(operation, 1);
   }
 
-  #takeBack(length: number): void {
+  #backtrack(length: number): void {
     while (this.#order.length > length) {
       const operation = this.#order.pop()!;
       this.#states[this.#machine.key[operation]!] = this.#before.pop()!;

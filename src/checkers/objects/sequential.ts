@@ -1,5 +1,5 @@
 import type { Budget } from "../budget.ts";
-import { tellSome } from "../describe.ts";
+import { joinTruncated } from "../describe.ts";
 import { NOTHING, type ObservedHistory } from "./observed-history.ts";
 import { Saturation } from "./saturation.ts";
 import { SequentialSearch, type Machine } from "./sequential-search.ts";
@@ -13,13 +13,13 @@ import { findThinAir, type Violation } from "./violation.ts";
  * Otherwise, it searches for a total order that extends the partial one.
  */
 export function findSequentialViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
-  return findOrder(history, { refused: [], candidates: [] }, budget);
+  return findTotalOrderViolation(history, { refused: [], candidates: [] }, budget);
 }
 
 /** Additional operations that the total order must explain. Weaker levels ignore them. */
-export interface Refusals {
+export interface FailedCasConstraints {
   /** The failed cas operations. `after` is the preceding operation of the same process, or -1. */
-  readonly refused: readonly Refused[];
+  readonly refused: readonly FailedCas[];
   /**
    * For each unobserved indeterminate cas, the versions that it could have read if it took effect. Indexed by
    * operation.
@@ -28,7 +28,7 @@ export interface Refusals {
 }
 
 /** A failed cas and the versions in which it would have succeeded. */
-interface Refused {
+interface FailedCas {
   readonly process: number;
   readonly after: number;
   readonly key: number;
@@ -40,23 +40,23 @@ interface Refused {
 export const SEARCH_STEPS = 5_000_000;
 
 /** Checks sequential consistency, also requiring the order to explain the failed cas operations. */
-export function findOrder(
+export function findTotalOrderViolation(
   history: ObservedHistory,
-  refusals: Refusals,
+  constraints: FailedCasConstraints,
   budget: Budget,
 ): Violation | undefined {
   const thinAir = findThinAir(history);
   if (thinAir !== undefined) return thinAir;
   const { operations, processes } = history.layout;
-  if (!budget.hold(4 * operations.length * processes)) return undefined;
+  if (!budget.reserveMemory(4 * operations.length * processes)) return undefined;
   const saturation = new Saturation(history, budget);
   const readers = Array.from(operations.keys()).filter((operation) => history.reads[operation] !== NOTHING);
   for (const reader of readers) saturation.addReadsFrom(reader);
-  const forced = saturation.grow(readers, { cyclic: "CyclicSC", initial: "WriteSCInitRead" }, true);
+  const forced = saturation.saturate(readers, { cyclic: "CyclicSC", initial: "WriteSCInitRead" }, true);
   if (forced !== undefined || budget.exceeded !== undefined) return forced;
-  const search = new SequentialSearch(toMachine(history, refusals, saturation));
-  const answer = budget.within(SEARCH_STEPS, (aside) => search.run(aside));
-  return answer === "exhausted" ? noOrder(history) : undefined;
+  const search = new SequentialSearch(toMachine(history, constraints, saturation));
+  const result = budget.within(SEARCH_STEPS, (childBudget) => search.run(childBudget));
+  return result === "exhausted" ? noOrder(history) : undefined;
 }
 
 function noOrder({ layout }: ObservedHistory): Violation {
@@ -65,7 +65,7 @@ function noOrder({ layout }: ObservedHistory): Violation {
     operations: Array.from(layout.operations.keys()),
     arrows: [],
     explain: (name) =>
-      `Every order of these operations that keeps each process's own was tried, and none gives the answers that were given: ${tellSome(Array.from(layout.operations.keys(), name), "; ")}.`,
+      `Every order of these operations that keeps each process's own was tried, and none gives the answers that were given: ${joinTruncated(Array.from(layout.operations.keys(), name), "; ")}.`,
   };
 }
 
@@ -78,7 +78,7 @@ const UNSEEN = 0x7fffffff;
  */
 function toMachine(
   { layout, versions, reads }: ObservedHistory,
-  { refused, candidates }: Refusals,
+  { refused, candidates }: FailedCasConstraints,
   saturation: Saturation,
 ): Machine {
   const count = layout.operations.length;
@@ -86,7 +86,7 @@ function toMachine(
   const isUnread = (operation: number): boolean =>
     operation < count && layout.operations[operation]!.type === "info" && seen[operation] === 0;
   return {
-    byProcess: withRefused(layout.byProcess, refused, count, isUnread),
+    byProcess: withFailedCas(layout.byProcess, refused, count, isUnread),
     key: [...layout.key, ...refused.map(({ key }) => key)],
     keys: refused.reduce((most, { key }) => Math.max(most, key + 1), layout.keys),
     initialOf: (key) => versions.initial(key),
@@ -134,18 +134,18 @@ function rankOf(completeEntry: number): number {
   return completeEntry < 0 ? Infinity : completeEntry;
 }
 
-function withRefused(
+function withFailedCas(
   byProcess: readonly (readonly number[])[],
-  refused: readonly Refused[],
+  refused: readonly FailedCas[],
   count: number,
   isUnread: (operation: number) => boolean,
 ): readonly (readonly number[])[] {
   if (refused.length === 0) return byProcess.map((own) => own.filter((operation) => !isUnread(operation)));
   const after = new Map<string, number[]>();
   for (const [index, one] of refused.entries()) {
-    const place = `${one.process} ${one.after}`;
-    const group = after.get(place);
-    if (group === undefined) after.set(place, [count + index]);
+    const groupKey = `${one.process} ${one.after}`;
+    const group = after.get(groupKey);
+    if (group === undefined) after.set(groupKey, [count + index]);
     else group.push(count + index);
   }
   const processes = refused.reduce((most, { process }) => Math.max(most, process + 1), byProcess.length);

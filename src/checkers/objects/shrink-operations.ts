@@ -18,25 +18,25 @@ export function shrinkOperations(
   model: AnyModel,
   isViolated: (operations: readonly Operation[]) => boolean | undefined,
 ): readonly Operation[] {
-  let kept = operations;
-  for (let size = kept.length >> 1; size >= 1; size >>= 1) {
-    for (let end = kept.length; end > 0; end -= size) {
-      if (end > kept.length) continue;
-      const rest = leaveOut(kept, kept.slice(Math.max(0, end - size), end), model);
-      if (rest.length === kept.length) continue;
-      const answer = isViolated(rest);
-      if (answer === undefined) return kept;
-      if (answer) kept = rest;
+  let retained = operations;
+  for (let size = retained.length >> 1; size >= 1; size >>= 1) {
+    for (let end = retained.length; end > 0; end -= size) {
+      if (end > retained.length) continue;
+      const rest = removeWithDependents(retained, retained.slice(Math.max(0, end - size), end), model);
+      if (rest.length === retained.length) continue;
+      const violated = isViolated(rest);
+      if (violated === undefined) return retained;
+      if (violated) retained = rest;
     }
   }
-  return kept;
+  return retained;
 }
 
 /**
  * Removes the unwanted operations and those that depend on them. Operations that cannot be removed soundly are
  * retained.
  */
-export function leaveOut(
+export function removeWithDependents(
   operations: readonly Operation[],
   unwanted: readonly Operation[],
   model: AnyModel,
@@ -48,15 +48,15 @@ export function leaveOut(
   }
   const out = new Set<Operation>();
   const waiting = [...unwanted];
-  let companions: Companions | undefined;
+  let dependents: WriteDependents | undefined;
   for (let operation = waiting.pop(); operation !== undefined; operation = waiting.pop()) {
     if (out.has(operation)) continue;
     const isObserver = model.isObserver(operation) || isObservedMismatch(operation);
     if (!isObserver && model.texts === undefined) continue;
     out.add(operation);
     if (isObserver) continue;
-    companions ??= new Companions(operations, model.texts!);
-    pushAll(waiting, companions.take(operation));
+    dependents ??= new WriteDependents(operations, model.texts!);
+    pushAll(waiting, dependents.take(operation));
   }
   return operations.filter((operation) => !out.has(operation));
 }
@@ -65,7 +65,7 @@ export function leaveOut(
  * Indexes the operations that must be removed together with a write. Each group is looked up by its text and returned
  * once.
  */
-class Companions {
+class WriteDependents {
   readonly #texts: TextAccess;
   readonly #byKey = new Map<string | undefined, KeyGroup>();
 
@@ -125,13 +125,13 @@ interface KeyGroup {
 }
 
 /** Larger witnesses get no edges, which would take cubic time to compute and be unreadable. */
-const MOST_RELATED = 200;
+const MAX_OPERATIONS_WITH_EDGES = 200;
 
 /**
  * Returns the transitive reduction of process order, and optionally real-time order, over a small set of operations.
  */
-export function plainRelations(operations: readonly Operation[], hasRealTime: boolean): Relation[] {
-  if (operations.length > MOST_RELATED) return [];
+export function orderRelations(operations: readonly Operation[], hasRealTime: boolean): Relation[] {
+  if (operations.length > MAX_OPERATIONS_WITH_EDGES) return [];
   const isBefore = (a: Operation, b: Operation): boolean =>
     a.process === b.process
       ? a.index < b.index

@@ -6,13 +6,13 @@ import { restrict, type ObservedHistory } from "./observed-history.ts";
 import type { FindViolation, Violation } from "./violation.ts";
 
 /** A violation and the shrunk history that contains it. */
-export interface SmallViolation {
+export interface ShrunkViolation {
   readonly history: ObservedHistory;
   readonly violation: Violation;
 }
 
 /** The step limit for shrinking. */
-const MOST_STEPS = 3_000_000;
+const MAX_STEPS = 3_000_000;
 
 /**
  * Shrinks a violating history by delta debugging (Zeller & Hildebrandt, IEEE TSE 2002). It first removes every
@@ -24,16 +24,16 @@ export function shrink(
   found: Violation,
   find: FindViolation,
   budget: Budget,
-): SmallViolation {
-  const aside = budget.aside(MOST_STEPS);
-  let small = attempt(whole, withBases(whole, found.operations), find, aside) ?? {
+): ShrunkViolation {
+  const childBudget = budget.child(MAX_STEPS);
+  let small = attempt(whole, withBases(whole, found.operations), find, childBudget) ?? {
     history: whole,
     violation: found,
   };
   for (let size = small.history.reads.length >> 1; size >= 1; size >>= 1) {
     let isSmaller = true;
     while (isSmaller) {
-      const smaller = leaveOut(small, size, find, aside);
+      const smaller = removeChunk(small, size, find, childBudget);
       isSmaller = smaller !== undefined;
       small = smaller ?? small;
     }
@@ -41,12 +41,12 @@ export function shrink(
   return small;
 }
 
-function leaveOut(
-  { history }: SmallViolation,
+function removeChunk(
+  { history }: ShrunkViolation,
   size: number,
   find: FindViolation,
   budget: Budget,
-): SmallViolation | undefined {
+): ShrunkViolation | undefined {
   const all = Array.from(history.reads.keys());
   for (let end = all.length; end > 0 && budget.exceeded === undefined; end -= size) {
     const rest = [...all.slice(0, Math.max(0, end - size)), ...all.slice(end)];
@@ -58,11 +58,11 @@ function leaveOut(
 
 function attempt(
   history: ObservedHistory,
-  kept: Iterable<number>,
+  retained: Iterable<number>,
   find: FindViolation,
   budget: Budget,
-): SmallViolation | undefined {
-  const part = restrict(history, kept);
+): ShrunkViolation | undefined {
+  const part = restrict(history, retained);
   if (!budget.spend(part.reads.length)) return undefined;
   const violation = find(part, budget);
   return violation === undefined ? undefined : { history: part, violation };
@@ -70,16 +70,16 @@ function attempt(
 
 /** Returns the operations plus the base writes of the versions that they read. */
 function withBases({ versions, reads }: ObservedHistory, operations: readonly number[]): Set<number> {
-  const kept = new Set(operations);
+  const retained = new Set(operations);
   for (const operation of operations) {
     const base = reads[operation]! < 0 ? -1 : versions.baseOf(reads[operation]!);
-    if (base >= 0) kept.add(base);
+    if (base >= 0) retained.add(base);
   }
-  return kept;
+  return retained;
 }
 
 /** Builds a witness from a shrunk violation, with process-order, reads-from and inferred edges. */
-export function toWitness({ history, violation }: SmallViolation): LevelWitness {
+export function toWitness({ history, violation }: ShrunkViolation): LevelWitness {
   const { layout } = history;
   const relations: Relation[] = layout.byProcess.flatMap((own) =>
     own.slice(1).map((to, index) => ({ from: own[index]!, to, kind: "process order" })),

@@ -1,5 +1,5 @@
 /** The position of a write: its process and the number of earlier writes by that process to the same key. */
-export interface Place {
+export interface WritePosition {
   readonly process: number;
   readonly rank: number;
 }
@@ -29,10 +29,10 @@ export class Versions {
   readonly #rows: (Rows | undefined)[] = [];
   /** Version numbers, keyed by `nameOf`. */
   readonly #numbers = new Map<number, number>();
-  readonly #placeOf: (write: number) => Place;
+  readonly #positionOf: (write: number) => WritePosition;
 
-  constructor(placeOf: (write: number) => Place) {
-    this.#placeOf = placeOf;
+  constructor(positionOf: (write: number) => WritePosition) {
+    this.#positionOf = positionOf;
   }
 
   get count(): number {
@@ -82,8 +82,8 @@ export class Versions {
   }
 
   /** Returns whether a version contains the write. */
-  holds(version: number, write: number): boolean {
-    const { process, rank } = this.#placeOf(write);
+  contains(version: number, write: number): boolean {
+    const { process, rank } = this.#positionOf(write);
     return this.newestMissing(version, process, rank) < rank;
   }
 
@@ -98,7 +98,7 @@ export class Versions {
    * Returns the lowest rank of a write by the process that proves the version is old. The version lacks that write
    * although it starts with the initial value or contains an earlier write by the same process.
    */
-  oldFrom(version: number, process: number): number {
+  firstStaleRank(version: number, process: number): number {
     const fromInitial = this.#bases[version]! < 0;
     const rows = this.#rows[version];
     if (rows !== undefined) return rows.get(process)?.firstGap ?? (fromInitial ? 0 : NONE);
@@ -133,7 +133,7 @@ export class Versions {
     if (rows !== undefined)
       return Array.from(rows, ([process, { oldest, newest }]) => ({ process, oldest, newest }));
     if (this.#writes[version]! < 0) return [];
-    const { process, rank } = this.#placeOf(this.#writes[version]!);
+    const { process, rank } = this.#positionOf(this.#writes[version]!);
     return [{ process, oldest: rank, newest: rank }];
   }
 
@@ -150,7 +150,7 @@ export class Versions {
   }
 
   #extend(parent: number, write: number, base: number): Rows {
-    const { process, rank } = this.#placeOf(write);
+    const { process, rank } = this.#positionOf(write);
     const rows: Rows = new Map(this.#rows[parent] ?? this.#firstRows(parent));
     const row = rows.get(process);
     if (row === undefined) rows.set(process, toRow([rank], base < 0));
@@ -161,13 +161,13 @@ export class Versions {
 
   #firstRows(version: number): Rows {
     if (this.#writes[version]! < 0) return new Map();
-    const { process, rank } = this.#placeOf(this.#writes[version]!);
+    const { process, rank } = this.#positionOf(this.#writes[version]!);
     return new Map([[process, toRow([rank], false)]]);
   }
 
   #ranksOf(version: number, process: number): number[] {
-    const places = this.writesOf(version).map(this.#placeOf);
-    return places.filter((place) => place.process === process).map(({ rank }) => rank);
+    const positions = this.writesOf(version).map(this.#positionOf);
+    return positions.filter((position) => position.process === process).map(({ rank }) => rank);
   }
 
   #findMissing(version: number, process: number, limit: number): number {
@@ -179,11 +179,11 @@ export class Versions {
 
   #isBy(version: number, process: number): boolean {
     const write = this.#writes[version]!;
-    return write >= 0 && this.#placeOf(write).process === process;
+    return write >= 0 && this.#positionOf(write).process === process;
   }
 
   #rankOf(version: number): number {
-    return this.#placeOf(this.#writes[version]!).rank;
+    return this.#positionOf(this.#writes[version]!).rank;
   }
 }
 
@@ -222,9 +222,9 @@ function extendRow({ oldest, newest, runFrom, firstGap }: Row, rank: number): Ro
 }
 
 /** The maximum number of operations in a history. */
-const MOST_WRITES = 1 << 26;
+const MAX_WRITES = 1 << 26;
 
 /** Packs a version, or -1 for none, and the following write into one number. */
 function nameOf(version: number, write: number): number {
-  return (version + 1) * MOST_WRITES + write;
+  return (version + 1) * MAX_WRITES + write;
 }

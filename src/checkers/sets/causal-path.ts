@@ -1,11 +1,11 @@
 import type { SetHistory } from "./set-history.ts";
-import { Tally, type Choose } from "./tally.ts";
+import { Tally, type ChooseAdd } from "./tally.ts";
 
 /**
  * Returns a causal path from an add to a read, inclusive, with the fewest reads-from edges. Process-order segments have
  * no cost, and only their endpoints are included.
  */
-export function findCausalPath(history: SetHistory, choose: Choose, add: number, read: number): number[] {
+export function findCausalPath(history: SetHistory, choose: ChooseAdd, add: number, read: number): number[] {
   const { process, position, byProcess, processes } = history.layout;
   const tally = new Tally(history, choose);
   /** The number of operations of each process that have been visited or queued. */
@@ -19,7 +19,7 @@ export function findCausalPath(history: SetHistory, choose: Choose, add: number,
     for (; looked[own]! <= position[entry]!; looked[own]!++) {
       const operation = byProcess[own]![looked[own]!]!;
       if (history.reads[operation] === undefined) continue;
-      tally.take(operation);
+      tally.loadRead(operation);
       for (const writer of tally.writers) {
         const newest = tally.newestOf(writer);
         if (reached[writer]! > position[newest]!) continue;

@@ -2,7 +2,7 @@ import type { Budget } from "../budget.ts";
 import type { Violation } from "../objects/violation.ts";
 import { findCausalPath } from "./causal-path.ts";
 import type { SetHistory } from "./set-history.ts";
-import { Tally, type Choose } from "./tally.ts";
+import { Tally, type ChooseAdd } from "./tally.ts";
 
 /**
  * Checks causal consistency for sets: a read must contain exactly the adds in its causal past. A read that contains an
@@ -13,11 +13,11 @@ import { Tally, type Choose } from "./tally.ts";
 export function findCausalViolation(
   history: SetHistory,
   budget: Budget,
-  choose: Choose,
+  choose: ChooseAdd,
 ): Violation | undefined {
   const { processes } = history.layout;
   const adds = history.elementOf.reduce((count, element) => count + (element < 0 ? 0 : 1), 0);
-  if (!budget.hold(4 * (adds + processes) * processes)) return undefined;
+  if (!budget.reserveMemory(4 * (adds + processes) * processes)) return undefined;
   return new CausalSweep(history, budget, choose, adds).run();
 }
 
@@ -28,13 +28,13 @@ export function findCausalViolation(
 class CausalSweep {
   readonly #history: SetHistory;
   readonly #budget: Budget;
-  readonly #choose: Choose;
+  readonly #choose: ChooseAdd;
   readonly #tally: Tally;
   readonly #clocks: Int32Array;
   readonly #addClocks: Int32Array;
   /** The index of each add's clock in `#addClocks`, assigned in visit order. */
-  readonly #placeOf: Int32Array;
-  #placed = 0;
+  readonly #clockIndexOf: Int32Array;
+  #clockCount = 0;
   /** For each process, the number of operations visited and the number that may be visited so far. */
   readonly #done: Int32Array;
   readonly #limits: Int32Array;
@@ -42,7 +42,7 @@ class CausalSweep {
   readonly #waiting = new Map<number, number[]>();
   #violation: Violation | undefined;
 
-  constructor(history: SetHistory, budget: Budget, choose: Choose, adds: number) {
+  constructor(history: SetHistory, budget: Budget, choose: ChooseAdd, adds: number) {
     const { processes } = history.layout;
     this.#history = history;
     this.#budget = budget;
@@ -50,7 +50,7 @@ class CausalSweep {
     this.#tally = new Tally(history, choose);
     this.#clocks = new Int32Array(processes * processes);
     this.#addClocks = new Int32Array(adds * processes);
-    this.#placeOf = new Int32Array(history.reads.length);
+    this.#clockIndexOf = new Int32Array(history.reads.length);
     this.#done = new Int32Array(processes);
     this.#limits = new Int32Array(processes);
   }
@@ -97,15 +97,15 @@ class CausalSweep {
     const { position, processes } = this.#history.layout;
     const start = own * processes;
     this.#clocks[start + own] = position[operation]! + 1;
-    this.#addClocks.set(this.#clocks.subarray(start, start + processes), this.#placed * processes);
-    this.#placeOf[operation] = this.#placed++;
+    this.#addClocks.set(this.#clocks.subarray(start, start + processes), this.#clockCount * processes);
+    this.#clockIndexOf[operation] = this.#clockCount++;
   }
 
   /** Processes a read. Returns false if it must wait for an add that it observed. */
   #read(read: number, own: number): boolean {
     const { layout, reads, writersOf } = this.#history;
     const tally = this.#tally;
-    tally.take(read);
+    tally.loadRead(read);
     const source = this.#findUndone();
     if (source >= 0) {
       const waiting = this.#waiting.get(source);
@@ -140,7 +140,7 @@ class CausalSweep {
     const { position, processes } = this.#history.layout;
     if (this.#clocks[start + writer]! > position[add]!) return;
     const clocks = this.#clocks;
-    const from = this.#placeOf[add]! * processes;
+    const from = this.#clockIndexOf[add]! * processes;
     for (let process = 0; process < processes; process++) {
       const count = this.#addClocks[from + process]!;
       if (count > clocks[start + process]!) clocks[start + process] = count;
@@ -166,8 +166,8 @@ class CausalSweep {
     for (const [source, waiting] of this.#waiting) for (const one of waiting) sources.set(one, source);
     let at = sources.keys().next().value;
     if (at === undefined) return undefined;
-    const met = new Set<number>();
-    for (; !met.has(at); at = process[sources.get(at)!]!) met.add(at);
+    const visited = new Set<number>();
+    for (; !visited.has(at); at = process[sources.get(at)!]!) visited.add(at);
     const cycle: number[] = [];
     for (const first = at; cycle.length === 0 || at !== first;) {
       const source: number = sources.get(at)!;

@@ -1,7 +1,7 @@
 import type { Budget } from "../budget.ts";
 import type { Violation } from "../objects/violation.ts";
 import { addOf, twinsOf, type SetHistory } from "./set-history.ts";
-import type { Choose } from "./tally.ts";
+import type { ChooseAdd } from "./tally.ts";
 
 /**
  * Returns a violation, undefined if there is none or the budget is exhausted, or `unknown` if there are too many
@@ -10,34 +10,34 @@ import type { Choose } from "./tally.ts";
 export type FindSetViolation = (history: SetHistory, budget: Budget) => Violation | undefined | "unknown";
 
 /** The maximum number of assignments of reads to adds to try. */
-const MOST_WAYS = 2_000;
+const MAX_ASSIGNMENTS = 2_000;
 
 /**
  * Extends a checker to histories in which an element was added more than once, so that it is ambiguous which add a read
  * observed. A violation that ignores such elements is definite. Otherwise, the history is valid if any assignment of
  * reads to adds is valid.
  */
-export function tryChoices(
-  find: (history: SetHistory, budget: Budget, choose: Choose) => Violation | undefined,
+export function withAssignmentSearch(
+  find: (history: SetHistory, budget: Budget, choose: ChooseAdd) => Violation | undefined,
 ): FindSetViolation {
   return (history, budget) => {
     const certain = find(history, budget, () => -1);
     if (certain !== undefined || !history.hasTwins || budget.exceeded !== undefined) return certain;
-    const holds = (choose: Choose): boolean => find(history, budget, choose) === undefined;
+    const holds = (choose: ChooseAdd): boolean => find(history, budget, choose) === undefined;
     if (holds((read, first) => findOwn(history, read, first))) return undefined;
-    const open = findOpen(history);
-    if (open === undefined) return "unknown";
-    const ways = open.reduce((product, { adds }) => product * adds.length, 1);
-    for (let way = 0; way < ways; way++) {
+    const ambiguous = findAmbiguousReads(history);
+    if (ambiguous === undefined) return "unknown";
+    const assignmentCount = ambiguous.reduce((product, { adds }) => product * adds.length, 1);
+    for (let assignment = 0; assignment < assignmentCount; assignment++) {
       const chosen = new Map<string, number>();
-      let rest = way;
-      for (const { read, adds } of open) {
+      let rest = assignment;
+      for (const { read, adds } of ambiguous) {
         chosen.set(`${read} ${adds[0]!}`, adds[rest % adds.length]!);
         rest = Math.floor(rest / adds.length);
       }
       if (holds((read, first) => chosen.get(`${read} ${first}`)!)) return undefined;
     }
-    return toExhausted(history, ways);
+    return toExhausted(history, assignmentCount);
   };
 }
 
@@ -49,35 +49,35 @@ function findOwn({ layout, twins }: SetHistory, read: number, first: number): nu
   return first;
 }
 
-interface Open {
+interface AmbiguousRead {
   readonly read: number;
   readonly adds: readonly number[];
 }
 
 /** Returns the ambiguous reads with their candidate adds, or undefined if there are too many combinations. */
-function findOpen(history: SetHistory): Open[] | undefined {
+function findAmbiguousReads(history: SetHistory): AmbiguousRead[] | undefined {
   const { reads, twins, buffer } = history;
-  const open: Open[] = [];
-  let ways = 1;
+  const ambiguous: AmbiguousRead[] = [];
+  let assignmentCount = 1;
   for (let read = 0; read < reads.length; read++) {
     const count = reads[read]?.copyTo(buffer) ?? 0;
     for (let index = 0; index < count; index++) {
       const first = addOf(history, read, buffer[index]!);
       if (first < 0 || twins[first]! < 0) continue;
       const adds = twinsOf(history, first);
-      open.push({ read, adds });
-      if ((ways *= adds.length) > MOST_WAYS) return undefined;
+      ambiguous.push({ read, adds });
+      if ((assignmentCount *= adds.length) > MAX_ASSIGNMENTS) return undefined;
     }
   }
-  return open;
+  return ambiguous;
 }
 
-function toExhausted({ layout }: SetHistory, ways: number): Violation {
+function toExhausted({ layout }: SetHistory, assignmentCount: number): Violation {
   return {
     pattern: "NoAssignment",
     operations: Array.from(layout.operations.keys()),
     arrows: [],
     explain: () =>
-      `Some elements were added more than once, and none of the ${ways} ways to tell whose adds were seen explains every read.`,
+      `Some elements were added more than once, and none of the ${assignmentCount} ways to tell whose adds were seen explains every read.`,
   };
 }

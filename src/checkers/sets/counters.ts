@@ -12,8 +12,8 @@ interface Counter {
 /**
  * Search limits: the number of adds to one key, whose subsets are all enumerated, and the number of histories checked.
  */
-const MOST_ADDS = 12;
-const MOST_TRIED = 5_000;
+const MAX_ADDS = 12;
+const MAX_ATTEMPTS = 5_000;
 
 /**
  * Checks a counter by reducing it to a set of adds, where each read returns the sum of the adds that it observed. The
@@ -23,7 +23,7 @@ const MOST_TRIED = 5_000;
  *
  * Returns undefined if there are too many assignments.
  */
-export function canCount(
+export function isCounterConsistent(
   operations: readonly Operation[],
   counter: Counter,
   find: FindSetViolation,
@@ -37,13 +37,13 @@ export function canCount(
     const read = reads[seen.length];
     if (read === undefined) return true;
     const all = adds.filter(({ key }) => key === read.key);
-    if (all.length > MOST_ADDS) return undefined;
+    if (all.length > MAX_ADDS) return undefined;
     for (const some of subsetsOf(all, read, counter)) {
-      if (++tried > MOST_TRIED || !budget.spend(operations.length)) return undefined;
+      if (++tried > MAX_ATTEMPTS || !budget.spend(operations.length)) return undefined;
       seen.push({ ...read, output: some.map(({ index }) => index) });
-      const isRight = find(toHistory(adds, seen), budget) === undefined;
-      const answer = isRight ? isPossible() : false;
-      if (answer !== false) return answer;
+      const isValid = find(toHistory(adds, seen), budget) === undefined;
+      const result = isValid ? isPossible() : false;
+      if (result !== false) return result;
       seen.pop();
     }
     return false;

@@ -16,7 +16,7 @@ import { elementsOf, toSetHistory, type SetHistory } from "./set-history.ts";
 export type ElementOutcome = "stable" | "taken" | "lost" | "never-read" | "unexpected";
 
 /** The history of one element, with operation indexes and, if the history has timestamps, its latency. */
-export interface ElementStory {
+export interface ElementHistory {
   readonly key?: string;
   readonly element: Value;
   readonly outcome: ElementOutcome;
@@ -57,7 +57,7 @@ export interface ElementsReport {
   readonly stableLatenciesUs?: readonly number[];
   readonly lostLatenciesUs?: readonly number[];
   /** The notable elements, ordered by key and then by add. */
-  readonly elements: readonly ElementStory[];
+  readonly elements: readonly ElementHistory[];
 }
 
 const READS = ["read", "get"];
@@ -72,7 +72,7 @@ export function describeElements(operations: readonly Operation[]): ElementsRepo
     return describeQueue(operations);
   const history = toSetHistory(operations, ({ f }) => READS.includes(f));
   const columns = new ElementColumns(history);
-  const stories: ElementStory[] = [];
+  const histories: ElementHistory[] = [];
   const latencies = { stable: [] as number[], lost: [] as number[] };
   const counts = {
     stable: 0,
@@ -88,20 +88,24 @@ export function describeElements(operations: readonly Operation[]): ElementsRepo
   let acknowledged = 0;
   const { layout, startOf, adds } = history;
   for (let key = 0; key < layout.keys; key++) {
-    for (let place = startOf[key]!; place < startOf[key + 1]!; place++) {
-      const outcome = columns.outcomeOf(place);
-      const latencyUs = columns.latencyOf(place, outcome);
-      const isStale = columns.isStale(place, outcome);
+    for (let elementIndex = startOf[key]!; elementIndex < startOf[key + 1]!; elementIndex++) {
+      const outcome = columns.outcomeOf(elementIndex);
+      const latencyUs = columns.latencyOf(elementIndex, outcome);
+      const isStale = columns.isStale(elementIndex, outcome);
       if (outcome !== "unexpected") attempted++;
-      if (adds[place]! >= 0 && layout.operations[adds[place]!]!.type === "ok") acknowledged++;
+      if (adds[elementIndex]! >= 0 && layout.operations[adds[elementIndex]!]!.type === "ok") acknowledged++;
       counts[outcome === "never-read" ? "neverRead" : outcome]++;
       if (isStale) counts.stale++;
-      if (columns.returned[place]! >= 0) counts.returned++;
-      if (columns.duplicated.has(place)) counts.duplicated++;
+      if (columns.returned[elementIndex]! >= 0) counts.returned++;
+      if (columns.duplicated.has(elementIndex)) counts.duplicated++;
       if (latencyUs !== undefined) latencies[outcome === "lost" ? "lost" : "stable"].push(latencyUs);
       const isPlain =
-        outcome === "stable" && !isStale && columns.returned[place]! < 0 && !columns.duplicated.has(place);
-      if (!isPlain) stories.push(toStory(history, columns, place, outcome, isStale, latencyUs));
+        outcome === "stable" &&
+        !isStale &&
+        columns.returned[elementIndex]! < 0 &&
+        !columns.duplicated.has(elementIndex);
+      if (!isPlain)
+        histories.push(toElementHistory(history, columns, elementIndex, outcome, isStale, latencyUs));
     }
   }
   return {
@@ -110,35 +114,35 @@ export function describeElements(operations: readonly Operation[]): ElementsRepo
     ...counts,
     ...(latencies.stable.length === 0 ? {} : { stableLatenciesUs: quantiles(latencies.stable) }),
     ...(latencies.lost.length === 0 ? {} : { lostLatenciesUs: quantiles(latencies.lost) }),
-    elements: stories,
+    elements: histories,
   };
 }
 
-function toStory(
+function toElementHistory(
   { layout, adds }: SetHistory,
   columns: ElementColumns,
-  place: number,
+  elementIndex: number,
   outcome: ElementOutcome,
   isStale: boolean,
   latencyUs: number | undefined,
-): ElementStory {
+): ElementHistory {
   const { firstRead, lastRead, lastMissing, returned, duplicated } = columns;
-  const some = (name: string, operation: number | undefined): object =>
+  const optionalIndex = (name: string, operation: number | undefined): object =>
     operation === undefined || operation < 0 ? {} : { [name]: layout.operations[operation]!.index };
-  const add = layout.operations[adds[place]!];
-  const reader = layout.operations[firstRead[place]!];
+  const add = layout.operations[adds[elementIndex]!];
+  const reader = layout.operations[firstRead[elementIndex]!];
   const { key } = (add ?? reader)!;
   return {
     ...(key === undefined ? {} : { key }),
-    element: add === undefined ? columns.valueOf(place, elementsOf(reader!)) : add.input,
+    element: add === undefined ? columns.valueOf(elementIndex, elementsOf(reader!)) : add.input,
     outcome,
-    ...some("add", adds[place]),
-    ...some("firstRead", firstRead[place]),
-    ...some("lastRead", lastRead[place]),
-    ...some("lastMissing", lastMissing[place]),
+    ...optionalIndex("add", adds[elementIndex]),
+    ...optionalIndex("firstRead", firstRead[elementIndex]),
+    ...optionalIndex("lastRead", lastRead[elementIndex]),
+    ...optionalIndex("lastMissing", lastMissing[elementIndex]),
     isStale,
-    ...some("returned", returned[place]),
-    ...some("duplicated", duplicated.get(place)),
+    ...optionalIndex("returned", returned[elementIndex]),
+    ...optionalIndex("duplicated", duplicated.get(elementIndex)),
     ...(latencyUs === undefined ? {} : { latencyUs }),
   };
 }

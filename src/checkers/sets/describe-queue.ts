@@ -1,8 +1,8 @@
-import { valueText, type Operation, type Value } from "../../history/index.ts";
+import { toCanonicalJson, type Operation, type Value } from "../../history/index.ts";
 import { expandDrains } from "../models/drains.ts";
-import type { ElementOutcome, ElementsReport, ElementStory } from "./describe-elements.ts";
+import type { ElementOutcome, ElementsReport, ElementHistory } from "./describe-elements.ts";
 
-interface Story {
+interface QueueElement {
   readonly key: string | undefined;
   readonly element: Value;
   readonly enqueues: number[];
@@ -19,14 +19,14 @@ interface Story {
 export function describeQueue(operations: readonly Operation[]): ElementsReport {
   const { stories, isDrained } = collect(expandDrains(operations));
   const counts = { taken: 0, lost: 0, neverRead: 0, unexpected: 0, duplicated: 0 };
-  const elements: ElementStory[] = [];
-  for (const story of stories) {
-    const outcome = outcomeOf(story, isDrained);
-    const { key, element, enqueues, dequeues } = story;
+  const elements: ElementHistory[] = [];
+  for (const queueElement of stories) {
+    const outcome = outcomeOf(queueElement, isDrained);
+    const { key, element, enqueues, dequeues } = queueElement;
     const surplus = enqueues.length === 0 ? undefined : dequeues[enqueues.length];
     // A value can be enqueued several times. Count each enqueue, as `attempted` does.
     const taken = Math.min(enqueues.length, dequeues.length);
-    const lost = outcome === "lost" ? story.acknowledged - taken : 0;
+    const lost = outcome === "lost" ? queueElement.acknowledged - taken : 0;
     counts.taken += taken;
     counts.lost += lost;
     counts.neverRead += enqueues.length - taken - lost;
@@ -54,14 +54,14 @@ export function describeQueue(operations: readonly Operation[]): ElementsReport 
   };
 }
 
-function outcomeOf({ enqueues, dequeues, acknowledged }: Story, isDrained: boolean): ElementOutcome {
+function outcomeOf({ enqueues, dequeues, acknowledged }: QueueElement, isDrained: boolean): ElementOutcome {
   if (enqueues.length === 0) return "unexpected";
   if (acknowledged > dequeues.length && isDrained) return "lost";
   return dequeues.length === 0 ? "never-read" : "taken";
 }
 
-function collect(operations: readonly Operation[]): { stories: Story[]; isDrained: boolean } {
-  const stories = new Map<string, Story>();
+function collect(operations: readonly Operation[]): { stories: QueueElement[]; isDrained: boolean } {
+  const stories = new Map<string, QueueElement>();
   let lastEnqueue = -1;
   let lastEmpty = -1;
   for (const { f, key, type, input, output, index, invokeEntry, completeEntry } of operations) {
@@ -71,15 +71,15 @@ function collect(operations: readonly Operation[]): { stories: Story[]; isDraine
       continue;
     }
     const element = f === "enqueue" ? input : output;
-    const name = `${key ?? ""} ${valueText(element)}`;
-    const story = stories.get(name) ?? { key, element, enqueues: [], dequeues: [], acknowledged: 0 };
-    stories.set(name, story);
+    const name = `${key ?? ""} ${toCanonicalJson(element)}`;
+    const queueElement = stories.get(name) ?? { key, element, enqueues: [], dequeues: [], acknowledged: 0 };
+    stories.set(name, queueElement);
     if (f === "dequeue") {
-      story.dequeues.push(index);
+      queueElement.dequeues.push(index);
       continue;
     }
-    story.enqueues.push(index);
-    if (type === "ok") story.acknowledged++;
+    queueElement.enqueues.push(index);
+    if (type === "ok") queueElement.acknowledged++;
     lastEnqueue = Math.max(lastEnqueue, invokeEntry, completeEntry);
   }
   return { stories: Array.from(stories.values()), isDrained: lastEmpty > lastEnqueue };

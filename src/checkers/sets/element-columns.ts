@@ -38,19 +38,19 @@ export class ElementColumns {
     const { operations } = layout;
     const start = startOf[key]!;
     const last = new Int32Array(startOf[key + 1]! - start).fill(-1);
-    for (const [turn, read] of reads.entries()) {
+    for (const [readIndex, read] of reads.entries()) {
       const count = sets[read]!.copyTo(buffer);
       for (let index = 0; index < count; index++) {
         const element = buffer[index]!;
-        const place = start + element;
-        const first = this.firstRead[place]!;
-        const isGap = first >= 0 && last[element]! < turn - 1 && this.returned[place]! < 0;
-        if (isGap && operations[reads[turn - 1]!]!.invokeEntry > operations[first]!.completeEntry)
-          this.returned[place] = read;
+        const elementIndex = start + element;
+        const first = this.firstRead[elementIndex]!;
+        const isGap = first >= 0 && last[element]! < readIndex - 1 && this.returned[elementIndex]! < 0;
+        if (isGap && operations[reads[readIndex - 1]!]!.invokeEntry > operations[first]!.completeEntry)
+          this.returned[elementIndex] = read;
         if (first < 0 || operations[read]!.completeEntry < operations[first]!.completeEntry)
-          this.firstRead[place] = read;
-        last[element] = turn;
-        this.lastRead[place] = read;
+          this.firstRead[elementIndex] = read;
+        last[element] = readIndex;
+        this.lastRead[elementIndex] = read;
       }
       if (count < elementsOf(operations[read]!).length) this.#findDuplicates(read, start);
     }
@@ -58,11 +58,11 @@ export class ElementColumns {
 
   #findDuplicates(read: number, start: number): void {
     const { layout, numberOf } = this.#history;
-    const met = new Set<number>();
+    const seen = new Set<number>();
     for (const value of elementsOf(layout.operations[read]!)) {
       const element = numberOf(read, value);
-      if (met.has(element)) this.duplicated.set(start + element, read);
-      met.add(element);
+      if (seen.has(element)) this.duplicated.set(start + element, read);
+      seen.add(element);
     }
   }
 
@@ -71,8 +71,8 @@ export class ElementColumns {
     const { startOf, reads: sets } = this.#history;
     const start = startOf[key]!;
     let left = Int32Array.from({ length: startOf[key + 1]! - start }, (_, element) => element);
-    for (let turn = reads.length - 1; turn >= 0 && left.length > 0; turn--) {
-      const read = reads[turn]!;
+    for (let readIndex = reads.length - 1; readIndex >= 0 && left.length > 0; readIndex--) {
+      const read = reads[readIndex]!;
       const set = sets[read]!;
       if (set.size === startOf[key + 1]! - start) continue;
       left = left.filter((element) => {
@@ -83,33 +83,33 @@ export class ElementColumns {
     }
   }
 
-  outcomeOf(place: number): ElementOutcome {
-    if (this.#history.adds[place]! < 0) return "unexpected";
-    const missing = this.#begin(this.lastMissing[place]!);
-    const present = this.#begin(this.lastRead[place]!);
+  outcomeOf(elementIndex: number): ElementOutcome {
+    if (this.#history.adds[elementIndex]! < 0) return "unexpected";
+    const missing = this.#begin(this.lastMissing[elementIndex]!);
+    const present = this.#begin(this.lastRead[elementIndex]!);
     if (present > missing) return "stable";
-    return this.#known(place) < missing ? "lost" : "never-read";
+    return this.#known(elementIndex) < missing ? "lost" : "never-read";
   }
 
-  isStale(place: number, outcome: ElementOutcome): boolean {
-    return outcome === "stable" && this.#begin(this.lastMissing[place]!) > this.#known(place);
+  isStale(elementIndex: number, outcome: ElementOutcome): boolean {
+    return outcome === "stable" && this.#begin(this.lastMissing[elementIndex]!) > this.#known(elementIndex);
   }
 
   /** Returns the latency of a stable or lost element, or undefined if the history has no timestamps. */
-  latencyOf(place: number, outcome: ElementOutcome): number | undefined {
+  latencyOf(elementIndex: number, outcome: ElementOutcome): number | undefined {
     if (outcome !== "stable" && outcome !== "lost") return undefined;
     const { operations } = this.#history.layout;
-    const knownUs = this.#knownUs(place);
-    const last = (outcome === "stable" ? this.lastMissing : this.lastRead)[place]!;
+    const knownUs = this.#knownUs(elementIndex);
+    const last = (outcome === "stable" ? this.lastMissing : this.lastRead)[elementIndex]!;
     const lastUs = last < 0 ? knownUs : operations[last]!.invokeUs;
     return knownUs === undefined || lastUs === undefined ? undefined : Math.max(0, lastUs - knownUs);
   }
 
   /** Looks up an element's value in the result of its first read. */
-  valueOf(place: number, values: readonly Value[]): Value {
+  valueOf(elementIndex: number, values: readonly Value[]): Value {
     const { startOf, numberOf, layout } = this.#history;
-    const read = this.firstRead[place]!;
-    return values.find((value) => startOf[layout.key[read]!]! + numberOf(read, value) === place)!;
+    const read = this.firstRead[elementIndex]!;
+    return values.find((value) => startOf[layout.key[read]!]! + numberOf(read, value) === elementIndex)!;
   }
 
   #begin(operation: number): number {
@@ -117,21 +117,21 @@ export class ElementColumns {
   }
 
   /** Returns the entry at which the element is first known to be present, or Infinity if it never is. */
-  #known(place: number): number {
+  #known(elementIndex: number): number {
     const { layout, adds, twins } = this.#history;
-    const first = layout.operations[this.firstRead[place]!];
+    const first = layout.operations[this.firstRead[elementIndex]!];
     let known = first?.completeEntry ?? Infinity;
-    for (let add = adds[place]!; add >= 0; add = twins[add]!) {
+    for (let add = adds[elementIndex]!; add >= 0; add = twins[add]!) {
       const { type, completeEntry } = layout.operations[add]!;
       if (type === "ok") known = Math.min(known, completeEntry);
     }
     return known;
   }
 
-  #knownUs(place: number): number | undefined {
+  #knownUs(elementIndex: number): number | undefined {
     const { layout, adds, twins } = this.#history;
-    let knownUs = layout.operations[this.firstRead[place]!]?.completeUs;
-    for (let add = adds[place]!; add >= 0; add = twins[add]!) {
+    let knownUs = layout.operations[this.firstRead[elementIndex]!]?.completeUs;
+    for (let add = adds[elementIndex]!; add >= 0; add = twins[add]!) {
       const { type, completeUs } = layout.operations[add]!;
       if (type === "ok" && completeUs !== undefined) knownUs = Math.min(knownUs ?? Infinity, completeUs);
     }

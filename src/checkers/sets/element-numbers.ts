@@ -1,4 +1,4 @@
-import { valueText, type Value } from "../../history/index.ts";
+import { toCanonicalJson, type Value } from "../../history/index.ts";
 
 /**
  * An integer goes in the array only if it is less than `count * SPARSENESS + MARGIN`, which bounds the array's size.
@@ -20,7 +20,7 @@ export class ElementNumbers {
   numberOf(value: Value): number {
     const isSmall = typeof value === "number" && value >= 0 && value < this.#small.length && value % 1 === 0;
     if (isSmall && this.#small[value] !== 0) return this.#small[value]! - 1;
-    const name = typeof value === "object" && value !== null ? `${OBJECT}${valueText(value)}` : value;
+    const name = typeof value === "object" && value !== null ? `${OBJECT}${toCanonicalJson(value)}` : value;
     const known = this.#others.size === 0 ? undefined : this.#others.get(name);
     return known ?? this.#add(name);
   }

@@ -10,7 +10,7 @@ import {
 } from "../level-result.ts";
 import type { Violation } from "../objects/violation.ts";
 import { findCausalViolation } from "./causal.ts";
-import { tryChoices, type FindSetViolation } from "./choices.ts";
+import { withAssignmentSearch, type FindSetViolation } from "./choices.ts";
 import { findPramViolation } from "./pram.ts";
 import { findSequentialViolation } from "./sequential.ts";
 import {
@@ -20,17 +20,17 @@ import {
   findWritesFollowReadsViolation,
 } from "./sessions.ts";
 import { addOf, toSetHistory, type SetHistory } from "./set-history.ts";
-import { shrinkSets, type SmallSetViolation } from "./shrink-sets.ts";
+import { shrinkSets, type ShrunkSetViolation } from "./shrink-sets.ts";
 
-const causal = afterThinAir(tryChoices(findCausalViolation));
+const causal = withThinAirCheck(withAssignmentSearch(findCausalViolation));
 
 /** The set checkers for the levels weaker than linearizability. To add a level, create a file and list it here. */
 export const setFinders: Readonly<Record<string, FindSetViolation>> = {
-  sequential: afterThinAir(findSequentialViolation),
+  sequential: withThinAirCheck(findSequentialViolation),
   "causal-memory": causal,
   "causal-convergence": causal,
   causal,
-  pram: afterThinAir(tryChoices(findPramViolation)),
+  pram: withThinAirCheck(withAssignmentSearch(findPramViolation)),
   "writes-follow-reads": findWritesFollowReadsViolation,
   "monotonic-reads": findMonotonicReadsViolation,
   "monotonic-writes": findMonotonicWritesViolation,
@@ -38,7 +38,7 @@ export const setFinders: Readonly<Record<string, FindSetViolation>> = {
 };
 
 /** Checks a history of grow-only sets against levels weaker than linearizability. */
-export class SetJudge {
+export class SetChecker {
   readonly #operations: readonly Operation[];
   readonly #isRead: (operation: Operation) => boolean;
   readonly #options: LevelOptions;
@@ -59,7 +59,7 @@ export class SetJudge {
     this.#nameOf = nameOf;
   }
 
-  judge(name: string): LevelResult {
+  checkLevel(name: string): LevelResult {
     const find = setFinders[name]!;
     const result = this.#known.get(find) ?? this.#find(find);
     this.#known.set(find, result);
@@ -102,7 +102,7 @@ export class SetJudge {
 }
 
 /** Adds a check for thin-air reads, which PRAM and all stronger levels forbid. */
-function afterThinAir(find: FindSetViolation): FindSetViolation {
+function withThinAirCheck(find: FindSetViolation): FindSetViolation {
   return (history, budget) => findThinAir(history) ?? find(history, budget);
 }
 
@@ -125,7 +125,7 @@ function findThinAir(history: SetHistory): Violation | undefined {
 
 /** Builds a witness with process-order, reads-from and inferred edges. */
 function toWitness(
-  { history, violation }: SmallSetViolation,
+  { history, violation }: ShrunkSetViolation,
   operations: readonly Operation[],
 ): LevelWitness {
   const { layout, reads } = history;

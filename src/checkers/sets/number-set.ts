@@ -11,9 +11,9 @@ export class NumberSet {
    * those entries.
    */
   constructor(numbers: Int32Array, count: number) {
-    let most = -1;
-    for (let index = 0; index < count; index++) if (numbers[index]! > most) most = numbers[index]!;
-    const words = (most + 32) >> 5;
+    let max = -1;
+    for (let index = 0; index < count; index++) if (numbers[index]! > max) max = numbers[index]!;
+    const words = (max + 32) >> 5;
     if (words <= count) {
       this.#bits = new Int32Array(words);
       this.#list = NO_NUMBERS;
@@ -50,7 +50,7 @@ export class NumberSet {
       let bits = word < out.length ? this.#bits[word]! & ~out[word]! : this.#bits[word]!;
       for (; bits !== 0; bits &= bits - 1) buffer[count++] = (word << 5) + 31 - Math.clz32(bits & -bits);
     }
-    return before === undefined || before.#bits !== undefined ? count : leaveOut(buffer, count, before);
+    return before === undefined || before.#bits !== undefined ? count : removeMembers(buffer, count, before);
   }
 
   /** Returns the smallest member of `other` that is not in this set, or -1 if there is none. */
@@ -69,7 +69,7 @@ export class NumberSet {
 const NO_NUMBERS = new Int32Array(0);
 
 /** Removes the members of `out` from the first `count` entries of `buffer` and returns the new count. */
-function leaveOut(buffer: Int32Array, count: number, out: NumberSet): number {
+function removeMembers(buffer: Int32Array, count: number, out: NumberSet): number {
   let left = 0;
   for (let index = 0; index < count; index++) if (!out.has(buffer[index]!)) buffer[left++] = buffer[index]!;
   return left;

@@ -1,7 +1,7 @@
 import type { Budget } from "../budget.ts";
 import type { Violation } from "../objects/violation.ts";
 import type { SetHistory } from "./set-history.ts";
-import { Tally, type Choose } from "./tally.ts";
+import { Tally, type ChooseAdd } from "./tally.ts";
 
 /**
  * Checks PRAM (Lipton & Sandberg 1988) for sets: each process needs an order of all adds and its own reads that
@@ -12,7 +12,7 @@ import { Tally, type Choose } from "./tally.ts";
 export function findPramViolation(
   history: SetHistory,
   budget: Budget,
-  choose: Choose,
+  choose: ChooseAdd,
 ): Violation | undefined {
   const { layout, reads, writersOf } = history;
   const tally = new Tally(history, choose);
@@ -21,7 +21,7 @@ export function findPramViolation(
     const seen: number[] = [];
     for (const read of operations) {
       if (reads[read] === undefined) continue;
-      tally.take(read);
+      tally.loadRead(read);
       for (const writer of tally.writers) {
         const newest = tally.newestOf(writer);
         if (writer === own && layout.position[newest]! > layout.position[read]!)
@@ -56,14 +56,14 @@ function toFuture(read: number, add: number): Violation {
  * Explains a missing add. The reader must know of it either through its own process order or through its first read
  * that observed this or a later add by the same process.
  */
-function toMissing(history: SetHistory, read: number, missing: number, choose: Choose): Violation {
+function toMissing(history: SetHistory, read: number, missing: number, choose: ChooseAdd): Violation {
   const { layout, reads } = history;
   const writer = layout.process[missing]!;
   const tally = new Tally(history, choose);
   const own = layout.byProcess[layout.process[read]!]!;
   for (const earlier of own.slice(0, layout.position[read]! + 1)) {
     if (writer === layout.process[read] || reads[earlier] === undefined) continue;
-    tally.take(earlier);
+    tally.loadRead(earlier);
     if (!tally.writers.includes(writer)) continue;
     const newest = tally.newestOf(writer);
     if (layout.position[newest]! < layout.position[missing]!) continue;

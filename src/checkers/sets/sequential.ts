@@ -1,6 +1,6 @@
 import { pushAll } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
-import { tellSome } from "../describe.ts";
+import { joinTruncated } from "../describe.ts";
 import type { Violation } from "../objects/violation.ts";
 import { twinsOf, type SetHistory } from "./set-history.ts";
 import { findVersions, type KeyVersions } from "./versions-of-sets.ts";
@@ -15,10 +15,10 @@ import { findVersions, type KeyVersions } from "./versions-of-sets.ts";
 export function findSequentialViolation(history: SetHistory, budget: Budget): Violation | undefined {
   const found = findVersions(history);
   if ("pattern" in found) return found;
-  return budget.spend(history.reads.length) ? new Placement(history, found).run() : undefined;
+  return budget.spend(history.reads.length) ? new GreedyScheduler(history, found).run() : undefined;
 }
 
-class Placement {
+class GreedyScheduler {
   readonly #history: SetHistory;
   readonly #keys: readonly KeyVersions[];
   /** For each operation, the version that it read or the first version that contains its element. */
@@ -45,7 +45,7 @@ class Placement {
     this.#isPresent = new Uint8Array(history.adds.length);
     this.#done = new Int32Array(layout.processes);
     this.#ready = Array.from(layout.byProcess.keys());
-    for (let key = 0; key < layout.keys; key++) this.#turn(key);
+    for (let key = 0; key < layout.keys; key++) this.#advanceVersion(key);
   }
 
   run(): Violation | undefined {
@@ -73,7 +73,7 @@ class Placement {
       this.#done[own]!++;
       if (layout.isWrite(operation)) this.#add(operation, key);
       else this.#unread[key]!--;
-      this.#turn(key);
+      this.#advanceVersion(key);
     }
   }
 
@@ -90,14 +90,14 @@ class Placement {
   }
 
   #add(operation: number, key: number): void {
-    const place = this.#history.startOf[key]! + this.#history.elementOf[operation]!;
-    if (this.#isPresent[place] === 1) return;
-    this.#isPresent[place] = 1;
+    const elementIndex = this.#history.startOf[key]! + this.#history.elementOf[operation]!;
+    if (this.#isPresent[elementIndex] === 1) return;
+    this.#isPresent[elementIndex] = 1;
     if (this.#versions[operation] === this.#current[key]) this.#missing[key]!--;
   }
 
   /** Advances a key to its next version once the current one is fully added and read. */
-  #turn(key: number): void {
+  #advanceVersion(key: number): void {
     const { count, readsFrom, elementsFrom } = this.#keys[key]!;
     while (this.#current[key]! < count && this.#missing[key] === 0) {
       if (this.#unread[key]! > 0) {
@@ -120,15 +120,15 @@ class Placement {
 
   /** Builds a violation from the operations that wait for each other, starting with an unscheduled one. */
   #explain(start: number): Violation {
-    const met = new Set<number>([start]);
-    for (const operation of met) for (const reason of this.#findReasons(operation)) met.add(reason);
-    const all = Array.from(met);
+    const visited = new Set<number>([start]);
+    for (const operation of visited) for (const reason of this.#findReasons(operation)) visited.add(reason);
+    const all = Array.from(visited);
     return {
       pattern: "CyclicSC",
       operations: all,
       arrows: [],
       explain: (name) =>
-        `No one order has room for all of these: ${tellSome(all.map(name), "; ")}. Each must come after another of them, by the order of its process or by what was read.`,
+        `No one order has room for all of these: ${joinTruncated(all.map(name), "; ")}. Each must come after another of them, by the order of its process or by what was read.`,
     };
   }
 

@@ -66,7 +66,7 @@ export function findMonotonicWritesViolation(history: SetHistory, budget: Budget
   for (let read = 0; read < reads.length; read++) {
     const set = reads[read];
     if (set === undefined) continue;
-    tally.take(read);
+    tally.loadRead(read);
     for (const writer of tally.writers) {
       const later = tally.newestOf(writer);
       const missing = tally.findMissing(writer, layout.rank[later]!);
@@ -105,27 +105,33 @@ export function findWritesFollowReadsViolation(history: SetHistory, budget: Budg
   for (let read = 0; read < reads.length; read++) {
     const set = reads[read];
     if (set === undefined) continue;
-    tally.take(read);
+    tally.loadRead(read);
     for (const writer of tally.writers) {
-      const reply = tally.newestOf(writer);
-      const question = past.findMissed(read, reply);
-      if (question >= 0) return toReply(history, read, reply, question);
+      const dependentAdd = tally.newestOf(writer);
+      const earlierRead = past.findMissed(read, dependentAdd);
+      if (earlierRead >= 0) return toWritesFollowReadsViolation(history, read, dependentAdd, earlierRead);
     }
     const reply = findUnexplained(history, read, (add) => past.findMissed(read, add) >= 0);
-    if (reply !== undefined) return toReply(history, read, reply, past.findMissed(read, reply));
+    if (reply !== undefined)
+      return toWritesFollowReadsViolation(history, read, reply, past.findMissed(read, reply));
     if (!budget.spend(1 + (set.size >> 4) + (layout.processes >> 3))) return undefined;
   }
   return undefined;
 }
 
-function toReply(history: SetHistory, read: number, reply: number, question: number): Violation {
-  const add = addOf(history, read, history.reads[read]!.findMissing(history.reads[question]!));
+function toWritesFollowReadsViolation(
+  history: SetHistory,
+  read: number,
+  dependentAdd: number,
+  earlierRead: number,
+): Violation {
+  const add = addOf(history, read, history.reads[read]!.findMissing(history.reads[earlierRead]!));
   return {
     pattern: "writes-follow-reads",
-    operations: [...(add < 0 ? [] : [add]), question, reply, read],
+    operations: [...(add < 0 ? [] : [add]), earlierRead, dependentAdd, read],
     arrows: [],
     explain: (name) =>
-      `After ${name(question)} the same process made ${name(reply)}. ${name(read)} holds that${add < 0 ? ", and not all that it had read" : ` without ${name(add)}`}.`,
+      `After ${name(earlierRead)} the same process made ${name(dependentAdd)}. ${name(read)} holds that${add < 0 ? ", and not all that it had read" : ` without ${name(add)}`}.`,
   };
 }
 

@@ -87,10 +87,10 @@ function findAdds(
   let hasTwins = false;
   for (let index = elementOf.length - 1; index >= 0; index--) {
     if (elementOf[index]! < 0) continue;
-    const place = startOf[layout.key[index]!]! + elementOf[index]!;
-    twins[index] = adds[place]!;
-    hasTwins ||= adds[place]! >= 0;
-    adds[place] = index;
+    const elementIndex = startOf[layout.key[index]!]! + elementOf[index]!;
+    twins[index] = adds[elementIndex]!;
+    hasTwins ||= adds[elementIndex]! >= 0;
+    adds[elementIndex] = index;
   }
   return { adds, twins, hasTwins };
 }

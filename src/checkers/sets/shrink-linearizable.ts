@@ -7,7 +7,7 @@ import { toSetHistory } from "./set-history.ts";
 import { shrinkSets } from "./shrink-sets.ts";
 
 /** The numbers of trailing operations to try, in order, until one is enough to show the violation. */
-const LAST = [100, 1_000, 10_000, Infinity];
+const SHRINK_WINDOWS = [100, 1_000, 10_000, Infinity];
 
 /**
  * Shrinks a non-linearizable history of one set to a small subset that is still not linearizable. Returns undefined if
@@ -22,7 +22,7 @@ export function shrinkLinearizable(
     decideGrowOnlySet(layout.operations, isRead)(Infinity) ? undefined : NO_ORDER;
   const history = toSetHistory(operations, isRead);
   const all = Array.from(history.layout.operations.keys());
-  for (const count of LAST) {
+  for (const count of SHRINK_WINDOWS) {
     const named = { ...NO_ORDER, operations: all.slice(-count) };
     const small = shrinkSets(history, named, find, isRead, budget);
     if (small === undefined) continue;

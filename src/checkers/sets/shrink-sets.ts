@@ -4,7 +4,7 @@ import type { Violation } from "../objects/violation.ts";
 import type { FindSetViolation } from "./choices.ts";
 import { addOf, elementsOf, toSetHistory, twinsOf, type SetHistory } from "./set-history.ts";
 
-export interface SmallSetViolation {
+export interface ShrunkSetViolation {
   readonly history: SetHistory;
   readonly violation: Violation;
 }
@@ -12,7 +12,7 @@ export interface SmallSetViolation {
 type IsRead = (operation: Operation) => boolean;
 
 /** The step limit for shrinking. */
-const MOST_STEPS = 3_000_000;
+const MAX_STEPS = 3_000_000;
 
 /**
  * Shrinks a violating set history. It first removes every operation that the violation does not mention, then chunks
@@ -25,18 +25,18 @@ export function shrinkSets(
   find: FindSetViolation,
   isRead: IsRead,
   budget: Budget,
-): SmallSetViolation | undefined {
-  const aside = budget.aside(MOST_STEPS);
-  const attempt = (history: SetHistory, kept: readonly number[]): SmallSetViolation | undefined => {
-    const part = restrict(history, kept, isRead);
-    if (!aside.spend(part.reads.length)) return undefined;
-    const violation = find(part, aside);
+): ShrunkSetViolation | undefined {
+  const childBudget = budget.child(MAX_STEPS);
+  const attempt = (history: SetHistory, retained: readonly number[]): ShrunkSetViolation | undefined => {
+    const part = restrict(history, retained, isRead);
+    if (!childBudget.spend(part.reads.length)) return undefined;
+    const violation = find(part, childBudget);
     return violation === undefined || violation === "unknown" ? undefined : { history: part, violation };
   };
   let small = attempt(whole, found.operations);
   if (small === undefined) return undefined;
   for (let size = small.history.reads.length >> 1; size >= 1; size >>= 1) {
-    for (let end = small.history.reads.length; end > 0 && aside.exceeded === undefined; end -= size) {
+    for (let end = small.history.reads.length; end > 0 && childBudget.exceeded === undefined; end -= size) {
       const all = Array.from(small.history.reads.keys());
       const rest = [...all.slice(0, Math.max(0, end - size)), ...all.slice(end)];
       const smaller = attempt(small.history, rest);
@@ -51,18 +51,18 @@ export function shrinkSets(
  * Restricts a history to a subset of its operations. Elements whose adds are removed are also deleted from read
  * results, which preserves validity. An element with several adds retains all of them or none.
  */
-function restrict(history: SetHistory, kept: readonly number[], isRead: IsRead): SetHistory {
-  const wanted = new Set(kept);
-  for (const operation of kept)
+function restrict(history: SetHistory, retained: readonly number[], isRead: IsRead): SetHistory {
+  const wanted = new Set(retained);
+  for (const operation of retained)
     if (history.layout.isWrite(operation) && twinsOf(history, operation).some((add) => !wanted.has(add)))
       wanted.delete(operation);
   const operations = Array.from(wanted)
     .sort((a, b) => a - b)
-    .map((operation) => withoutOthers(history, operation, wanted));
+    .map((operation) => withoutRemovedElements(history, operation, wanted));
   return toSetHistory(operations, isRead);
 }
 
-function withoutOthers(history: SetHistory, read: number, wanted: ReadonlySet<number>): Operation {
+function withoutRemovedElements(history: SetHistory, read: number, wanted: ReadonlySet<number>): Operation {
   const operation = history.layout.operations[read]!;
   if (history.reads[read] === undefined) return operation;
   const output = elementsOf(operation).filter((value) => {

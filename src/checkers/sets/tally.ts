@@ -1,7 +1,7 @@
 import type { SetHistory } from "./set-history.ts";
 
 /** Selects which add a read observed among several adds of the same element. Returns -1 to ignore the element. */
-export type Choose = (read: number, first: number) => number;
+export type ChooseAdd = (read: number, first: number) => number;
 
 /**
  * The adds that a read observed, grouped by process. One instance is reused for successive reads, each in time linear
@@ -9,7 +9,7 @@ export type Choose = (read: number, first: number) => number;
  */
 export class Tally {
   readonly #history: SetHistory;
-  readonly #choose: Choose;
+  readonly #choose: ChooseAdd;
   /** The processes with at least one observed add. */
   readonly writers: number[] = [];
   /** For each process, the number of observed adds and the latest of them in process order. */
@@ -17,7 +17,7 @@ export class Tally {
   readonly #newest: Int32Array;
   #read = -1;
 
-  constructor(history: SetHistory, choose: Choose = () => -1) {
+  constructor(history: SetHistory, choose: ChooseAdd = () => -1) {
     this.#history = history;
     this.#choose = choose;
     this.#counts = new Int32Array(history.layout.processes);
@@ -29,7 +29,7 @@ export class Tally {
     return this.#newest[process]!;
   }
 
-  take(read: number): void {
+  loadRead(read: number): void {
     const { layout, reads, startOf, adds, twins, hasTwins, buffer } = this.#history;
     const { process, position } = layout;
     const start = startOf[layout.key[read]!]!;

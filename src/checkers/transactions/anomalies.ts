@@ -1,11 +1,17 @@
 import type { Budget } from "../budget.ts";
 import type { Operation } from "../../history/index.ts";
-import { CycleMemory, findCycle, isLongFork, nameCycleOf, type CycleForm } from "./cycles.ts";
+import {
+  CycleSearchBuffers,
+  findCycle,
+  isLongFork,
+  classifyCycleInHistory,
+  type CycleForm,
+} from "./cycles.ts";
 import { buildGraph, wholeLayout, type DependencyGraph } from "./dependencies.ts";
 import { KIND } from "./edge-list.ts";
 import { findComponents } from "./graph.ts";
 import type { Inference } from "./inference.ts";
-import type { Judge } from "./levels.ts";
+import type { CheckState } from "./levels.ts";
 import { Occurrence } from "./occurrence.ts";
 
 const { ww, wr, rw, gate } = KIND;
@@ -25,7 +31,7 @@ const FORMS: readonly (CycleForm & { readonly skipsWith?: readonly string[] })[]
 /**
  * The maximum number of strongly connected components to examine. Further components tend to repeat the same anomalies.
  */
-const MOST_COMPONENTS = 10_000;
+const MAX_COMPONENTS = 10_000;
 
 /** The anomalies in a history and, where known, their locations. */
 export interface Anomalies {
@@ -34,7 +40,7 @@ export interface Anomalies {
 }
 
 /** Lists what the checks so far have found, plus the cycles of the dependency graph unless it is known to be acyclic. */
-export function listAnomalies({ inference, budget, anomalies }: Judge, isAcyclic: boolean): Anomalies {
+export function listAnomalies({ inference, budget, anomalies }: CheckState, isAcyclic: boolean): Anomalies {
   const occurrences = [
     ...inference.findings.map(({ occurrence }) => occurrence),
     ...(isAcyclic ? [] : findAnomalies(inference, budget)),
@@ -48,13 +54,13 @@ export function listAnomalies({ inference, budget, anomalies }: Judge, isAcyclic
  * already had a cycle. The result may be incomplete if the budget is exhausted.
  */
 function findAnomalies(inference: Inference, budget: Budget): Occurrence[] {
-  const naming = new Naming(inference, budget);
+  const classifier = new AnomalyClassifier(inference, budget);
   for (const { key, readers } of inference.versions) {
     const both = writersAmong(inference, key, readers);
-    if (both.length > 1) naming.add("lost-update", both[0]!);
+    if (both.length > 1) classifier.add("lost-update", both[0]!);
   }
-  naming.nameCycles();
-  return naming.found;
+  classifier.classifyCycles();
+  return classifier.found;
 }
 
 /** Returns two transactions that read the same version of a key and both wrote that key. */
@@ -72,11 +78,11 @@ function writersAmong({ writes }: Inference, key: number, readers: readonly numb
     : readers.filter((reader) => writes[reader]!.some((version) => version.key === key));
 }
 
-class Naming {
+class AnomalyClassifier {
   readonly #inference: Inference;
   readonly #budget: Budget;
   readonly #built: DependencyGraph;
-  readonly #memory: CycleMemory;
+  readonly #memory: CycleSearchBuffers;
   /** 0 for the nodes in the current component, and -1 for all others. */
   readonly #within: Int32Array;
   readonly #found = new Map<string, Occurrence>();
@@ -86,7 +92,7 @@ class Naming {
     this.#budget = budget;
     const layout = wholeLayout(inference.transactions.length);
     this.#built = buildGraph(inference, { layout, time: "real-time" });
-    this.#memory = new CycleMemory(this.#built.graph);
+    this.#memory = new CycleSearchBuffers(this.#built.graph);
     this.#within = new Int32Array(this.#built.graph.nodes).fill(-1);
   }
 
@@ -101,20 +107,20 @@ class Naming {
     else known.add(operation);
   }
 
-  nameCycles(): void {
+  classifyCycles(): void {
     const { graph } = this.#built;
     const tainted = new Uint8Array(graph.nodes);
     for (const extra of [0, KIND.process, KIND.realTime | KIND.process]) {
       const { cyclic } = findComponents(graph, ww | wr | rw | gate | extra);
-      for (const component of cyclic.slice(0, MOST_COMPONENTS)) {
+      for (const component of cyclic.slice(0, MAX_COMPONENTS)) {
         const isNew = component.every((node) => tainted[node] === 0);
         for (const node of component) tainted[node] = 1;
-        if (isNew && this.#budget.exceeded === undefined) this.#nameCyclesIn(component, extra);
+        if (isNew && this.#budget.exceeded === undefined) this.#classifyCyclesIn(component, extra);
       }
     }
   }
 
-  #nameCyclesIn(component: readonly number[], extra: number): void {
+  #classifyCyclesIn(component: readonly number[], extra: number): void {
     const here = new Map<string, number>();
     for (const node of component) this.#within[node] = 0;
     for (const form of FORMS) {
@@ -125,7 +131,7 @@ class Naming {
       this.#budget.spend(component.length);
       if (cycle === undefined) continue;
       const first = cycle.reduce((least, { from }) => Math.min(least, from), Infinity);
-      here.set(nameCycleOf(this.#inference, cycle), first);
+      here.set(classifyCycleInHistory(this.#inference, cycle), first);
       if (isLongFork(cycle)) here.set("long-fork", first);
     }
     for (const node of component) this.#within[node] = -1;

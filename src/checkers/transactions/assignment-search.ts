@@ -1,11 +1,17 @@
-import { keyText, microOperationsOf, valueText, type Operation, type Value } from "../../history/index.ts";
+import {
+  toKeyString,
+  microOperationsOf,
+  toCanonicalJson,
+  type Operation,
+  type Value,
+} from "../../history/index.ts";
 import { Budget } from "../budget.ts";
 import { describeExceeded, type LevelResult, type LevelWitness } from "../level-result.ts";
 import { listAnomalies, type Anomalies } from "./anomalies.ts";
 import { Assignments, type Assignment, type Choice } from "./assignments.ts";
-import { createJudge, judgeLevel, type CheckContext } from "./check-level.ts";
+import { createCheckState, checkIsolationLevel, type CheckContext } from "./check-level.ts";
 import type { Finding } from "./inference.ts";
-import type { Judge } from "./levels.ts";
+import type { CheckState } from "./levels.ts";
 
 /**
  * The work limit of one search, in micro-operations checked. It does not depend on the time limit, so the verdict is the
@@ -21,9 +27,9 @@ const MAX_SHRINK_STEPS = 50_000;
 interface Space {
   readonly assignments: Assignments;
   /** The assignment with only the unambiguous reads. Any violation in it occurs in every assignment. */
-  readonly certain: Judge;
+  readonly certain: CheckState;
   /** The assignment in which every read observes its most likely write. */
-  readonly likely: () => Judge;
+  readonly likely: () => CheckState;
 }
 
 /**
@@ -70,7 +76,7 @@ export class AssignmentSearch {
     this.#hasViolation = true;
     if (result === undefined) return this.#explainExhaustion(level);
     const all = this.#spaceWithDirtyReads();
-    const known = all === this.#committed ? result : judgeLevel(level, all.certain);
+    const known = all === this.#committed ? result : checkIsolationLevel(level, all.certain);
     if (known.verdict !== "invalid") return this.#explainDirtyAlternative(level, result.witness!);
     const witness = known.witness!;
     return { ...known, witness: { ...witness, operations: witness.operations.map(this.#untag) } };
@@ -86,7 +92,7 @@ export class AssignmentSearch {
     const budget = this.#createBudget(MAX_SEARCH_STEPS);
     const shared = likely.filter(({ name }) => {
       const lacksIt = (assignment: Assignment): Outcome => {
-        const { names } = graphAnomalies(this.#judgeOf(assignments.apply(assignment)));
+        const { names } = graphAnomalies(this.#createState(assignments.apply(assignment)));
         return names.has(name) ? "rejected" : "accepted";
       };
       return !known.names.has(name) && searchAssignments(assignments, lacksIt, budget) === "rejected";
@@ -106,16 +112,16 @@ export class AssignmentSearch {
     const { assignments, certain } =
       level === "read-uncommitted" ? this.#spaceWithDirtyReads() : this.#committed;
     const { choices } = assignments;
-    const known = judgeLevel(level, certain);
+    const known = checkIsolationLevel(level, certain);
     if (known.verdict !== "valid" || choices.length === 0) return known;
     const test = (assignment: Assignment): Outcome => {
       const operations = [...assignments.prefixReaders(assignment), ...assignments.apply(assignment)];
-      const judge = this.#judgeOf(operations);
-      const { verdict } = judgeLevel(level, judge);
-      budget.spend(Math.floor(judge.budget.steps / CHECK_STEPS_PER_SEARCH_STEP));
+      const state = this.#createState(operations);
+      const { verdict } = checkIsolationLevel(level, state);
+      budget.spend(Math.floor(state.budget.steps / CHECK_STEPS_PER_SEARCH_STEP));
       return verdict === "valid" ? "accepted" : verdict === "invalid" ? "rejected" : "undecided";
     };
-    const isLikelyValid = judgeLevel(level, this.#committed.likely()).verdict === "valid";
+    const isLikelyValid = checkIsolationLevel(level, this.#committed.likely()).verdict === "valid";
     const outcome = isLikelyValid ? "accepted" : searchAssignments(assignments, test, budget);
     if (outcome === "rejected") return undefined;
     if (outcome === "accepted")
@@ -189,28 +195,28 @@ export class AssignmentSearch {
 
   #createSpace(allowsDirty: boolean): Space {
     const assignments = new Assignments(this.#operations, this.#context, allowsDirty);
-    const judge = createJudge(assignments.apply(new Map()), this.#context);
-    const others = judge.inference.findings.filter(({ anomaly }) =>
+    const state = createCheckState(assignments.apply(new Map()), this.#context);
+    const others = state.inference.findings.filter(({ anomaly }) =>
       this.#findings.every((finding) => finding.anomaly !== anomaly),
     );
-    const inference = { ...judge.inference, findings: [...this.#findings, ...others] };
-    let likely: Judge | undefined;
+    const inference = { ...state.inference, findings: [...this.#findings, ...others] };
+    let likely: CheckState | undefined;
     return {
       assignments,
-      certain: { ...judge, inference },
+      certain: { ...state, inference },
       likely: () =>
-        (likely ??= this.#judgeOf(
+        (likely ??= this.#createState(
           assignments.apply(new Map(assignments.choices.map((one) => [one, one.likely]))),
         )),
     };
   }
 
-  #judgeOf(operations: readonly Operation[]): Judge {
-    return { ...createJudge(operations, this.#context), isVerdictOnly: true };
+  #createState(operations: readonly Operation[]): CheckState {
+    return { ...createCheckState(operations, this.#context), isVerdictOnly: true };
   }
 
   #createBudget(maxSteps: number): Budget {
-    return new Budget(this.#context.options).aside(maxSteps);
+    return new Budget(this.#context.options).child(maxSteps);
   }
 
   readonly #untag = ({ index }: Operation): Operation => this.#byIndex.get(index)!;
@@ -256,8 +262,8 @@ function searchAssignments(
 }
 
 /** Returns the anomalies of one assignment, regardless of which levels have been checked on it. */
-function graphAnomalies(judge: Judge): Anomalies {
-  return listAnomalies({ ...judge, anomalies: new Set() }, false);
+function graphAnomalies(state: CheckState): Anomalies {
+  return listAnomalies({ ...state, anomalies: new Set() }, false);
 }
 
 /**
@@ -286,7 +292,7 @@ function withAllAbortedWriters(finding: Finding, history: readonly Operation[]):
 
 /** Returns whether any of `readers` read a value that `writer` wrote. */
 function isObserved(writer: Operation, readers: readonly Operation[]): boolean {
-  const nameOf = (key: Value, value: Value): string => `${keyText(key)} ${valueText(value)}`;
+  const nameOf = (key: Value, value: Value): string => `${toKeyString(key)} ${toCanonicalJson(value)}`;
   const writes = microOperationsOf(writer.input)!.filter(([f]) => f !== "r");
   const written = new Set(writes.map(([, key, value]) => nameOf(key, value)));
   const isList = writes[0]?.[0] === "append";

@@ -4,7 +4,7 @@
  */
 import { countLeading } from "../../base/index.ts";
 import {
-  keyText,
+  toKeyString,
   microOperationsOf,
   TRANSACTION,
   type MicroOperation,
@@ -12,7 +12,7 @@ import {
   type Value,
 } from "../../history/index.ts";
 import { describeValue } from "../describe.ts";
-import { initialUnder } from "../initial-value.ts";
+import { initialForKey } from "../initial-value.ts";
 import type { CheckContext } from "./check-level.ts";
 import { identity, tagValue } from "./steps.ts";
 
@@ -185,10 +185,10 @@ export class Assignments {
   }
 
   #keyOf(name: Value): Key {
-    const text = keyText(name);
+    const text = toKeyString(name);
     let key = this.#keys.get(text);
     if (key === undefined) {
-      const initial = initialUnder(this.#context.initial, text);
+      const initial = initialForKey(this.#context.initial, text);
       key = { name, initial, writers: new Map(), positions: new Map(), longestRead: [] };
       this.#keys.set(text, key);
     }
@@ -219,7 +219,7 @@ export class Assignments {
         reads[at] = () => source.tag;
         continue;
       }
-      const describe = (): string => `${keyText(key.name)} = ${describeValue(value)}`;
+      const describe = (): string => `${toKeyString(key.name)} = ${describeValue(value)}`;
       const choice = { ...source, describe, after: laterChoices.get(key) };
       this.choices.push(choice);
       laterChoices.set(key, choice);

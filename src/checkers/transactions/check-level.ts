@@ -3,20 +3,20 @@ import { Budget } from "../budget.ts";
 import type { Initial } from "../initial-value.ts";
 import type { LevelOptions, LevelResult } from "../level-result.ts";
 import { findLostUpdate } from "./anomalies.ts";
-import { throughCursors } from "./cursors.ts";
+import { restrictToCursorReads } from "./cursors.ts";
 import { KIND } from "./edge-list.ts";
 import { explainCycle } from "./explain.ts";
 import { inferLists } from "./lists/infer-lists.ts";
 import { inferRegisters } from "./infer-registers.ts";
 import {
-  judgeCausal,
-  judgeCycles,
-  judgeFinding,
-  judgeMonotonicView,
-  judgeOnce,
-  judgeOrder,
-  judgeReadAtomic,
-  type Judge,
+  checkTransactionalCausality,
+  checkCycles,
+  checkFindings,
+  checkMonotonicAtomicView,
+  checkOnce,
+  checkTotalOrder,
+  checkReadAtomic,
+  type CheckState,
   type OrderLevel,
 } from "./levels.ts";
 import type { TransactionStyle } from "./misfit.ts";
@@ -29,10 +29,10 @@ export interface CheckContext {
 }
 
 /** Infers the dependencies of a history and returns the state shared by all level checks. */
-export function createJudge(
+export function createCheckState(
   operations: readonly Operation[],
   { style, initial, options }: CheckContext,
-): Judge {
+): CheckState {
   const inference = style === "list-append" ? inferLists(operations) : inferRegisters(operations, initial);
   return {
     inference,
@@ -46,29 +46,29 @@ export function createJudge(
 }
 
 /** Checks one level. Findings that violate a weaker level also count, whether or not that level was requested. */
-export function judgeLevel(name: string, judge: Judge): LevelResult {
-  const dirty = judgeFinding(judge, "read-uncommitted");
+export function checkIsolationLevel(name: string, state: CheckState): LevelResult {
+  const dirty = checkFindings(state, "read-uncommitted");
   if (dirty !== undefined) return dirty;
-  if (name === "read-uncommitted") return judgeUncommitted(judge);
-  const found = judgeFinding(judge, "read-committed");
+  if (name === "read-uncommitted") return checkReadUncommitted(state);
+  const found = checkFindings(state, "read-committed");
   if (found !== undefined) return found;
-  if (name === "read-committed") return judgeCircular(judge);
-  const answer = judgeCommitted(name, judge);
-  if (answer.verdict !== "invalid") return answer;
-  const circular = judgeCircular(judge);
-  return circular.verdict === "invalid" ? circular : answer;
+  if (name === "read-committed") return checkCircularFlow(state);
+  const levelResult = checkAboveReadCommitted(name, state);
+  if (levelResult.verdict !== "invalid") return levelResult;
+  const circular = checkCircularFlow(state);
+  return circular.verdict === "invalid" ? circular : levelResult;
 }
 
 /** Checks a level above read committed. Most of these levels also require internal consistency. */
-function judgeCommitted(name: string, judge: Judge): LevelResult {
-  if (name === "monotonic-atomic-view") return judgeMonotonicView(judge);
-  if (name === "cursor-stability") return judgeCursorStability(judge);
-  return judgeFinding(judge, "read-atomic") ?? judgeAtomic(name, judge);
+function checkAboveReadCommitted(name: string, state: CheckState): LevelResult {
+  if (name === "monotonic-atomic-view") return checkMonotonicAtomicView(state);
+  if (name === "cursor-stability") return checkCursorStability(state);
+  return checkFindings(state, "read-atomic") ?? checkAtomicLevel(name, state);
 }
 
 /** Checks for G1c (circular information flow), which PL-2 forbids. Stronger levels report it in preference to their own anomalies. */
-function judgeCircular(judge: Judge): LevelResult {
-  return judgeOnce(judge, "G1c", () => judgeCycles(judge, KIND.ww | KIND.wr));
+function checkCircularFlow(state: CheckState): LevelResult {
+  return checkOnce(state, "G1c", () => checkCycles(state, KIND.ww | KIND.wr));
 }
 
 /**
@@ -76,12 +76,12 @@ function judgeCircular(judge: Judge): LevelResult {
  * level, so they always pass. An indeterminate transaction whose writes were read may have aborted, so a cycle counts
  * only if it remains without such transactions.
  */
-function judgeUncommitted(judge: Judge): LevelResult {
-  if (judge.inference.style === "list-append") {
-    const answer = judgeCycles({ ...judge, anomalies: new Set() }, KIND.ww);
-    if (answer.verdict !== "invalid") return answer;
-    const hasUnknown = judge.inference.transactions.some(({ type }) => type === "info");
-    return judgeCycles(hasUnknown ? { ...judge, inference: judge.inferCertain() } : judge, KIND.ww);
+function checkReadUncommitted(state: CheckState): LevelResult {
+  if (state.inference.style === "list-append") {
+    const levelResult = checkCycles({ ...state, anomalies: new Set() }, KIND.ww);
+    if (levelResult.verdict !== "invalid") return levelResult;
+    const hasUnknown = state.inference.transactions.some(({ type }) => type === "info");
+    return checkCycles(hasUnknown ? { ...state, inference: state.inferCertain() } : state, KIND.ww);
   }
   return {
     verdict: "valid",
@@ -90,35 +90,35 @@ function judgeUncommitted(judge: Judge): LevelResult {
 }
 
 /** Checks a level at which a transaction reads its own writes and observes other transactions atomically. */
-function judgeAtomic(name: string, judge: Judge): LevelResult {
-  if (name === "read-atomic") return judgeReadAtomic(judge);
-  if (name === "causal") return judgeCausal(judge);
-  const lost = name.endsWith("snapshot-isolation") ? judgeLostUpdate(judge) : undefined;
+function checkAtomicLevel(name: string, state: CheckState): LevelResult {
+  if (name === "read-atomic") return checkReadAtomic(state);
+  if (name === "causal") return checkTransactionalCausality(state);
+  const lost = name.endsWith("snapshot-isolation") ? checkLostUpdate(state) : undefined;
   if (lost !== undefined) return lost;
-  const result = judgeOrder(judge, name as OrderLevel);
+  const result = checkTotalOrder(state, name as OrderLevel);
   // A lost update also forms a G2-item cycle, so prefer the more specific name. Prefix consistency allows lost updates.
   const mayBeLostUpdate = result.witness?.pattern === "G2-item" && name !== "prefix";
-  return (mayBeLostUpdate ? judgeLostUpdate(judge) : undefined) ?? result;
+  return (mayBeLostUpdate ? checkLostUpdate(state) : undefined) ?? result;
 }
 
 /**
  * Checks read committed without lost updates: there must be an order in which no other write falls between a
  * transaction's read of a key and its write to that key.
  */
-function judgeCursorStability(judge: Judge): LevelResult {
+function checkCursorStability(state: CheckState): LevelResult {
   const part = {
-    ...judge,
-    inference: throughCursors(judge.inference),
+    ...state,
+    inference: restrictToCursorReads(state.inference),
     answers: new Map<string, LevelResult>(),
   };
-  return judgeLostUpdate(part) ?? judgeOrder(part, "cursor-stability");
+  return checkLostUpdate(part) ?? checkTotalOrder(part, "cursor-stability");
 }
 
 /**
  * Reports two transactions that read the same version of a key and both wrote the key. Neither observed the other, so
  * no order is valid.
  */
-function judgeLostUpdate({ inference, callerOf, anomalies }: Judge): LevelResult | undefined {
+function checkLostUpdate({ inference, callerOf, anomalies }: CheckState): LevelResult | undefined {
   const pair = findLostUpdate(inference);
   if (pair === undefined) return undefined;
   anomalies.add("lost-update");

@@ -1,13 +1,13 @@
 import { withItem } from "../../base/index.ts";
 import type { Inference, Version } from "./inference.ts";
-import { outsideReads } from "./outside-reads.ts";
+import { externalReads } from "./outside-reads.ts";
 
 /**
  * Rewrites the inferred dependencies for cursor stability (PL-CS in Adya, MIT 1999, §4.1), assuming that every read
  * uses a cursor. Only a transaction's last read of a key before writing it excludes other writers. Every other read
  * implies only that its writer came first, so it is moved to a fresh key that no other transaction writes.
  */
-export function throughCursors(inference: Inference): Inference {
+export function restrictToCursorReads(inference: Inference): Inference {
   const { transactions } = inference;
   const keys = [...inference.keys];
   const copies = new Map<Version, Version>();
@@ -38,7 +38,7 @@ export function throughCursors(inference: Inference): Inference {
 /** Returns the last version that a transaction read of each key before writing that key. */
 function heldBy(inference: Inference, reader: number): ReadonlySet<Version> {
   const latest = new Map<number, Version>();
-  for (const { read, isAfterWrite } of outsideReads(inference, reader))
+  for (const { read, isAfterWrite } of externalReads(inference, reader))
     if (!isAfterWrite) latest.set(read.key, read);
   const own = new Set(inference.writes[reader]!.map(({ key }) => key));
   return new Set([...latest].filter(([key]) => own.has(key)).map(([, version]) => version));

@@ -25,7 +25,7 @@ const SEARCH_STEPS = 400_000;
  * Scratch arrays reused across searches of one graph, so that each search costs only as much as the part that it
  * visits.
  */
-export class CycleMemory {
+export class CycleSearchBuffers {
   /** For each state (node and flag), the last search that visited it, the incoming edge, and the previous state. */
   readonly visited: Int32Array;
   readonly via: Int32Array;
@@ -48,7 +48,7 @@ export function findCycle(
   component: readonly number[],
   of: Components["of"],
   form: CycleForm,
-  memory = new CycleMemory(graph),
+  memory = new CycleSearchBuffers(graph),
 ): Dependency[] | undefined {
   const search = new CycleSearch(graph, of, form, memory);
   let best: number[] | undefined;
@@ -70,12 +70,12 @@ class CycleSearch {
   readonly #graph: Graph;
   readonly #of: Int32Array;
   readonly #form: CycleForm;
-  readonly #memory: CycleMemory;
+  readonly #memory: CycleSearchBuffers;
   steps = 0;
   /** The source node of each edge on a returned path. */
   readonly sources = new Map<number, number>();
 
-  constructor(graph: Graph, of: Int32Array, form: CycleForm, memory: CycleMemory) {
+  constructor(graph: Graph, of: Int32Array, form: CycleForm, memory: CycleSearchBuffers) {
     this.#graph = graph;
     this.#of = of;
     this.#form = form;
@@ -161,10 +161,10 @@ function toDependencies(
  * Returns Adya's name for a cycle, based on the number and adjacency of its anti-dependencies and on whether it needs
  * process or real-time order.
  */
-function nameCycle(cycle: readonly Dependency[]): string {
+function classifyCycle(cycle: readonly Dependency[]): string {
   const has = (kind: number): boolean => cycle.some((one) => one.kind === kind);
   const suffix = has(KIND.realTime) ? "-realtime" : has(KIND.process) ? "-process" : "";
-  return `${nameByData(cycle, has)}${suffix}`;
+  return `${classifyDataEdges(cycle, has)}${suffix}`;
 }
 
 /**
@@ -173,20 +173,23 @@ function nameCycle(cycle: readonly Dependency[]): string {
  * inferred from reads. In those cases the cycle is reported as G1c, since the reads are either of committed data or
  * dirty.
  */
-export function nameCycleOf({ style, transactions }: Inference, cycle: readonly Dependency[]): string {
+export function classifyCycleInHistory(
+  { style, transactions }: Inference,
+  cycle: readonly Dependency[],
+): string {
   const isCertain = style === "list-append" && cycle.every(({ from }) => transactions[from]!.type === "ok");
-  const name = nameCycle(cycle);
+  const name = classifyCycle(cycle);
   return isCertain ? name : name.replace(/^G0/, "G1c");
 }
 
-function nameByData(cycle: readonly Dependency[], has: (kind: number) => boolean): string {
+function classifyDataEdges(cycle: readonly Dependency[], has: (kind: number) => boolean): string {
   const overwrites = cycle.filter(({ kind }) => kind === KIND.rw).length;
   if (overwrites === 0) return has(KIND.wr) ? "G1c" : "G0";
   if (overwrites === 1) return "G-single";
-  const isApart = cycle.every(
+  const isNonadjacent = cycle.every(
     ({ kind }, index) => kind !== KIND.rw || cycle[(index + 1) % cycle.length]!.kind !== KIND.rw,
   );
-  return isApart ? "G-nonadjacent" : "G2-item";
+  return isNonadjacent ? "G-nonadjacent" : "G2-item";
 }
 
 /**
@@ -194,7 +197,7 @@ function nameByData(cycle: readonly Dependency[], has: (kind: number) => boolean
  */
 export function isLongFork(cycle: readonly Dependency[]): boolean {
   return (
-    nameCycle(cycle) === "G-nonadjacent" &&
+    classifyCycle(cycle) === "G-nonadjacent" &&
     cycle.length === 4 &&
     cycle.every(({ kind }) => kind === KIND.rw || kind === KIND.wr)
   );

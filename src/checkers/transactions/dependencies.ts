@@ -5,7 +5,7 @@ import type { Inference, VersionLinks } from "./inference.ts";
 import { sortByEnd } from "./sort-by-end.ts";
 
 /** A mapping from each transaction to the graph nodes for its start (snapshot) and end (commit). */
-export interface Layout {
+export interface NodeLayout {
   readonly begin: (transaction: number) => number;
   readonly end: (transaction: number) => number;
   /** The number of transaction nodes. Gates are numbered from this value. */
@@ -14,7 +14,7 @@ export interface Layout {
 }
 
 /** Returns a layout with one node per transaction, which executes atomically as under serializability. */
-export function wholeLayout(transactions: number): Layout {
+export function wholeLayout(transactions: number): NodeLayout {
   const same = (transaction: number): number => transaction;
   return { begin: same, end: same, nodes: transactions, isSplit: false };
 }
@@ -23,7 +23,7 @@ export function wholeLayout(transactions: number): Layout {
  * Returns a layout with two nodes per transaction: its snapshot and its commit. Biswas & Enea (OOPSLA 2019, §5) use
  * this to reduce prefix consistency and snapshot isolation to finding a total order.
  */
-export function splitLayout(transactions: number): Layout {
+export function splitLayout(transactions: number): NodeLayout {
   return {
     begin: (transaction) => 2 * transaction,
     end: (transaction) => 2 * transaction + 1,
@@ -36,22 +36,22 @@ export function splitLayout(transactions: number): Layout {
  * The ordering enforced in addition to data dependencies: none, session order (the order of each process's
  * transactions), or real-time order, which includes session order.
  */
-export type Time = "none" | "sessions" | "real-time";
+export type TimeOrder = "none" | "sessions" | "real-time";
 
 export interface DependencyOptions {
-  readonly layout: Layout;
+  readonly layout: NodeLayout;
   /**
    * Whether the later of two writers of a key must have the earlier one in its snapshot, as under snapshot isolation.
    */
   readonly writersSeeEachOther?: boolean;
   /** The additional ordering. With `real-time`, process-order edges are still labeled as such. Default: `none`. */
-  readonly time?: Time;
+  readonly time?: TimeOrder;
 }
 
 /** Adya's direct serialization graph, over whole or split transactions. */
 export interface DependencyGraph {
   readonly graph: Graph;
-  readonly layout: Layout;
+  readonly layout: NodeLayout;
 }
 
 /**
@@ -96,7 +96,7 @@ function addWrites(
 function addOverwrites(
   { readers, later }: VersionLinks,
   edges: EdgeList,
-  layout: Layout,
+  layout: NodeLayout,
   gate: number,
 ): number {
   const { begin, end, isSplit } = layout;
@@ -123,7 +123,7 @@ function addReadersThatWrite(
   both: readonly number[],
   later: readonly number[],
   edges: EdgeList,
-  { begin, end }: Layout,
+  { begin, end }: NodeLayout,
 ): void {
   if (both.length === 0) return;
   const [first] = both as readonly [number, ...number[]];
@@ -137,16 +137,16 @@ function addReadersThatWrite(
 function addOrder(
   transactions: readonly Operation[],
   edges: EdgeList,
-  { begin, end }: Layout,
-  time: Time,
+  { begin, end }: NodeLayout,
+  time: TimeOrder,
 ): void {
-  visitTime(transactions, time, (before, after, kind) => edges.add(end(before), begin(after), kind));
+  visitTimeOrder(transactions, time, (before, after, kind) => edges.add(end(before), begin(after), kind));
 }
 
 type Visit = (before: number, after: number, kind: number) => void;
 
 /** Visits the pairs of transactions that are ordered by session or real time, omitting transitive pairs. */
-export function visitTime(transactions: readonly Operation[], time: Time, visit: Visit): void {
+export function visitTimeOrder(transactions: readonly Operation[], time: TimeOrder, visit: Visit): void {
   if (time === "sessions" || (time === "real-time" && !hasClock(transactions)))
     visitSessions(transactions, visit);
   if (time === "real-time") visitRealTime(transactions, visit);

@@ -6,7 +6,7 @@ import { KIND } from "./edge-list.ts";
 import type { Inference, Version } from "./inference.ts";
 
 /** A dependency with a custom explanation, for edges that do not follow from the versions alone. */
-export interface Reasoned extends Dependency {
+export interface ExplainedDependency extends Dependency {
   /** Formats the explanation, given a function that names `from`, `to` and the transactions in `because`. */
   readonly tell?: (names: (transaction: number) => string) => string;
   /** Returns the other transactions that the explanation mentions. */
@@ -14,7 +14,7 @@ export interface Reasoned extends Dependency {
 }
 
 /** A textual explanation of an anomaly, with its witness. */
-export interface Explained {
+export interface AnomalyExplanation {
   readonly why: string;
   readonly witness: LevelWitness;
 }
@@ -28,9 +28,9 @@ const KIND_NAMES: Readonly<Record<number, string>> = {
 };
 
 /** A cycle that may depend on an assumption. `assumed` formats the assumption, such as "If T1 wrote x first". */
-export interface Case {
+export interface CycleCase {
   readonly assumed?: (names: (transaction: number) => string) => string;
-  readonly cycle: readonly Reasoned[];
+  readonly cycle: readonly ExplainedDependency[];
 }
 
 /**
@@ -38,20 +38,20 @@ export interface Case {
  */
 export function explainCycle(
   inference: Inference,
-  cycle: readonly Reasoned[],
+  cycle: readonly ExplainedDependency[],
   pattern: string,
   callerOf: (operation: Operation) => string,
-): Explained {
+): AnomalyExplanation {
   return explainCases(inference, [{ cycle }], pattern, callerOf);
 }
 
 /** Explains the cycle of each case in turn. */
 export function explainCases(
   inference: Inference,
-  cases: readonly Case[],
+  cases: readonly CycleCase[],
   pattern: string,
   callerOf: (operation: Operation) => string,
-): Explained {
+): AnomalyExplanation {
   const all = cases.flatMap(({ cycle }) => cycle);
   const evidence = all.flatMap((edge) => [
     edge.from,
@@ -60,20 +60,20 @@ export function explainCases(
     ...shownBy(inference, edge),
   ]);
   const sorted = [...new Set(evidence)].sort((a, b) => a - b);
-  const placeOf = (transaction: number): number => sorted.indexOf(transaction);
-  const nameOf = (transaction: number): string => `T${placeOf(transaction) + 1}`;
+  const witnessIndexOf = (transaction: number): number => sorted.indexOf(transaction);
+  const nameOf = (transaction: number): string => `T${witnessIndexOf(transaction) + 1}`;
   const callers = sorted.map((one) => `${nameOf(one)} is by ${callerOf(inference.transactions[one]!)}`);
-  const told = cases.map(({ assumed, cycle }) => {
-    const steps = tellSteps(inference, cycle, nameOf).join("; ");
+  const sentences = cases.map(({ assumed, cycle }) => {
+    const steps = formatSteps(inference, cycle, nameOf).join("; ");
     return assumed === undefined ? steps : `${assumed(nameOf)}: ${steps}`;
   });
   return {
-    why: `${told.join(". ")} (${pattern}). ${callers.join(", ")}.`,
+    why: `${sentences.join(". ")} (${pattern}). ${callers.join(", ")}.`,
     witness: {
       operations: sorted.map((one) => inference.transactions[one]!),
       relations: all.map(({ from, to, kind }) => ({
-        from: placeOf(from),
-        to: placeOf(to),
+        from: witnessIndexOf(from),
+        to: witnessIndexOf(to),
         kind: KIND_NAMES[kind]!,
       })),
       pattern,
@@ -81,14 +81,14 @@ export function explainCases(
   };
 }
 
-function tellSteps(
+function formatSteps(
   inference: Inference,
-  cycle: readonly Reasoned[],
+  cycle: readonly ExplainedDependency[],
   nameOf: (transaction: number) => string,
 ): readonly string[] {
   const steps = cycle.map((edge, index) => {
     const start = cycle.length > 1 && index === cycle.length - 1 ? "but " : "";
-    const reason = edge.tell?.(nameOf) ?? tellDependency(inference, edge, nameOf);
+    const reason = edge.tell?.(nameOf) ?? formatDependency(inference, edge, nameOf);
     return `${start}${nameOf(edge.from)} comes before ${nameOf(edge.to)}: ${reason}`;
   });
   return withoutMiddle(steps);
@@ -108,7 +108,7 @@ function shownBy(inference: Inference, { from, to, kind }: Dependency): number[]
 }
 
 /** Formats the reason for a dependency, without its conclusion. */
-export function tellDependency(
+export function formatDependency(
   inference: Inference,
   { from, to, kind }: Dependency,
   nameOf: (transaction: number) => string,
@@ -116,11 +116,11 @@ export function tellDependency(
   const [a, b] = [nameOf(from), nameOf(to)];
   switch (kind) {
     case KIND.wr:
-      return `${b} read ${tellWrite(inference, findRead(inference, to, from), a)}`;
+      return `${b} read ${formatWrite(inference, findRead(inference, to, from), a)}`;
     case KIND.ww:
-      return tellOrder(inference, from, to, nameOf);
+      return formatWriteOrder(inference, from, to, nameOf);
     case KIND.rw:
-      return tellOverwrite(inference, from, to, a, b);
+      return formatOverwrite(inference, from, to, a, b);
     case KIND.process:
       return `${callerName(inference.transactions[from]!)} made ${a} before ${b}`;
     default:
@@ -141,7 +141,7 @@ function findLater({ writes }: Inference, versions: readonly Version[], writer: 
   return versions.find((version) => version.later.includes(writer)) ?? versions.find(isWritten);
 }
 
-function tellWrite({ keys, style }: Inference, version: Version | undefined, writer: string): string {
+function formatWrite({ keys, style }: Inference, version: Version | undefined, writer: string): string {
   if (version === undefined) return `what ${writer} wrote`;
   const value = describeValue(version.value);
   return style === "list-append"
@@ -149,7 +149,7 @@ function tellWrite({ keys, style }: Inference, version: Version | undefined, wri
     : `${keys[version.key]!} = ${value}, which ${writer} wrote`;
 }
 
-function tellOrder(
+function formatWriteOrder(
   inference: Inference,
   from: number,
   to: number,
@@ -170,7 +170,7 @@ function tellOrder(
   return `${b} appended ${fresh} to ${key} after ${a} had appended ${old}${shown}`;
 }
 
-function tellOverwrite(inference: Inference, from: number, to: number, a: string, b: string): string {
+function formatOverwrite(inference: Inference, from: number, to: number, a: string, b: string): string {
   const read = findLater(inference, inference.reads[from]!, to);
   const written = inference.writes[to]!.find(({ key }) => key === read?.key);
   if (read === undefined || written === undefined) return `${b} wrote over what ${a} had read`;

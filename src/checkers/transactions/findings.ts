@@ -28,7 +28,7 @@ export class Findings {
     anomaly: string,
     breaks: Finding["breaks"],
     indexes: readonly number[],
-    tell: (names: readonly string[]) => string,
+    explain: (names: readonly string[]) => string,
     relations: readonly (readonly [from: number, to: number, kind: string])[] = [],
   ): void {
     const seenBy = this.#operations[indexes[0]!]!;
@@ -38,14 +38,18 @@ export class Findings {
       return;
     }
     const sorted = [...new Set(indexes)].sort((a, b) => a - b);
-    const placeOf = (at: number): number => sorted.indexOf(indexes[at]!);
+    const witnessIndexOf = (at: number): number => sorted.indexOf(indexes[at]!);
     this.#found.set(anomaly, {
       anomaly,
       occurrence: new Occurrence(anomaly, seenBy),
       breaks,
-      why: tell(indexes.map((_, at) => `T${placeOf(at) + 1}`)),
+      why: explain(indexes.map((_, at) => `T${witnessIndexOf(at) + 1}`)),
       operations: sorted.map((index) => this.#operations[index]!),
-      relations: relations.map(([from, to, kind]) => ({ from: placeOf(from), to: placeOf(to), kind })),
+      relations: relations.map(([from, to, kind]) => ({
+        from: witnessIndexOf(from),
+        to: witnessIndexOf(to),
+        kind,
+      })),
     });
   }
 

@@ -4,7 +4,7 @@ import { TRANSACTION_LEVELS, weakerThan } from "../consistency-levels.ts";
 import type { LevelOptions, LevelResult, LevelsReport } from "../level-result.ts";
 import { listAnomalies } from "./anomalies.ts";
 import { AssignmentSearch } from "./assignment-search.ts";
-import { createJudge, judgeLevel } from "./check-level.ts";
+import { createCheckState, checkIsolationLevel } from "./check-level.ts";
 import type { TransactionStyle } from "./misfit.ts";
 
 export { styleOf, type TransactionStyle } from "./misfit.ts";
@@ -14,7 +14,7 @@ export { styleOf, type TransactionStyle } from "./misfit.ts";
  * exhaust the budget. Otherwise the order is strong to weak, because a level that holds decides all that it implies.
  * Strong levels are cheap for lists, which reveal their version order, but require a search for registers.
  */
-const SEARCHED = [
+const TOTAL_ORDER_LEVELS = [
   "strict-serializable",
   "strong-session-serializable",
   "serializable",
@@ -24,21 +24,27 @@ const SEARCHED = [
   "snapshot-isolation",
   "prefix",
 ];
-const SEEN = ["monotonic-atomic-view", "read-atomic", "causal"];
-const TURNS: Readonly<Record<TransactionStyle, readonly string[]>> = {
+const VISIBILITY_LEVELS = ["monotonic-atomic-view", "read-atomic", "causal"];
+const CHECK_ORDER: Readonly<Record<TransactionStyle, readonly string[]>> = {
   "list-append": [
     "read-uncommitted",
     "read-committed",
-    ...SEARCHED,
+    ...TOTAL_ORDER_LEVELS,
     "cursor-stability",
-    ...SEEN.toReversed(),
+    ...VISIBILITY_LEVELS.toReversed(),
   ],
-  "rw-register": ["read-uncommitted", "read-committed", ...SEEN, ...SEARCHED, "cursor-stability"],
+  "rw-register": [
+    "read-uncommitted",
+    "read-committed",
+    ...VISIBILITY_LEVELS,
+    ...TOTAL_ORDER_LEVELS,
+    "cursor-stability",
+  ],
 };
 
 /**
  * Checks a transactional history against isolation levels, like Elle (Kingsbury & Alvaro, VLDB 2020) and dbcop (Biswas
- * & Enea, OOPSLA 2019). The operations must be valid for the style (see `misfitOfTransaction`). `initial` is the value
+ * & Enea, OOPSLA 2019). The operations must be valid for the style (see `findTransactionMismatch`). `initial` is the value
  * of every register before the first transaction. Values may be written more than once; see {@link AssignmentSearch}.
  */
 export function checkTransactions(
@@ -49,32 +55,32 @@ export function checkTransactions(
   initial: Initial = null,
 ): LevelsReport {
   const context = { style, initial, options };
-  const judge = createJudge(operations, context);
-  const { hasRepeatedWrites, findings } = judge.inference;
+  const state = createCheckState(operations, context);
+  const { hasRepeatedWrites, findings } = state.inference;
   const search = hasRepeatedWrites ? new AssignmentSearch(operations, context, findings) : undefined;
-  const check = (name: string): LevelResult => search?.check(name) ?? judgeLevel(name, judge);
-  const judged = new Map<string, LevelResult>();
-  for (const name of TURNS[style]) {
-    if (names.includes(name)) judged.set(name, follow(name, judged) ?? check(name));
+  const check = (name: string): LevelResult => search?.check(name) ?? checkIsolationLevel(name, state);
+  const checked = new Map<string, LevelResult>();
+  for (const name of CHECK_ORDER[style]) {
+    if (names.includes(name)) checked.set(name, inferFromChecked(name, checked) ?? check(name));
   }
-  for (const [name, { verdict }] of judged) {
-    const followed = verdict === "unknown" ? follow(name, judged) : undefined;
-    if (followed !== undefined) judged.set(name, followed);
+  for (const [name, { verdict }] of checked) {
+    const inferred = verdict === "unknown" ? inferFromChecked(name, checked) : undefined;
+    if (inferred !== undefined) checked.set(name, inferred);
   }
-  const isClean = judged.get("strict-serializable")?.verdict === "valid";
-  const { names: found, occurrences } = search?.listAnomalies(isClean) ?? listAnomalies(judge, isClean);
-  const anomalies = [...found].filter((one) => !isTold(one, found));
-  const wanted = TRANSACTION_LEVELS.filter(({ name }) => judged.has(name));
+  const isClean = checked.get("strict-serializable")?.verdict === "valid";
+  const { names: found, occurrences } = search?.listAnomalies(isClean) ?? listAnomalies(state, isClean);
+  const anomalies = [...found].filter((one) => !isRedundant(one, found));
+  const wanted = TRANSACTION_LEVELS.filter(({ name }) => checked.has(name));
   return {
     family: "transactions",
-    results: Object.fromEntries(wanted.map(({ name }) => [name, judged.get(name)!])),
+    results: Object.fromEntries(wanted.map(({ name }) => [name, checked.get(name)!])),
     anomalies: anomalies.sort(),
     occurrences: occurrences.filter(({ name }) => anomalies.includes(name)),
   };
 }
 
 /** Returns whether a real-time anomaly is redundant because process order alone shows the same anomaly. */
-function isTold(anomaly: string, all: ReadonlySet<string>): boolean {
+function isRedundant(anomaly: string, all: ReadonlySet<string>): boolean {
   return anomaly.endsWith("-realtime") && all.has(anomaly.replace("-realtime", "-process"));
 }
 
@@ -82,8 +88,8 @@ function isTold(anomaly: string, all: ReadonlySet<string>): boolean {
  * Infers a verdict from the levels already checked. A satisfied level satisfies all weaker ones, and a violated level
  * violates all stronger ones.
  */
-function follow(name: string, judged: ReadonlyMap<string, LevelResult>): LevelResult | undefined {
-  for (const [other, result] of judged) {
+function inferFromChecked(name: string, checked: ReadonlyMap<string, LevelResult>): LevelResult | undefined {
+  for (const [other, result] of checked) {
     if (result.verdict === "invalid" && isWeaker(other, name))
       return {
         ...result,

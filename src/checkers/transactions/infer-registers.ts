@@ -1,9 +1,9 @@
 import { withItem } from "../../base/index.ts";
 import type { Operation, Value } from "../../history/index.ts";
 import { describeValue } from "../describe.ts";
-import { initialUnder, type Initial } from "../initial-value.ts";
+import { initialForKey, type Initial } from "../initial-value.ts";
 import { Findings } from "./findings.ts";
-import { INITIAL, NOBODY, type Inference, type Version } from "./inference.ts";
+import { INITIAL, NO_WRITER, type Inference, type Version } from "./inference.ts";
 import { identity, readSteps, type Step, type Steps } from "./steps.ts";
 
 /** A single write. `operation` is the index of its transaction. */
@@ -31,27 +31,29 @@ interface ExternalRead {
 export function inferRegisters(operations: readonly Operation[], initial: Initial = null): Inference {
   const steps = readSteps(operations);
   const { keys } = steps;
-  const { writes, hasRepeatedWrites } = readWrites(operations, keys, steps, initial);
+  const { writes, hasRepeatedWrites } = collectWrites(operations, keys, steps, initial);
   const findings = new Findings(operations);
   const reads = operations.map((_, operation) =>
-    readExternally(operation, steps.of(operation), { operations, keys, writes, findings, initial }),
+    collectExternalReads(operation, steps.of(operation), { operations, keys, writes, findings, initial }),
   );
   const seen = new Set(reads.flat().map(({ write }) => write?.operation));
-  const kept = operations.flatMap(({ type }, operation) =>
+  const committed = operations.flatMap(({ type }, operation) =>
     type === "ok" || (type === "info" && seen.has(operation)) ? [operation] : [],
   );
   return {
     style: "rw-register",
-    transactions: kept.map((operation) => operations[operation]!),
+    transactions: committed.map((operation) => operations[operation]!),
     keys,
-    ...joinVersions(kept, operations.length, writes, reads, steps, (key) => initialUnder(initial, keys[key])),
+    ...joinVersions(committed, operations.length, writes, reads, steps, (key) =>
+      initialForKey(initial, keys[key]),
+    ),
     findings: findings.all,
     shownBy: keys.map(() => undefined),
     hasRepeatedWrites,
   };
 }
 
-function readWrites(
+function collectWrites(
   operations: readonly Operation[],
   keys: readonly string[],
   steps: Steps,
@@ -59,7 +61,7 @@ function readWrites(
 ): { readonly writes: Writes; readonly hasRepeatedWrites: boolean } {
   let hasRepeatedWrites = false;
   const writes = keys.map(() => new Map<unknown, Write>());
-  const first = keys.map((key) => identity(initialUnder(initial, key)));
+  const first = keys.map((key) => identity(initialForKey(initial, key)));
   for (const [operation, { type }] of operations.entries()) {
     const own = new Map<number, Write>();
     for (const { isRead, key, value } of steps.of(operation)) {
@@ -78,7 +80,7 @@ function readWrites(
   return { writes, hasRepeatedWrites };
 }
 
-interface Surroundings {
+interface ReadContext {
   readonly operations: readonly Operation[];
   readonly keys: readonly string[];
   readonly writes: Writes;
@@ -87,7 +89,7 @@ interface Surroundings {
 }
 
 /** Returns a transaction's external reads, reporting any that contradict its own steps or observe uncommitted data. */
-function readExternally(operation: number, steps: readonly Step[], all: Surroundings): ExternalRead[] {
+function collectExternalReads(operation: number, steps: readonly Step[], all: ReadContext): ExternalRead[] {
   const expected = new Map<number, Value>();
   const made = new Set<Write | undefined>();
   const found: ExternalRead[] = [];
@@ -99,21 +101,21 @@ function readExternally(operation: number, steps: readonly Step[], all: Surround
     if (known !== undefined) all.findings.addInternal(operation, all.keys[key]!, value, describeValue(known));
     const write = all.writes[key]!.get(identity(value));
     const isInitial =
-      write === undefined && identity(value) === identity(initialUnder(all.initial, all.keys[key]));
-    if (!isInitial) judgeRead(operation, key, value, write, made.has(write), all);
+      write === undefined && identity(value) === identity(initialForKey(all.initial, all.keys[key]));
+    if (!isInitial) checkRead(operation, key, value, write, made.has(write), all);
     if (isInitial || write !== undefined) found.push({ key, write });
   }
   return found;
 }
 
-function judgeRead(
+function checkRead(
   operation: number,
   key: number,
   value: Value,
   write: Write | undefined,
   /** Whether the transaction itself wrote the value earlier. */
   isOwn: boolean,
-  { operations, keys, findings }: Surroundings,
+  { operations, keys, findings }: ReadContext,
 ): void {
   const name = keys[key]!;
   if (write === undefined) findings.addGarbageRead(operation, name, value);
@@ -125,15 +127,15 @@ function judgeRead(
 }
 
 function joinVersions(
-  kept: readonly number[],
+  committed: readonly number[],
   count: number,
   writes: Writes,
   found: readonly (readonly ExternalRead[])[],
   steps: Steps,
   initialValue: (key: number) => Value,
 ): Pick<Inference, "versions" | "links" | "reads" | "writes"> {
-  const numbers = new Int32Array(count).fill(NOBODY);
-  for (const [number, operation] of kept.entries()) numbers[operation] = number;
+  const numbers = new Int32Array(count).fill(NO_WRITER);
+  for (const [number, operation] of committed.entries()) numbers[operation] = number;
   const initial = writes.map((_, key) => createVersion(key, initialValue(key), INITIAL));
   const byWrite = new Map<Write, Version>();
   for (const [key, ofKey] of writes.entries()) {
@@ -149,12 +151,12 @@ function joinVersions(
     unread.push(version);
     return version;
   };
-  const written = kept.map((operation) =>
+  const written = committed.map((operation) =>
     lastWrites(steps.of(operation)).map((step) => versionOf(operation, step)),
   );
   for (const [number, versions] of written.entries())
     for (const { key } of versions) initial[key]!.later = withItem(initial[key]!.later, number);
-  const reads = kept.map((operation, number) => {
+  const reads = committed.map((operation, number) => {
     const versions = new Set(
       found[operation]!.map(({ key, write }) => (write === undefined ? initial[key]! : byWrite.get(write)!)),
     );

@@ -5,7 +5,7 @@ import type { Occurrence } from "./occurrence.ts";
 /** The writer of a key's initial version. */
 export const INITIAL = -1;
 /** The writer of a version whose transaction is unknown or did not commit. */
-export const NOBODY = -2;
+export const NO_WRITER = -2;
 
 /**
  * A version of one key, as revealed by reads and writes. Transactions are identified by index; see {@link Inference}.

@@ -1,13 +1,19 @@
 import type { Operation } from "../../history/index.ts";
 import type { Budget } from "../budget.ts";
 import { describeExceeded, type LevelResult } from "../level-result.ts";
-import { findCycle, nameCycleOf, type Dependency } from "./cycles.ts";
-import { buildGraph, splitLayout, wholeLayout, type DependencyGraph, type Time } from "./dependencies.ts";
+import { findCycle, classifyCycleInHistory, type Dependency } from "./cycles.ts";
+import {
+  buildGraph,
+  splitLayout,
+  wholeLayout,
+  type DependencyGraph,
+  type TimeOrder,
+} from "./dependencies.ts";
 import { KIND } from "./edge-list.ts";
-import { explainCases, explainCycle, type Reasoned } from "./explain.ts";
+import { explainCases, explainCycle, type ExplainedDependency } from "./explain.ts";
 import { findComponents } from "./graph.ts";
 import type { Finding, Inference } from "./inference.ts";
-import { hasOrderInTime } from "./order-in-time.ts";
+import { hasRealTimeOrder } from "./order-in-time.ts";
 import { findCore } from "./order/core.ts";
 import { findEitherOrder } from "./order/either-order.ts";
 import { findOrder } from "./order/find-order.ts";
@@ -16,7 +22,7 @@ import { saturate } from "./saturate.ts";
 import { findVisibilityCycle } from "./visibility.ts";
 
 /** The state shared by all level checks of one history. The names of detected anomalies accumulate in `anomalies`. */
-export interface Judge {
+export interface CheckState {
   readonly inference: Inference;
   /** Infers the dependencies assuming that every indeterminate transaction aborted. */
   readonly inferCertain: () => Inference;
@@ -46,21 +52,21 @@ const ORDERS = {
 export type OrderLevel = keyof typeof ORDERS;
 
 /** A potentially unbounded search gets the budget divided by this number, so that no level starves the others. */
-const SHARE = 5;
+const BUDGET_DIVISOR = 5;
 
-const ALL = KIND.ww | KIND.wr | KIND.rw | KIND.process | KIND.realTime | KIND.gate;
+const ALL_KINDS = KIND.ww | KIND.wr | KIND.rw | KIND.process | KIND.realTime | KIND.gate;
 
 /** Runs a check that several levels use, caching its result. */
-export function judgeOnce(judge: Judge, question: string, judgeIt: () => LevelResult): LevelResult {
-  const known = judge.answers.get(question);
+export function checkOnce(state: CheckState, cacheKey: string, runCheck: () => LevelResult): LevelResult {
+  const known = state.answers.get(cacheKey);
   if (known !== undefined) return known;
-  const answer = judgeIt();
-  judge.answers.set(question, answer);
-  return answer;
+  const outcome = runCheck();
+  state.answers.set(cacheKey, outcome);
+  return outcome;
 }
 
 /** Returns an `invalid` result for the first non-cyclic finding that violates the given level, if any. */
-export function judgeFinding({ inference }: Judge, breaks: Finding["breaks"]): LevelResult | undefined {
+export function checkFindings({ inference }: CheckState, breaks: Finding["breaks"]): LevelResult | undefined {
   const finding = inference.findings.find((one) => one.breaks === breaks);
   if (finding === undefined) return undefined;
   const { why, operations, relations, anomaly } = finding;
@@ -68,32 +74,33 @@ export function judgeFinding({ inference }: Judge, breaks: Finding["breaks"]): L
 }
 
 /** Checks PL-1 or PL-2 by looking for a cycle of the edge kinds in `mask`. */
-export function judgeCycles(judge: Judge, mask: number): LevelResult {
-  const cyclic = judgeKinds(judge, mask, "none");
+export function checkCycles(state: CheckState, mask: number): LevelResult {
+  const cyclic = checkEdgeKinds(state, mask, "none");
   const kinds =
     mask === KIND.ww ? "The order of writes has" : "Who wrote over and who read what others wrote has";
-  return cyclic ?? valid(`${kinds} no cycle among ${count(judge.inference)}.`);
+  return cyclic ?? valid(`${kinds} no cycle among ${formatTransactionCount(state.inference)}.`);
 }
 
-function judgeKinds(judge: Judge, mask: number, time: Time): LevelResult | undefined {
-  const layout = wholeLayout(judge.inference.transactions.length);
-  const cycle = findAnyCycle(judge, { layout, time }, mask);
-  if (judge.budget.exceeded !== undefined) return unknown(judge);
-  return cycle === undefined ? undefined : invalid(judge, cycle, time);
+function checkEdgeKinds(state: CheckState, mask: number, time: TimeOrder): LevelResult | undefined {
+  const layout = wholeLayout(state.inference.transactions.length);
+  const cycle = findAnyCycle(state, { layout, time }, mask);
+  if (state.budget.exceeded !== undefined) return unknown(state);
+  return cycle === undefined ? undefined : invalid(state, cycle, time);
 }
 
 /** Checks that each transaction observes either all or none of another transaction's writes. */
-export function judgeReadAtomic(judge: Judge): LevelResult {
-  return judgeSeen(judge, "direct") ?? explained(judge, "whole");
+export function checkReadAtomic(state: CheckState): LevelResult {
+  return checkVisibility(state, "direct") ?? validVisibility(state, "whole");
 }
 
 /**
  * Checks that once a transaction has observed a write of another, its later reads observe all of that transaction's
  * writes.
  */
-export function judgeMonotonicView(judge: Judge): LevelResult {
+export function checkMonotonicAtomicView(state: CheckState): LevelResult {
   return (
-    judgeSeen(judge, "monotonic") ?? explained(judge, "with all that it wrote once something of it was seen")
+    checkVisibility(state, "monotonic") ??
+    validVisibility(state, "with all that it wrote once something of it was seen")
   );
 }
 
@@ -101,40 +108,40 @@ export function judgeMonotonicView(judge: Judge): LevelResult {
  * Returns undefined if some version order explains all reads. Otherwise, in every order some transaction observed
  * another but missed one of its writes. That is a single anti-dependency, so it is reported as G-single.
  */
-function judgeSeen(judge: Judge, seen: "direct" | "monotonic"): LevelResult | undefined {
-  const { inference, budget } = judge;
-  const share = budget.aside(Math.floor(budget.maxSteps / SHARE));
-  const answer = findVisibilityCycle(inference, seen, (steps) => share.spend(steps));
-  budget.absorb(share);
-  if (answer === "running") return unknown(judge, share);
-  if (answer === "valid") return undefined;
-  const isInternal = answer.every(({ from, to }) => from === to);
-  return invalid(judge, answer, "none", isInternal ? "internal" : "G-single");
+function checkVisibility(state: CheckState, seen: "direct" | "monotonic"): LevelResult | undefined {
+  const { inference, budget } = state;
+  const childBudget = budget.child(Math.floor(budget.maxSteps / BUDGET_DIVISOR));
+  const outcome = findVisibilityCycle(inference, seen, (steps) => childBudget.spend(steps));
+  budget.absorb(childBudget);
+  if (outcome === "running") return unknown(state, childBudget);
+  if (outcome === "valid") return undefined;
+  const isInternal = outcome.every(({ from, to }) => from === to);
+  return invalid(state, outcome, "none", isInternal ? "internal" : "G-single");
 }
 
 /**
  * Checks causal consistency, in which visibility is transitive. The anomaly gets the `-process` suffix only if it
  * requires session order.
  */
-export function judgeCausal(judge: Judge): LevelResult {
-  const { inference, budget } = judge;
-  const cyclic = judgeKinds(judge, KIND.ww | KIND.wr | KIND.process, "sessions");
+export function checkTransactionalCausality(state: CheckState): LevelResult {
+  const { inference, budget } = state;
+  const cyclic = checkEdgeKinds(state, KIND.ww | KIND.wr | KIND.process, "sessions");
   if (cyclic !== undefined) return cyclic;
-  const share = budget.aside(Math.floor(budget.maxSteps / SHARE));
-  const spend = (steps: number): boolean => share.spend(steps);
-  const answer = findVisibilityCycle(inference, "causal", spend);
-  const plain = answer === "valid" ? answer : findVisibilityCycle(inference, "transitive", spend);
-  budget.absorb(share);
-  if (answer === "running") return unknown(judge, share);
-  if (answer === "valid") return explained(judge, "and all that came before those");
+  const childBudget = budget.child(Math.floor(budget.maxSteps / BUDGET_DIVISOR));
+  const spend = (steps: number): boolean => childBudget.spend(steps);
+  const outcome = findVisibilityCycle(inference, "causal", spend);
+  const plain = outcome === "valid" ? outcome : findVisibilityCycle(inference, "transitive", spend);
+  budget.absorb(childBudget);
+  if (outcome === "running") return unknown(state, childBudget);
+  if (outcome === "valid") return validVisibility(state, "and all that came before those");
   return plain === "valid" || plain === "running"
-    ? invalid(judge, answer, "sessions", "G-single-process")
-    : invalid(judge, plain, "none", "G-single");
+    ? invalid(state, outcome, "sessions", "G-single-process")
+    : invalid(state, plain, "none", "G-single");
 }
 
-function explained({ inference }: Judge, seen: string): LevelResult {
+function validVisibility({ inference }: CheckState, seen: string): LevelResult {
   return valid(
-    `Some order of commits explains all reads of ${count(inference)} when each sees those that it read from, ${seen}.`,
+    `Some order of commits explains all reads of ${formatTransactionCount(inference)} when each sees those that it read from, ${seen}.`,
   );
 }
 
@@ -149,17 +156,17 @@ function formOf(level: OrderLevel, transactions: number): OrderForm {
  * and unobserved versions can follow in any consistent order. The exception is snapshot isolation, where two writers of
  * a key must not overlap. All other cases require a search.
  */
-export function judgeOrder(judge: Judge, level: OrderLevel): LevelResult {
-  const { inference } = judge;
+export function checkTotalOrder(state: CheckState, level: OrderLevel): LevelResult {
+  const { inference } = state;
   const form = formOf(level, inference.transactions.length);
-  const cycle = findAnyCycle(judge, knownOf(form), ALL);
-  if (judge.budget.exceeded !== undefined) return unknown(judge);
-  if (cycle !== undefined) return invalid(judge, cycle, form.time);
+  const cycle = findAnyCycle(state, graphOptionsOf(form), ALL_KINDS);
+  if (state.budget.exceeded !== undefined) return unknown(state);
+  if (cycle !== undefined) return invalid(state, cycle, form.time);
   if (inference.style === "list-append" && (!form.isExclusive || hasOneTail(inference)))
     return valid(
-      `What ${count(inference)} read and wrote gives their order, and it has no cycle that ${level} forbids.`,
+      `What ${formatTransactionCount(inference)} read and wrote gives their order, and it has no cycle that ${level} forbids.`,
     );
-  return searchOrder(judge, level, form);
+  return searchOrder(state, level, form);
 }
 
 /**
@@ -169,27 +176,31 @@ function hasOneTail({ versions }: Inference): boolean {
   return versions.every(({ later }) => later.length <= 1);
 }
 
-function searchOrder(judge: Judge, level: OrderLevel, form: OrderForm): LevelResult {
-  const { inference, budget } = judge;
-  const share = budget.aside(Math.floor(budget.maxSteps / 2));
-  const answer = findOrder(inference, form, share);
-  budget.absorb(share);
-  if (answer === "found")
-    return valid(`A search found an order of ${count(inference)} that satisfies ${level}.`);
-  if (answer === "running") return unknown(judge, share);
-  return judge.isVerdictOnly ? { verdict: "invalid", why: "" } : withoutOrder(judge, level, answer);
+function searchOrder(state: CheckState, level: OrderLevel, form: OrderForm): LevelResult {
+  const { inference, budget } = state;
+  const childBudget = budget.child(Math.floor(budget.maxSteps / 2));
+  const outcome = findOrder(inference, form, childBudget);
+  budget.absorb(childBudget);
+  if (outcome === "found")
+    return valid(`A search found an order of ${formatTransactionCount(inference)} that satisfies ${level}.`);
+  if (outcome === "running") return unknown(state, childBudget);
+  return state.isVerdictOnly ? { verdict: "invalid", why: "" } : explainUnsatisfiable(state, level, outcome);
 }
 
 /**
  * Explains why no order exists. It shrinks the history to a small unsatisfiable core, then reports either an
  * unconditional cycle or one cycle for each order of two writers.
  */
-function withoutOrder(judge: Judge, level: OrderLevel, evidence: readonly number[]): LevelResult {
-  const budget = judge.budget.aside(CORE_STEPS);
+function explainUnsatisfiable(
+  state: CheckState,
+  level: OrderLevel,
+  evidence: readonly number[],
+): LevelResult {
+  const budget = state.budget.child(CORE_STEPS);
   const formOfPart = (transactions: number): OrderForm => formOf(level, transactions);
-  const part = findCore(judge.inference, formOfPart, evidence, budget);
+  const part = findCore(state.inference, formOfPart, evidence, budget);
   const form = formOf(level, part.transactions.length);
-  const ofPart = { ...judge, inference: part };
+  const ofPart = { ...state, inference: part };
   // A derived edge can depend on session or real-time order although the cycle has no such edge, so try without them first.
   for (const time of TIMES.slice(0, TIMES.indexOf(form.time) + 1)) {
     if (budget.exceeded !== undefined) break;
@@ -205,7 +216,7 @@ function withoutOrder(judge: Judge, level: OrderLevel, evidence: readonly number
       why: `${why} The time limit was reached before the anomaly was identified; allow more time for a smaller witness.`,
       witness: { operations: transactions, relations: [] },
     };
-  judge.anomalies.add("no-order");
+  state.anomalies.add("no-order");
   return {
     verdict: "invalid",
     why,
@@ -213,38 +224,42 @@ function withoutOrder(judge: Judge, level: OrderLevel, evidence: readonly number
   };
 }
 
-const TIMES: readonly Time[] = ["none", "sessions", "real-time"];
-const SUFFIXES: Readonly<Record<Time, string>> = { none: "", sessions: "-process", "real-time": "-realtime" };
+const TIMES: readonly TimeOrder[] = ["none", "sessions", "real-time"];
+const SUFFIXES: Readonly<Record<TimeOrder, string>> = {
+  none: "",
+  sessions: "-process",
+  "real-time": "-realtime",
+};
 
-function explainNoOrder(judge: Judge, form: OrderForm, budget: Budget): LevelResult | undefined {
-  const { inference } = judge;
-  const nameOf = (cycle: readonly Reasoned[]): string =>
-    nameCycleOf(inference, cycle).replace(/-(?:process|realtime)$/, "");
-  const findCycleWith = (assumed: Inference): readonly Reasoned[] | undefined =>
-    findAnyCycle({ ...judge, inference: assumed, budget }, knownOf(form), ALL) ??
-    concludeCycle(assumed, form, budget);
-  const drawn = concludeCycle(inference, form, budget);
-  if (drawn !== undefined) return invalid(judge, drawn, form.time, nameOf(drawn) + SUFFIXES[form.time]);
+function explainNoOrder(state: CheckState, form: OrderForm, budget: Budget): LevelResult | undefined {
+  const { inference } = state;
+  const nameOf = (cycle: readonly ExplainedDependency[]): string =>
+    classifyCycleInHistory(inference, cycle).replace(/-(?:process|realtime)$/, "");
+  const findCycleWith = (assumed: Inference): readonly ExplainedDependency[] | undefined =>
+    findAnyCycle({ ...state, inference: assumed, budget }, graphOptionsOf(form), ALL_KINDS) ??
+    deriveCycle(assumed, form, budget);
+  const derived = deriveCycle(inference, form, budget);
+  if (derived !== undefined) return invalid(state, derived, form.time, nameOf(derived) + SUFFIXES[form.time]);
   const cases = findEitherOrder(inference, findCycleWith, budget);
   if (cases === undefined) return undefined;
   const names = cases.map(({ cycle }) => nameOf(cycle));
   const pattern = (names[0] === names[1] ? names[0]! : "G2-item") + SUFFIXES[form.time];
-  judge.anomalies.add(pattern);
-  return { verdict: "invalid", ...explainCases(inference, cases, pattern, judge.callerOf) };
+  state.anomalies.add(pattern);
+  return { verdict: "invalid", ...explainCases(inference, cases, pattern, state.callerOf) };
 }
 
-function concludeCycle(
+function deriveCycle(
   inference: Inference,
   form: OrderForm,
   budget: Budget,
-): readonly Reasoned[] | undefined {
-  const drawn = saturate(inference, { ...form, writersSeeEachOther: form.isExclusive }, budget);
-  return drawn !== undefined && "cycle" in drawn
-    ? shortenByTime(drawn.cycle, inference.transactions, form.time)
+): readonly ExplainedDependency[] | undefined {
+  const derived = saturate(inference, { ...form, writersSeeEachOther: form.isExclusive }, budget);
+  return derived !== undefined && "cycle" in derived
+    ? shortenByTime(derived.cycle, inference.transactions, form.time)
     : undefined;
 }
 
-function knownOf({ layout, isExclusive, time }: OrderForm): Parameters<typeof buildGraph>[1] {
+function graphOptionsOf({ layout, isExclusive, time }: OrderForm): Parameters<typeof buildGraph>[1] {
   return { layout, writersSeeEachOther: isExclusive, time };
 }
 
@@ -252,7 +267,7 @@ const CORE_STEPS = 4_000_000;
 
 /** Finds a cycle, preferring one with only data dependencies unless a real-time cycle is shorter. */
 function findAnyCycle(
-  { inference, budget }: Judge,
+  { inference, budget }: CheckState,
   options: Parameters<typeof buildGraph>[1],
   mask: number,
 ): readonly Dependency[] | undefined {
@@ -260,10 +275,10 @@ function findAnyCycle(
   if (time === "real-time") {
     const untimed = buildGraph(inference, { ...options, time: "sessions" });
     if (!budget.spend(untimed.graph.targets.length)) return undefined;
-    if (hasOrderInTime(untimed, mask, inference.transactions)) return undefined;
+    if (hasRealTimeOrder(untimed, mask, inference.transactions)) return undefined;
   }
   const built = buildGraph(inference, options);
-  if (!budget.spend(built.graph.targets.length) || !budget.hold(built.graph.bytes)) return undefined;
+  if (!budget.spend(built.graph.targets.length) || !budget.reserveMemory(built.graph.bytes)) return undefined;
   const timed = findCycleIn(built, mask);
   if (timed === undefined || time === "none") return timed;
   const cycle = findCycleIn(built, mask & ~(KIND.process | KIND.realTime));
@@ -279,11 +294,16 @@ function findCycleIn(built: DependencyGraph, mask: number): Dependency[] | undef
   return findCycle(built, smallest, of, { first: mask & ~KIND.gate, rest: mask });
 }
 
-function invalid(judge: Judge, found: readonly Reasoned[], time: Time, name?: string): LevelResult {
-  const cycle = shortenByTime(found, judge.inference.transactions, time);
-  const pattern = name ?? nameCycleOf(judge.inference, cycle);
-  judge.anomalies.add(pattern);
-  return { verdict: "invalid", ...explainCycle(judge.inference, cycle, pattern, judge.callerOf) };
+function invalid(
+  state: CheckState,
+  found: readonly ExplainedDependency[],
+  time: TimeOrder,
+  name?: string,
+): LevelResult {
+  const cycle = shortenByTime(found, state.inference.transactions, time);
+  const pattern = name ?? classifyCycleInHistory(state.inference, cycle);
+  state.anomalies.add(pattern);
+  return { verdict: "invalid", ...explainCycle(state.inference, cycle, pattern, state.callerOf) };
 }
 
 /**
@@ -291,11 +311,11 @@ function invalid(judge: Judge, found: readonly Reasoned[], time: Time, name?: st
  * of several edges, of any kind, can often be replaced by one real-time or process-order edge.
  */
 function shortenByTime(
-  cycle: readonly Reasoned[],
+  cycle: readonly ExplainedDependency[],
   transactions: Inference["transactions"],
-  time: Time,
-): readonly Reasoned[] {
-  const isTimed = ({ kind }: Reasoned): boolean => kind === KIND.realTime || kind === KIND.process;
+  time: TimeOrder,
+): readonly ExplainedDependency[] {
+  const isTimed = ({ kind }: ExplainedDependency): boolean => kind === KIND.realTime || kind === KIND.process;
   if (!cycle.some(isTimed)) return cycle;
   for (let skipped = cycle.length - 1; skipped > 1; skipped--) {
     for (const start of cycle.keys()) {
@@ -304,8 +324,8 @@ function shortenByTime(
       if (before.type !== "ok" || before.completeEntry > after.invokeEntry) continue;
       const kind = before.process === after.process ? KIND.process : KIND.realTime;
       if (time === "sessions" && kind !== KIND.process) continue;
-      const turned = [...cycle.slice(start), ...cycle.slice(0, start)];
-      return shortenByTime([{ from, to, kind }, ...turned.slice(skipped)], transactions, time);
+      const rotated = [...cycle.slice(start), ...cycle.slice(0, start)];
+      return shortenByTime([{ from, to, kind }, ...rotated.slice(skipped)], transactions, time);
     }
   }
   return cycle;
@@ -315,7 +335,7 @@ function valid(why: string): LevelResult {
   return { verdict: "valid", why };
 }
 
-function unknown(judge: Judge, budget = judge.budget): LevelResult {
+function unknown(state: CheckState, budget = state.budget): LevelResult {
   const exceeded = budget.exceeded ?? { kind: "steps", limit: budget.maxSteps };
   return {
     verdict: "unknown",
@@ -324,6 +344,6 @@ function unknown(judge: Judge, budget = judge.budget): LevelResult {
   };
 }
 
-function count({ transactions }: Inference): string {
+function formatTransactionCount({ transactions }: Inference): string {
   return transactions.length === 1 ? "1 transaction" : `${transactions.length} transactions`;
 }

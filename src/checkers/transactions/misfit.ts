@@ -1,5 +1,5 @@
 import { microOperationsOf, type Operation, type Value } from "../../history/index.ts";
-import type { Misfit } from "../model.ts";
+import type { ModelMismatch } from "../model.ts";
 
 /** The effect of a transaction's writes: appending to a list or replacing a value. */
 export type TransactionStyle = "list-append" | "rw-register";
@@ -13,39 +13,42 @@ const EXAMPLES: Readonly<Record<TransactionStyle, string>> = {
 /** Infers the style of a valid history from its first write. Returns the given default if there are no writes. */
 export function styleOf(
   operations: readonly Operation[],
-  unlessWritten: TransactionStyle = "list-append",
+  defaultStyle: TransactionStyle = "list-append",
 ): TransactionStyle {
   for (const { input } of operations) {
     const write = microOperationsOf(input)?.find(([f]) => f !== "r");
     if (write !== undefined) return write[0] === "w" ? "rw-register" : "list-append";
   }
-  return unlessWritten;
+  return defaultStyle;
 }
 
 /** Returns the first format error in a transaction. Unlike in Elle, a value may be written more than once. */
-export function misfitOfTransaction(operation: Operation, style: TransactionStyle): Misfit | undefined {
-  const asked = misfitOfValue(operation.input, style, false);
-  if (asked !== undefined) return { part: "input", ...asked };
+export function findTransactionMismatch(
+  operation: Operation,
+  style: TransactionStyle,
+): ModelMismatch | undefined {
+  const inputMismatch = findValueMismatch(operation.input, style, false);
+  if (inputMismatch !== undefined) return { part: "input", ...inputMismatch };
   if (operation.type !== "ok") return undefined;
-  const answered = misfitOfValue(operation.output, style, true);
-  return answered === undefined ? undefined : { part: "output", ...answered };
+  const outputMismatch = findValueMismatch(operation.output, style, true);
+  return outputMismatch === undefined ? undefined : { part: "output", ...outputMismatch };
 }
 
-type Problem = Omit<Misfit, "part">;
+type Problem = Omit<ModelMismatch, "part">;
 
-function misfitOfValue(value: Value, style: TransactionStyle, isAnswered: boolean): Problem | undefined {
+function findValueMismatch(value: Value, style: TransactionStyle, isResult: boolean): Problem | undefined {
   if (!isList(value)) {
     return { problem: "a transaction is a list of micro-operations", accepted: [EXAMPLES[style]] };
   }
   for (const [index, step] of value.entries()) {
-    const misfit = misfitOfStep(step, style, isAnswered);
-    if (misfit === undefined) continue;
-    return { ...misfit, problem: `micro-operation ${index + 1} of this transaction: ${misfit.problem}` };
+    const mismatch = findStepMismatch(step, style, isResult);
+    if (mismatch === undefined) continue;
+    return { ...mismatch, problem: `micro-operation ${index + 1} of this transaction: ${mismatch.problem}` };
   }
   return undefined;
 }
 
-function misfitOfStep(step: Value, style: TransactionStyle, isAnswered: boolean): Problem | undefined {
+function findStepMismatch(step: Value, style: TransactionStyle, isResult: boolean): Problem | undefined {
   const names = ["r", WRITES[style]];
   if (!isList(step) || step.length !== 3) {
     const accepted = [`["r", key, value]`, `["${WRITES[style]}", key, value]`];
@@ -58,7 +61,7 @@ function misfitOfStep(step: Value, style: TransactionStyle, isAnswered: boolean)
   if (f === "w" && value === null) {
     return { problem: "what is written is told from the initial nil", accepted: ["a value"], found: step };
   }
-  if (f === "r" && isAnswered && style === "list-append" && value !== null && !isList(value)) {
+  if (f === "r" && isResult && style === "list-append" && value !== null && !isList(value)) {
     return {
       problem: "a read returns the list",
       accepted: ["[1, 2]", "nil for an empty list"],

@@ -8,7 +8,7 @@ type Transactions = Inference["transactions"];
  * Returns whether the nodes have an order that respects both the edges in `mask` and real time. This avoids building
  * real-time edges, which are numerous and are needed only to report a cycle.
  */
-export function hasOrderInTime(
+export function hasRealTimeOrder(
   { graph, layout }: DependencyGraph,
   mask: number,
   transactions: Transactions,
@@ -29,10 +29,10 @@ export function hasOrderInTime(
   const release = (node: number): void => {
     if (--waiting[node]! === 0) order[length++] = node;
   };
-  const time = new Time(transactions);
+  const time = new TimeCursor(transactions);
   for (let at = 0; at < nodes; at++) {
     if (at === length)
-      time.goOn(
+      time.advance(
         (one) => isPlaced[layout.end(one)] === 1,
         (one) => release(layout.begin(one)),
       );
@@ -46,7 +46,7 @@ export function hasOrderInTime(
 }
 
 /** A cursor over real time that advances to the completion of the next unscheduled transaction. */
-class Time {
+class TimeCursor {
   readonly #transactions: Transactions;
   readonly #inOrderOfEnds: Int32Array;
   #ended = 0;
@@ -58,7 +58,7 @@ class Time {
   }
 
   /** Advances the cursor and calls `onBegin` once for each transaction invoked before the new position. */
-  goOn(isInOrder: (transaction: number) => boolean, onBegin: (transaction: number) => void): void {
+  advance(isInOrder: (transaction: number) => boolean, onBegin: (transaction: number) => void): void {
     const ends = this.#inOrderOfEnds;
     while (this.#ended < ends.length && isInOrder(ends[this.#ended]!)) this.#ended++;
     const next = this.#transactions[ends[this.#ended] ?? -1]?.completeEntry ?? Infinity;

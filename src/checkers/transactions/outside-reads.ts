@@ -1,9 +1,9 @@
-import { keyText, microOperationsOf, type Value } from "../../history/index.ts";
+import { toKeyString, microOperationsOf, type Value } from "../../history/index.ts";
 import type { Inference, Version } from "./inference.ts";
 import { identity } from "./steps.ts";
 
 /** A read of another transaction's write, or of a version that the reader had already overwritten. */
-export interface OutsideRead {
+export interface OrderedExternalRead {
   readonly read: Version;
   /** Whether the transaction had already written the key. */
   readonly isAfterWrite: boolean;
@@ -12,19 +12,19 @@ export interface OutsideRead {
 }
 
 /** The values that a transaction has written to a key so far, and the latest of them. */
-interface Own {
+interface OwnWrites {
   readonly all: Set<unknown>;
   readonly last: unknown;
 }
 
 /** Yields a transaction's external reads in step order, including repeated reads. */
-export function* outsideReads(inference: Inference, reader: number): Generator<OutsideRead> {
+export function* externalReads(inference: Inference, reader: number): Generator<OrderedExternalRead> {
   const { keys, reads, style, transactions, writes } = inference;
   const { type, output } = transactions[reader]!;
   if (type !== "ok") return;
-  const own = new Map<string, Own>();
+  const own = new Map<string, OwnWrites>();
   for (const [f, name, value] of microOperationsOf(output) ?? []) {
-    const key = keyText(name);
+    const key = toKeyString(name);
     const mine = own.get(key);
     if (f !== "r") {
       own.set(key, { all: (mine?.all ?? new Set()).add(identity(value)), last: identity(value) });
@@ -47,7 +47,7 @@ function endsWith(list: Value, own: unknown): boolean {
 }
 
 /** Returns the last element of a list that the reader did not append itself, or null if there is none. */
-function lastOfOthers(list: Value, mine: Own | undefined): Value {
+function lastOfOthers(list: Value, mine: OwnWrites | undefined): Value {
   const elements = (list ?? []) as readonly Value[];
   return elements.findLast((one) => mine?.all.has(identity(one)) !== true) ?? null;
 }

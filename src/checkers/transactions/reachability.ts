@@ -1,10 +1,10 @@
-import type { Reasoned } from "./explain.ts";
+import type { ExplainedDependency } from "./explain.ts";
 
 /** An edge of a growing DAG, with the dependency that it represents, if any. */
 export interface Arrow {
   readonly from: number;
   readonly to: number;
-  readonly dependency: Reasoned | undefined;
+  readonly dependency: ExplainedDependency | undefined;
 }
 
 /** The incremental transitive closure of a DAG, stored as a bit matrix. */
@@ -56,7 +56,7 @@ export class Reachability {
   }
 
   /** Returns a shortest path that uses only the first `arrows` edges. Such a path must exist. */
-  way(from: number, to: number, arrows = this.arrows.length): Arrow[] {
+  shortestPath(from: number, to: number, arrows = this.arrows.length): Arrow[] {
     const outgoing = new Map<number, Arrow[]>();
     for (const arrow of this.arrows.slice(0, arrows)) {
       const known = outgoing.get(arrow.from);

@@ -1,22 +1,22 @@
 import type { Budget } from "../budget.ts";
-import { visitTime, type Layout, type Time } from "./dependencies.ts";
+import { visitTimeOrder, type NodeLayout, type TimeOrder } from "./dependencies.ts";
 import { KIND } from "./edge-list.ts";
-import { tellDependency, type Reasoned } from "./explain.ts";
+import { formatDependency, type ExplainedDependency } from "./explain.ts";
 import type { Inference, Version } from "./inference.ts";
 import { Reachability, type Arrow } from "./reachability.ts";
 
 export interface SaturationForm {
-  readonly layout: Layout;
+  readonly layout: NodeLayout;
   /**
    * Whether the later of two writers of a key must have the earlier one in its snapshot, as under snapshot isolation.
    */
   readonly writersSeeEachOther: boolean;
-  readonly time: Time;
+  readonly time: TimeOrder;
 }
 
 /** Either a cycle of forced edges or the write orders that saturation inferred. */
 export type Saturation =
-  | { readonly cycle: readonly Reasoned[] }
+  | { readonly cycle: readonly ExplainedDependency[] }
   | { readonly orders: readonly (readonly [before: number, after: number])[] };
 
 /**
@@ -84,7 +84,7 @@ class Saturator {
       for (const other of later)
         if (writer >= 0) link(end(writer), this.#mark(other), writer, other, KIND.ww);
     }
-    visitTime(transactions, this.#form.time, (before, after, kind) =>
+    visitTimeOrder(transactions, this.#form.time, (before, after, kind) =>
       link(end(before), begin(after), before, after, kind),
     );
     if (this.#budget.spend(arrows.length)) this.#reach.addAll(arrows);
@@ -143,7 +143,7 @@ class Saturator {
       to: second.writer,
       kind: KIND.ww,
       because,
-      tell: (names) => this.#tellOrder(first, second, reader, arrows, names),
+      tell: (names) => this.#formatOrder(first, second, reader, arrows, names),
     }));
     for (const other of first.readers) {
       if (other === second.writer) continue;
@@ -154,7 +154,7 @@ class Saturator {
         kind: KIND.rw,
         because: () => [...because(), first.writer],
         tell: (names) =>
-          `${names(other)} read ${names(first.writer)}'s write of ${key}, and ${names(second.writer)} wrote over that, for ${this.#tellOrder(first, second, reader, arrows, names)}`,
+          `${names(other)} read ${names(first.writer)}'s write of ${key}, and ${names(second.writer)} wrote over that, for ${this.#formatOrder(first, second, reader, arrows, names)}`,
       }));
     }
   }
@@ -162,24 +162,24 @@ class Saturator {
   /** Returns the transactions that justify an inferred order, using the first `arrows` edges. */
   #becauseOf(first: Version, second: Version, reader: number, arrows: number): number[] {
     const { begin, end } = this.#form.layout;
-    const way =
+    const path =
       reader >= 0
-        ? this.#reach.way(end(first.writer), begin(reader), arrows)
-        : this.#wayBetween(first, second, arrows);
-    const found = way.flatMap(({ dependency }) =>
+        ? this.#reach.shortestPath(end(first.writer), begin(reader), arrows)
+        : this.#pathBetween(first, second, arrows);
+    const found = path.flatMap(({ dependency }) =>
       dependency === undefined ? [] : [dependency.from, dependency.to, ...(dependency.because?.() ?? [])],
     );
     return reader >= 0 ? [reader, ...found] : found;
   }
 
   /** Returns the path from the earlier writer to the later one. */
-  #wayBetween(first: Version, second: Version, arrows: number): readonly Arrow[] {
+  #pathBetween(first: Version, second: Version, arrows: number): readonly Arrow[] {
     const { begin, end } = this.#form.layout;
     const start = this.#form.writersSeeEachOther ? begin(first.writer) : end(first.writer);
-    return this.#reach.way(start, end(second.writer), arrows);
+    return this.#reach.shortestPath(start, end(second.writer), arrows);
   }
 
-  #tellOrder(
+  #formatOrder(
     first: Version,
     second: Version,
     reader: number,
@@ -188,18 +188,18 @@ class Saturator {
   ): string {
     const [a, b, key] = [names(first.writer), names(second.writer), this.#inference.keys[first.key]!];
     if (reader >= 0) return `${names(reader)} saw ${a} and still read ${key} as ${b} wrote it`;
-    const way = this.#wayBetween(first, second, arrows).flatMap(({ dependency }) => dependency ?? []);
-    const [only] = way;
-    return way.length === 1 && only!.tell === undefined
-      ? `${tellDependency(this.#inference, only!, names)}, and both wrote ${key}`
+    const path = this.#pathBetween(first, second, arrows).flatMap(({ dependency }) => dependency ?? []);
+    const [only] = path;
+    return path.length === 1 && only!.tell === undefined
+      ? `${formatDependency(this.#inference, only!, names)}, and both wrote ${key}`
       : `${b} comes after ${a} in any case, and both wrote ${key}`;
   }
 
-  #add(from: number, to: number, depend: () => Reasoned): void {
+  #add(from: number, to: number, depend: () => ExplainedDependency): void {
     if (this.#reach.reaches(from, to)) return;
     const arrow: Arrow = { from, to, dependency: depend() };
     if (from === to || this.#reach.reaches(to, from)) {
-      const around = [arrow, ...(from === to ? [] : this.#reach.way(to, from))];
+      const around = [arrow, ...(from === to ? [] : this.#reach.shortestPath(to, from))];
       throw new Contradiction(around.flatMap((one) => one.dependency ?? []));
     }
     const before = this.#reach.steps;
@@ -210,9 +210,9 @@ class Saturator {
 
 /** Thrown internally when an inferred edge closes a cycle. */
 class Contradiction extends Error {
-  readonly cycle: readonly Reasoned[];
+  readonly cycle: readonly ExplainedDependency[];
 
-  constructor(cycle: readonly Reasoned[]) {
+  constructor(cycle: readonly ExplainedDependency[]) {
     super("a contradiction");
     this.cycle = cycle;
   }

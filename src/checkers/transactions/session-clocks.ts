@@ -1,9 +1,9 @@
 import { countLeading } from "../../base/index.ts";
-import { visitTime } from "./dependencies.ts";
+import { visitTimeOrder } from "./dependencies.ts";
 import type { Inference } from "./inference.ts";
 
 /** The maximum total size of the vector clocks. Larger histories compute visibility per transaction instead. */
-const MOST_CELLS = 1 << 24;
+const MAX_CLOCK_CELLS = 1 << 24;
 
 /**
  * Vector clocks that record how many transactions of each session are visible to each transaction, through reads and
@@ -22,7 +22,7 @@ export interface SessionClocks {
 export function createSessionClocks(inference: Inference): SessionClocks | undefined {
   const { sessionOf, placeOf, sessions, before } = findSessions(inference);
   const count = inference.transactions.length;
-  if (count * sessions > MOST_CELLS) return undefined;
+  if (count * sessions > MAX_CLOCK_CELLS) return undefined;
   const clocks = new Int32Array(count * sessions);
   for (const [one, earlier] of inCausalOrder(inference, before)) {
     for (const seen of earlier) {
@@ -59,7 +59,7 @@ function findSessions({ transactions }: Inference): {
   readonly sessions: number;
 } {
   const before = new Int32Array(transactions.length).fill(-1);
-  visitTime(transactions, "sessions", (earlier, later) => {
+  visitTimeOrder(transactions, "sessions", (earlier, later) => {
     before[later] = earlier;
   });
   const sessionOf = new Int32Array(transactions.length);

@@ -1,4 +1,10 @@
-import { keyText, valueText, type MicroOperation, type Operation, type Value } from "../../history/index.ts";
+import {
+  toKeyString,
+  toCanonicalJson,
+  type MicroOperation,
+  type Operation,
+  type Value,
+} from "../../history/index.ts";
 
 /** A micro-operation with an interned key: a read and its result, or a write. */
 export interface Step {
@@ -49,7 +55,7 @@ export class KeyNumbers {
   numberOf(name: Value): number {
     const known = this.#byValue.get(name);
     if (known !== undefined) return known;
-    const text = keyText(name);
+    const text = toKeyString(name);
     const number = this.#byText.get(text) ?? this.names.push(text) - 1;
     this.#byText.set(text, number);
     if (typeof name !== "object") this.#byValue.set(name, number);
@@ -78,5 +84,5 @@ export function tagValue(value: Value): Value {
 /** Returns a map key that is equal for two values if and only if they are equal. Fast for numbers. */
 export function identity(value: Value): unknown {
   if (typeof value === "number" || value instanceof TaggedValue) return value;
-  return typeof value === "string" ? `"${value}` : valueText(value);
+  return typeof value === "string" ? `"${value}` : toCanonicalJson(value);
 }

@@ -1,14 +1,14 @@
 import { EdgeList, KIND } from "./edge-list.ts";
-import type { Reasoned } from "./explain.ts";
+import type { ExplainedDependency } from "./explain.ts";
 import { findCycle } from "./cycles.ts";
 import { findComponents, Graph } from "./graph.ts";
-import { visitTime, wholeLayout } from "./dependencies.ts";
-import { outsideReads } from "./outside-reads.ts";
+import { visitTimeOrder, wholeLayout } from "./dependencies.ts";
+import { externalReads } from "./outside-reads.ts";
 import { createSessionClocks } from "./session-clocks.ts";
 import { INITIAL, type Inference, type Version } from "./inference.ts";
 
 /** A cycle that proves a violation, `valid`, or `running` if the step limit was exceeded. */
-export type VisibilityAnswer = readonly Reasoned[] | "valid" | "running";
+export type VisibilityResult = readonly ExplainedDependency[] | "valid" | "running";
 
 /**
  * The rule for which transactions are visible to a reader.
@@ -18,13 +18,13 @@ export type VisibilityAnswer = readonly Reasoned[] | "valid" | "running";
  * - `transitive`: also those that they observed, recursively.
  * - `causal`: also the earlier transactions of the same process.
  */
-export type Seen = "monotonic" | "direct" | "transitive" | "causal";
+export type VisibilityRule = "monotonic" | "direct" | "transitive" | "causal";
 
 /**
  * An inferred write order: `reader` observed `before`, which wrote the key, but read another version, so `before`
  * precedes that version's writer.
  */
-interface Conclusion {
+interface InferredOrder {
   readonly before: number;
   readonly reader: number;
   readonly read: Version;
@@ -38,21 +38,21 @@ interface Conclusion {
  */
 export function findVisibilityCycle(
   inference: Inference,
-  kind: Seen,
+  kind: VisibilityRule,
   spend: (steps: number) => boolean,
-): VisibilityAnswer {
-  const walk = new SeenWalk(inference, kind);
+): VisibilityResult {
+  const walk = new VisibilityWalk(inference, kind);
   const clocks = kind === "causal" ? createSessionClocks(inference) : undefined;
   if (!spend(clocks?.steps ?? 0)) return "running";
-  const conclusions: Conclusion[] = [];
+  const conclusions: InferredOrder[] = [];
   for (const [reader, versions] of inference.reads.entries()) {
     const mayMissOwn = kind === "monotonic" && inference.writes[reader]!.length > 0;
     if (versions.length === 0 && !mayMissOwn) continue;
     const seen = kind === "monotonic" ? [] : (clocks?.latestSeen(reader) ?? walk.seenBy(reader));
     if (!spend(seen.length + versions.length)) return "running";
-    const drawn =
-      kind === "monotonic" ? concludeInTurn(inference, reader) : conclude(inference, reader, seen);
-    for (const conclusion of drawn) {
+    const inferred =
+      kind === "monotonic" ? inferMonotonicOrders(inference, reader) : inferOrders(inference, reader, seen);
+    for (const conclusion of inferred) {
       if (isContradiction(inference, conclusion)) return toCycle(walk, inference, conclusion);
       conclusions.push(conclusion);
     }
@@ -60,7 +60,11 @@ export function findVisibilityCycle(
   return findCycleOf(inference, conclusions, walk);
 }
 
-function* conclude(inference: Inference, reader: number, seen: readonly number[]): Generator<Conclusion> {
+function* inferOrders(
+  inference: Inference,
+  reader: number,
+  seen: readonly number[],
+): Generator<InferredOrder> {
   for (const before of seen) {
     for (const { key } of inference.writes[before]!) {
       for (const read of inference.reads[reader]!)
@@ -73,11 +77,11 @@ function* conclude(inference: Inference, reader: number, seen: readonly number[]
  * Infers write orders for each read from the transactions observed before it. A transaction's own writes are visible
  * immediately.
  */
-function* concludeInTurn(inference: Inference, reader: number): Generator<Conclusion> {
+function* inferMonotonicOrders(inference: Inference, reader: number): Generator<InferredOrder> {
   const { writes } = inference;
   const seen = new Set<number>();
   const isWritten = (before: number, key: number): boolean => writes[before]!.some((own) => own.key === key);
-  for (const { read, missesOwn } of outsideReads(inference, reader)) {
+  for (const { read, missesOwn } of externalReads(inference, reader)) {
     if (missesOwn) yield { before: reader, reader, read };
     for (const before of seen)
       if (before !== read.writer && isWritten(before, read.key)) yield { before, reader, read };
@@ -89,7 +93,7 @@ function* concludeInTurn(inference: Inference, reader: number): Generator<Conclu
  * Returns whether an inferred order contradicts the version order, by placing a write before the initial version or an
  * append before one that precedes it in a read.
  */
-function isContradiction({ writes }: Inference, { before, read, reader }: Conclusion): boolean {
+function isContradiction({ writes }: Inference, { before, read, reader }: InferredOrder): boolean {
   if (read.writer === INITIAL || before === reader) return true;
   const written = writes[before]!.find((version) => version.key === read.key)!;
   if (read.position === undefined) return false;
@@ -97,11 +101,15 @@ function isContradiction({ writes }: Inference, { before, read, reader }: Conclu
 }
 
 /** Builds the cycle for a reader that observed a writer, possibly indirectly, but missed its write. */
-function toCycle(walk: SeenWalk, inference: Inference, { before, reader, read }: Conclusion): Reasoned[] {
+function toCycle(
+  walk: VisibilityWalk,
+  inference: Inference,
+  { before, reader, read }: InferredOrder,
+): ExplainedDependency[] {
   const name = inference.keys[read.key]!;
-  const way = walk.way(reader, before);
-  const steps = way.slice(1).map((to, index) => toStep(inference, way[index]!, to));
-  const missed: Reasoned = {
+  const path = walk.path(reader, before);
+  const steps = path.slice(1).map((to, index) => toStep(inference, path[index]!, to));
+  const missed: ExplainedDependency = {
     from: reader,
     to: before,
     kind: KIND.rw,
@@ -111,16 +119,16 @@ function toCycle(walk: SeenWalk, inference: Inference, { before, reader, read }:
   return [...steps, missed];
 }
 
-function toStep({ reads }: Inference, from: number, to: number): Reasoned {
+function toStep({ reads }: Inference, from: number, to: number): ExplainedDependency {
   const isRead = reads[to]!.some(({ writer }) => writer === from);
   return { from, to, kind: isRead ? KIND.wr : KIND.process };
 }
 
 function findCycleOf(
   inference: Inference,
-  conclusions: readonly Conclusion[],
-  walk: SeenWalk,
-): readonly Reasoned[] | "valid" {
+  conclusions: readonly InferredOrder[],
+  walk: VisibilityWalk,
+): readonly ExplainedDependency[] | "valid" {
   const edges = new EdgeList();
   for (const { writer, readers, later } of inference.versions) {
     if (writer < 0) continue;
@@ -140,17 +148,17 @@ function findCycleOf(
 }
 
 function withReason(
-  edge: Reasoned,
+  edge: ExplainedDependency,
   { keys }: Inference,
-  conclusions: readonly Conclusion[],
-  walk: SeenWalk,
-): Reasoned {
+  conclusions: readonly InferredOrder[],
+  walk: VisibilityWalk,
+): ExplainedDependency {
   const concluded = conclusions.find(({ before, read }) => before === edge.from && read.writer === edge.to);
   if (edge.kind !== KIND.ww || concluded === undefined) return edge;
   const { before, reader, read } = concluded;
   return {
     ...edge,
-    because: () => walk.way(reader, before),
+    because: () => walk.path(reader, before),
     tell: (names) =>
       `${names(reader)} saw ${names(before)} and still read ${keys[read.key]!} as ${names(read.writer)} wrote it`,
   };
@@ -159,7 +167,7 @@ function withReason(
 /**
  * Finds the transactions visible to a reader by walking backward along reads-from and, where it applies, session order.
  */
-class SeenWalk {
+class VisibilityWalk {
   readonly #reads: readonly (readonly Version[])[];
   readonly #isTransitive: boolean;
   readonly #visited: Int32Array;
@@ -171,13 +179,13 @@ class SeenWalk {
    */
   readonly before: Int32Array;
 
-  constructor({ reads, transactions }: Inference, kind: Seen) {
+  constructor({ reads, transactions }: Inference, kind: VisibilityRule) {
     this.#reads = reads;
     this.#isTransitive = kind === "transitive" || kind === "causal";
     this.#visited = new Int32Array(reads.length);
     this.#via = new Int32Array(reads.length);
     this.before = new Int32Array(reads.length).fill(-1);
-    visitTime(transactions, kind === "causal" ? "sessions" : "none", (before, after) => {
+    visitTimeOrder(transactions, kind === "causal" ? "sessions" : "none", (before, after) => {
       this.before[after] = before;
     });
   }
@@ -201,7 +209,7 @@ class SeenWalk {
   }
 
   /** Returns a shortest path from a visible transaction to the reader. */
-  way(reader: number, seen: number): number[] {
+  path(reader: number, seen: number): number[] {
     this.seenBy(reader);
     const way = [seen];
     for (let one = seen; one !== reader;) way.push((one = this.#via[one]!));

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { Verification } from "../../scenario/index.ts";
+import type { DeterminismReport } from "../../scenario/index.ts";
 import { ENDED_TEXT, StoppedAtStartup } from "../cancellation.ts";
 import { EXIT, exitCodeOf, type ExitCode } from "../exit-code.ts";
 import { RunProgress } from "../output/progress.ts";
@@ -54,7 +54,7 @@ function describeComparison(comparison: Comparison | undefined): string[] {
   return comparison === undefined ? [] : [`${verdictMark(comparison.verdict)}  ${comparison.text}`];
 }
 
-function describeVerification({ same, events, fingerprint, difference, budget }: Verification): string {
+function describeVerification({ same, events, fingerprint, difference, budget }: DeterminismReport): string {
   const why =
     budget === "interrupted" ? `stopped ${ENDED_TEXT.interrupted}` : `the budget of ${budget} ran out`;
   if (same === null) return `? unknown  ${why}; no difference in the ${thousands(events)} events until then`;

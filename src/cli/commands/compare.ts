@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { settingWords, toPercent } from "../../base/index.ts";
+import { formatSettingLabel, toPercent } from "../../base/index.ts";
 import { createRun, type RunResult, type Scenario, type SettingText } from "../../scenario/index.ts";
 import { ENDED_TEXT, withEnding, type Ending } from "../cancellation.ts";
 import { exitCodeOf, worse, EXIT, type ExitCode } from "../exit-code.ts";
@@ -129,5 +129,7 @@ function describe(
 }
 
 function settingText(set: readonly SettingText[]): string {
-  return set.length === 0 ? "as it is" : set.map(([name, value]) => settingWords(name, value)).join(", ");
+  return set.length === 0
+    ? "as it is"
+    : set.map(([name, value]) => formatSettingLabel(name, value)).join(", ");
 }

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { counted, formatDuration, unknownName, type InputError } from "../../base/index.ts";
+import { pluralize, formatDuration, unknownName, type InputError } from "../../base/index.ts";
 import { createRun } from "../../scenario/index.ts";
 import { EXPORT_FORMATS, exportFactsOf, exportParts, jepsenOmission } from "../../session/index.ts";
 import { withEnding, type Ending } from "../cancellation.ts";
@@ -46,7 +46,7 @@ async function exportFile(name: string, options: ExportOptions, ending: Ending):
       const { events, nowUs } = run.cluster;
       const extent =
         events <= PREFIX_EVENTS && outcome !== "done"
-          ? ` The run stopped after ${counted(events, "event")}; --until ${formatDuration(nowUs)} reproduces all of them.`
+          ? ` The run stopped after ${pluralize(events, "event")}; --until ${formatDuration(nowUs)} reproduces all of them.`
           : "";
       tell(`Interrupted: the export is incomplete.${extent}`, true);
       return EXIT.unknown;

@@ -1,20 +1,20 @@
 import { Option, type Command } from "commander";
 import { formatPercent } from "../../base/index.ts";
 import {
-  CheapestSearch,
+  Optimizer,
   COUNTING_NOTE,
-  formatCheapest,
+  formatOptimizeResult,
   formatCostNote,
-  formatHeld,
+  formatPassCount,
   MOST_RUNS,
   planOptimization,
-  readCondition,
+  parseSearchCondition,
   RESERVED_BY_CONDITION,
   resultRecordOf,
   settingText,
-  type CheapestResult,
+  type OptimizeResult,
   type OptimizationQuestion,
-  type TriedSetting,
+  type EvaluatedSetting,
   type Variations,
 } from "../../experiments/index.ts";
 import { unitOfMetric } from "../../scenario/index.ts";
@@ -87,7 +87,7 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
   const planned = await startUp(() => planOptimization(asked.value, options), deadlineMs);
   if (!planned.ok) return printInputErrors(planned.error, json);
   const { plan, source, title } = planned.value;
-  const search = new CheapestSearch(plan);
+  const search = new Optimizer(plan);
   const conducted = await conduct(search, source, {
     workers,
     forMs: deadlineMs && Math.max(0, deadlineMs - performance.now()),
@@ -120,9 +120,9 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
 
 function toJson(
   { constraint, minimize, probability }: CheapestOptions,
-  { kind, best, tried, runs, rivals, untilUs, extendedToUs }: CheapestResult,
+  { kind, best, tried, runs, rivals, untilUs, extendedToUs }: OptimizeResult,
 ): object {
-  const plain = ({ set, ...rest }: TriedSetting): object => ({
+  const plain = ({ set, ...rest }: EvaluatedSetting): object => ({
     parameters: Object.fromEntries(set),
     ...rest,
     // JSON has no infinity, so the cost itself is null.
@@ -147,7 +147,7 @@ const MOST_ROWS = 12;
 function describe(
   title: string,
   { constraint, minimize, probability }: CheapestOptions,
-  result: CheapestResult,
+  result: OptimizeResult,
   { ended, wallMs }: Conducted,
   costUnit: string,
 ): string {
@@ -161,18 +161,18 @@ function describe(
       one === best ? "▸" : "",
       settingText(one.set),
       formatCost(one),
-      formatHeld(one),
+      formatPassCount(one),
       one.evidence ?? "",
     ]);
   return [
     title,
     "",
-    `  ${formatCheapest(result, settingText)}`,
+    `  ${formatOptimizeResult(result, settingText)}`,
     "",
     `  objective  ${constraint}, in ${formatPercent(probability)} of the runs`,
     `  cost       ${minimize}${costUnit === "" ? "" : ` (${costUnit})`}`,
     `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
-    ...(readCondition(constraint).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
+    ...(parseSearchCondition(constraint).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
     ...(ended === undefined ? [] : [`  status     stopped early: ${ENDED_TEXT[ended]}`]),
     ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "passed", "example run"], ...rows])]),
     ...(rows.length < measured.length
@@ -183,7 +183,7 @@ function describe(
   ].join("\n");
 }
 
-function formatCost(setting: TriedSetting): string {
+function formatCost(setting: EvaluatedSetting): string {
   const { cost } = setting;
   if (Number.isNaN(cost)) return "–";
   return `${cost === Infinity ? "unbounded" : Number(cost.toPrecision(6))}${formatCostNote(setting)}`;

@@ -1,13 +1,13 @@
 import { Option, type Command } from "commander";
-import { counted, formatInstant, formatPercent, seedProblem, type InputError } from "../../base/index.ts";
+import { pluralize, formatInstant, formatPercent, validateSeed, type InputError } from "../../base/index.ts";
 import {
   CONFIDENCE,
   prepareRare,
-  rareDocument,
+  rareScenarioText,
   RareSearch,
   RESERVED_BY_RARE,
   resultRecordOf,
-  type RareQuestion,
+  type RareEventQuery,
   type RareResult,
 } from "../../experiments/index.ts";
 import { startUp, ENDED_TEXT, Ending, GRACE_MS, type Ended } from "../cancellation.ts";
@@ -28,7 +28,7 @@ import { Target } from "../output/atomic-file.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import { withEngineComment, type Invoked } from "../results/result-record.ts";
 
-interface RareOptions extends RareQuestion, Invoked {
+interface RareOptions extends RareEventQuery, Invoked {
   readonly set: Settings;
   readonly precision: number;
   readonly maxRuns: number;
@@ -89,7 +89,7 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
     out,
     seed,
   } = options;
-  const wrongSeed = seed === undefined ? undefined : seedProblem(seed);
+  const wrongSeed = seed === undefined ? undefined : validateSeed(seed);
   if (wrongSeed !== undefined) return printInputErrors([flagError("--seed", wrongSeed)], json);
   const reserved = { ...RESERVED_BY_RARE, seed: "use --seed" };
   const source = await startUp(() => readSource(name, options.set, { reserved }));
@@ -114,7 +114,7 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
   const result = search.result();
   const { path } = result;
   if (out !== undefined && path !== undefined)
-    Target.save("--out", out, withEngineComment(rareDocument(prepared.value, path)));
+    Target.save("--out", out, withEngineComment(rareScenarioText(prepared.value, path)));
   const { title } = prepared.value.scenario;
   if (json)
     printJson({
@@ -176,7 +176,7 @@ function describe(
       inapplicable === undefined
         ? method === "direct" && isPrecise
           ? "not needed: the direct run is precise enough"
-          : counted(estimates, "independent estimate")
+          : pluralize(estimates, "independent estimate")
         : `not applicable: ${inapplicable}`,
     "wall time": `${Math.round(wallMs / 100) / 10} s`,
     status: ended && `stopped early: ${ENDED_TEXT[ended]}`,
@@ -204,7 +204,7 @@ function formatObserved({
   const span = spanText(durationUs / 1e6);
   return firstHitUs === undefined
     ? `not reached in ${span}; the maximum was ${maxLevel}`
-    : `reached ${counted(hits, "time")} in ${span}, first at ${formatInstant(firstHitUs)}`;
+    : `reached ${pluralize(hits, "time")} in ${span}, first at ${formatInstant(firstHitUs)}`;
 }
 
 const SPANS = [

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import { formatWarnings } from "../output/abridge.ts";
 import { ENDED_TEXT, type Ending } from "../cancellation.ts";
 import { EXIT, worse, type ExitCode } from "../exit-code.ts";
@@ -31,7 +31,7 @@ async function validateAll(
   if (ending.why === undefined) return code;
   const skipped = files.slice(results.length);
   if (json) for (const file of skipped) printJson({ file, verdict: "unknown", ended: ending.why });
-  tell(`Stopped ${ENDED_TEXT.interrupted}: ${counted(skipped.length, "file")} not validated.`, true);
+  tell(`Stopped ${ENDED_TEXT.interrupted}: ${pluralize(skipped.length, "file")} not validated.`, true);
   return skipped.length === 0 ? code : worse(code, EXIT.unknown);
 }
 

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { GRACE_MS, withEnding, type Ending } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
@@ -48,7 +48,7 @@ async function serve({ redis: url, workers: count }: WorkerOptions, ending: Endi
   tellLosses(redis.value, url);
   const refusals = new Refusals(redis.value);
   const look = setInterval(() => void refusals.look(), LOOK_MS);
-  tell(`${counted(count, "worker")} of ${ENGINE} at ${placeOf(url)}; Ctrl+C stops them`, true);
+  tell(`${pluralize(count, "worker")} of ${ENGINE} at ${placeOf(url)}; Ctrl+C stops them`, true);
   await ending.reached;
   clearInterval(look);
   // A task that is still running by then is abandoned: its lock expires, and another worker takes it.

@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join, sep } from "node:path";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { historyFilesOf, type HistoryFile, type TextPieces } from "../../history/index.ts";
+import { historyFilesOf, type HistoryFile, type TextChunks } from "../../history/index.ts";
 import { readInput } from "../files.ts";
 import { readHistoryInput } from "./history-input.ts";
 
@@ -11,7 +11,7 @@ const DEPTH = 2;
 /** The file that a person named, or those of a folder that make one history. */
 export function readHistoryFiles(
   path: string,
-): Result<Uint8Array | TextPieces | readonly HistoryFile[], readonly InputError[]> {
+): Result<Uint8Array | TextChunks | readonly HistoryFile[], readonly InputError[]> {
   const paths = historyPathsIn(path) ?? [path];
   if (paths.length === 1) return readHistoryInput(paths[0]!);
   if (paths.length > 0) return readAll(paths);

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { isNoHistory, type TextPieces } from "../../history/index.ts";
+import { cannotBeHistory, type TextChunks } from "../../history/index.ts";
 import { readInput } from "../files.ts";
 import { fileProblem } from "../io-error.ts";
 
@@ -17,7 +17,7 @@ const HEAD = 1024 * 1024;
 const MOST_PARTS = 64;
 
 /** A history that was given on the command line, or the reason that it cannot be read. */
-export function readHistoryInput(file: string): Result<Uint8Array | TextPieces, readonly InputError[]> {
+export function readHistoryInput(file: string): Result<Uint8Array | TextChunks, readonly InputError[]> {
   try {
     const { size } = statSync(file);
     if (size <= SMALL_FILE || !isText(file)) return readInput(file);
@@ -35,13 +35,13 @@ export async function readHistoryStream(stream: Readable): Promise<Uint8Array[]>
     const isHead = length < HEAD;
     parts.push(part as Uint8Array);
     length += (part as Uint8Array).length;
-    if (isHead && length >= HEAD && isNoHistory(Buffer.concat(parts))) break;
+    if (isHead && length >= HEAD && cannotBeHistory(Buffer.concat(parts))) break;
   }
   return parts;
 }
 
 /** Converts the chunks of a stream to the source of a history. */
-export function joinChunks(parts: readonly Uint8Array[]): Uint8Array | TextPieces {
+export function joinChunks(parts: readonly Uint8Array[]): Uint8Array | TextChunks {
   const length = parts.reduce((sum, part) => sum + part.length, 0);
   return length <= SMALL_FILE ? Buffer.concat(parts) : { length, pieces: () => decode(parts) };
 }

@@ -1,7 +1,7 @@
 import { decodeUtf8, err, ok, type InputError, type Result } from "../../base/index.ts";
 import type { SweepSource } from "../../experiments/index.ts";
 import {
-  decodeDocument,
+  decodeScenarioFile,
   findIgnoredParts,
   findSettingConflicts,
   parseScenario,
@@ -59,7 +59,7 @@ export function openScenario(
   let opened: Result<Opened, readonly InputError[]>;
   if (saved === undefined) {
     const scenario = parseScenario(bytes, file, { set, readLesson: readLessonBeside(file) });
-    const text = decodeDocument(bytes, file);
+    const text = decodeScenarioFile(bytes, file);
     if (!scenario.ok) return scenario;
     opened = text.ok ? ok({ scenario: scenario.value, source: { file, text: text.value } }) : text;
   } else opened = saved.ok ? ofSaved(saved.value, set) : saved;
@@ -85,7 +85,7 @@ export function readScenarioText(
   const { bytes, file } = read.value;
   const saved = readSaved(bytes, file);
   if (saved === undefined) {
-    const text = decodeDocument(bytes, file);
+    const text = decodeScenarioFile(bytes, file);
     return text.ok ? { ok: true, value: { file, text: text.value } } : text;
   }
   const opened = saved.ok ? ofSaved(saved.value, []) : saved;

@@ -2,8 +2,8 @@ import { InvalidArgumentError, Option } from "commander";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import {
   FACTOR_FORMS,
-  readFactor,
-  settleFactors,
+  parseFactorValues,
+  resolveFactors,
   type Factor,
   type SweepSource,
 } from "../../experiments/index.ts";
@@ -21,7 +21,7 @@ export function factorsOption(): Option {
 
 function parseFactor(text: string): Factor {
   const equals = text.indexOf("=");
-  const read = readFactor(text.slice(0, equals).trim(), text.slice(equals + 1));
+  const read = parseFactorValues(text.slice(0, equals).trim(), text.slice(equals + 1));
   const forms = `expected ${FACTOR_FORMS.map((form) => `name=${form}`).join(", ")}`;
   if (equals < 1) throw new InvalidArgumentError(forms);
   if (!read.ok) throw new InvalidArgumentError(`${read.error}: ${forms}`);
@@ -33,7 +33,7 @@ export function factorsFor(
   source: SweepSource,
   factors: readonly Factor[],
 ): Result<readonly Factor[], readonly InputError[]> {
-  const settled = settleFactors(source, factors);
+  const settled = resolveFactors(source, factors);
   if (settled.ok) return settled;
   return err(settled.error.map((error) => ({ ...error, file: error.file.replace(/^--set /, "--vary ") })));
 }

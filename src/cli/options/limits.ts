@@ -1,7 +1,7 @@
 import {
   formatDuration,
   parseDuration,
-  seedProblem,
+  validateSeed,
   type InputError,
   type Result,
 } from "../../base/index.ts";
@@ -27,7 +27,7 @@ export function readLimits(
   scenario: Scenario,
 ): Result<Limits, InputError[]> {
   const errors: InputError[] = [];
-  const wrongSeed = seed === undefined ? undefined : seedProblem(seed);
+  const wrongSeed = seed === undefined ? undefined : validateSeed(seed);
   if (wrongSeed !== undefined) errors.push({ ...placeOf("--seed"), problem: wrongSeed });
   const untilUs = until === undefined ? undefined : readPositive("--until", until);
   const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option } from "commander";
-import { readValues, VALUES_FORMS } from "../../experiments/index.ts";
+import { parseValueList, VALUES_FORMS } from "../../experiments/index.ts";
 
 /** `--set path=value`, in the order given. */
 export type Settings = readonly (readonly [path: string, value: string])[];
@@ -21,7 +21,7 @@ export function parseSetting(text: string): readonly [string, string] {
 /** `latency=1ms,2ms` or `latency=log(1ms..1s, 4)` → the path and its values. */
 export function parseVariation(text: string): readonly [string, readonly string[]] {
   const [path, values] = parseVaried(text);
-  const read = readValues(values);
+  const read = parseValueList(values);
   if (!read.ok) throw new InvalidArgumentError(`${read.error}; ${VARIED_FORMS}`);
   return [path, read.value];
 }

@@ -2,8 +2,8 @@ import { InvalidArgumentError, Option } from "commander";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import {
   FACTOR_FORMS,
-  readFactor,
-  readValues,
+  parseFactorValues,
+  parseValueList,
   SAMPLE_METHODS,
   sampleVariations,
   VALUES_FORMS,
@@ -59,11 +59,11 @@ export function readVaried(
 ): Result<Variations, readonly InputError[]> {
   if (sample === undefined)
     return eachOf(vary, VALUES_FORMS, ([path, text]) => {
-      const values = readValues(text);
+      const values = parseValueList(text);
       return values.ok ? ok([path, values.value] as const) : values;
     });
   if (vary.length === 0) return err([problemOf("--sample needs parameters that vary", FACTOR_FORMS)]);
-  const factors = eachOf<Factor>(vary, FACTOR_FORMS, ([path, text]) => readFactor(path, text));
+  const factors = eachOf<Factor>(vary, FACTOR_FORMS, ([path, text]) => parseFactorValues(path, text));
   if (!factors.ok) return factors;
   const settled = factorsFor(source, factors.value);
   return settled.ok ? ok(sampleVariations(settled.value, sample)) : settled;

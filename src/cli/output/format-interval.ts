@@ -1,10 +1,10 @@
 import { formatDuration, formatPercent, toPercent } from "../../base/index.ts";
-import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../../experiments/index.ts";
+import type { MeanOfRuns, ReplicationResult, ProportionOfRuns } from "../../experiments/index.ts";
 import {
   formatCensoring,
   formatCoverage,
   formatTooFew,
-  isYesOrNo,
+  isBooleanMetric,
   unitOfMetric,
 } from "../../scenario/index.ts";
 import { thousands } from "./print.ts";
@@ -68,7 +68,7 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
 
 /** Returns the table cells for a metric over `all` runs: a fraction of the runs if it is boolean, and a mean otherwise. */
 export function metricText(name: string, mean: MeanOfRuns, all: number): readonly string[] {
-  if (!isYesOrNo(name) || mean.value === undefined) return meanText(mean, unitOfMetric(name), all);
+  if (!isBooleanMetric(name) || mean.value === undefined) return meanText(mean, unitOfMetric(name), all);
   const passed = Math.round(mean.value * mean.runs);
   return [...shareText({ ...mean, passed }, mean.runs), excludedText(mean, all).join("; ")];
 }
@@ -76,7 +76,7 @@ export function metricText(name: string, mean: MeanOfRuns, all: number): readonl
 /** Formats a requested precision. It is relative to the mean, except for a boolean metric. */
 export function formatPrecision(precision: number, metrics: readonly string[]): string {
   const percent = `±${formatPercent(precision)}`;
-  const booleans = metrics.filter(isYesOrNo);
+  const booleans = metrics.filter(isBooleanMetric);
   if (booleans.length === 0) return percent;
   const points = percent.replace("%", precision === 0.01 ? " percentage point" : " percentage points");
   return booleans.length === metrics.length ? points : `${percent} (${points} for ${booleans.join(", ")})`;
@@ -107,7 +107,10 @@ export function unattainableText({ unattainable = [], metrics }: ReplicationResu
 }
 
 /** `98.5%  94.2 to 99.8%  197 of 200`: the share of runs in which a check or claim held. */
-export function shareText({ value, low, high, passed, runs }: ShareOfRuns, all: number): readonly string[] {
+export function shareText(
+  { value, low, high, passed, runs }: ProportionOfRuns,
+  all: number,
+): readonly string[] {
   if (value === undefined) return ["–", "", "no run could decide it"];
   const points = (share: number): string => String(toPercent(share, 1));
   // 0% and 100% mean no run and every run.

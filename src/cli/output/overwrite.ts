@@ -2,7 +2,7 @@
 import { statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Command } from "commander";
-import { dataOf, decodeDocument } from "../../scenario/index.ts";
+import { dataOf, decodeScenarioFile } from "../../scenario/index.ts";
 import { readInput, scenarioPath } from "../files.ts";
 import { historyPathsIn } from "../input/history-files.ts";
 
@@ -33,7 +33,7 @@ function lessonOf(file: string): string[] {
   // A pipe or a device can be read only once.
   if (fileId(file) === undefined) return [];
   const bytes = readInput(file);
-  const text = bytes.ok ? decodeDocument(bytes.value, file) : bytes;
+  const text = bytes.ok ? decodeScenarioFile(bytes.value, file) : bytes;
   const lesson = text.ok ? dataOf(text.value)["lesson"] : undefined;
   return typeof lesson === "string" ? [join(dirname(file), lesson)] : [];
 }

@@ -5,10 +5,10 @@ import {
   countCombinations,
   factorValue,
   metricsSetting,
-  readCondition,
-  readCost,
-  readFactor,
-  readValues,
+  parseSearchCondition,
+  parseCost,
+  parseFactorValues,
+  parseValueList,
 } from "../../experiments/index.ts";
 import { metricWarningsOf, parseScenario, warningsOf, type WarningOptions } from "../../scenario/index.ts";
 import { formatWarnings, withoutNumbers } from "./abridge.ts";
@@ -61,14 +61,14 @@ export function addWarnings(command: Command): void {
       condition?: string;
     }>();
     // The metrics in the condition of a search can give a setting its effect.
-    const measured = condition === undefined ? [] : conditionSettings(readCondition(condition));
+    const measured = condition === undefined ? [] : conditionSettings(parseSearchCondition(condition));
     const file = command.args[0]!;
     // A single run prints its own warnings.
     if (command.name() === "run" && (seeds ?? precision) === undefined) return;
     const warnings = await startUp(() => {
       const variants = variantsOf(varied).map((variant) => [...set, ...variant, ...measured]);
       const paths = varied.map((text) => parseVaried(text)[0]);
-      const price = minimize === undefined ? undefined : readCost(minimize, paths);
+      const price = minimize === undefined ? undefined : parseCost(minimize, paths);
       const metrics = price?.ok && price.value.kind === "metric" ? [price.value.metric] : metric;
       return warningsOfVariants(file, variants, metrics, {
         addsFaults: FAULT_SEARCHES.includes(command.name()),
@@ -82,7 +82,7 @@ export function addWarnings(command: Command): void {
 /** Returns combinations of the varied values: all of them if there are few, otherwise a sample that includes both extremes. */
 function variantsOf(varied: readonly string[]): Settings[] {
   const choices = varied.map(parseVaried).map(([path, text]) => {
-    const [factor, list] = [readFactor(path, text), readValues(text)];
+    const [factor, list] = [parseFactorValues(path, text), parseValueList(text)];
     const ends =
       factor.ok && factor.value.kind === "range"
         ? [0, 1].map((end) => factorValue(factor.value, end))

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type Advance, type Run } from "../../scenario/index.ts";
-import { exportFactsOf, type ExportFacts } from "../../session/index.ts";
+import { exportFactsOf, type ExportInput } from "../../session/index.ts";
 import { pollSignals, type Ending } from "../cancellation.ts";
 import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
 import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
@@ -22,7 +22,7 @@ export interface ExportedRun {
  */
 export async function writeExport(
   target: Target | undefined,
-  partsOf: (facts: ExportFacts) => Generator<string>,
+  partsOf: (facts: ExportInput) => Generator<string>,
   { run, outcome, record }: ExportedRun,
   ending: Ending,
 ): Promise<void> {

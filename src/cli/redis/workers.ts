@@ -1,5 +1,5 @@
 import type { Redis } from "ioredis";
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { tell } from "../output/print.ts";
 import { countPresent } from "./presence.ts";
@@ -30,7 +30,7 @@ export class Staff {
     const text = [
       ...others.map(
         ([engine, count]) =>
-          `${counted(count, "worker")} of ${engine} cannot take part: this sweep is of ${ENGINE}`,
+          `${pluralize(count, "worker")} of ${engine} cannot take part: this sweep is of ${ENGINE}`,
       ),
       ...(this.#count > 0
         ? []

@@ -10,7 +10,7 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
-import { counted, err, ok, type InputError, type Result } from "../../base/index.ts";
+import { pluralize, err, ok, type InputError, type Result } from "../../base/index.ts";
 import { formatRun, type SweepJob, type SweepRow } from "../../experiments/index.ts";
 import { fileProblem, OutsideError } from "../io-error.ts";
 import type { RowsHead } from "./rows-head.ts";
@@ -108,7 +108,7 @@ export class RowsReader {
     const line = this.#lines.next().value;
     if (line === undefined || line.text === END) {
       if (this.#rows < this.#minRows)
-        throw this.#damaged(`it had ${counted(this.#minRows, "row")}, but now ends after this line`);
+        throw this.#damaged(`it had ${pluralize(this.#minRows, "row")}, but now ends after this line`);
       this.#isComplete ||= line !== undefined;
       this.#lines.return(undefined);
       return undefined;

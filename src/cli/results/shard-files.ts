@@ -1,4 +1,4 @@
-import { counted, err, ok, type InputError, type Result } from "../../base/index.ts";
+import { pluralize, err, ok, type InputError, type Result } from "../../base/index.ts";
 import { formatRun, ShardRuns } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import type { KnownRows } from "./known-rows.ts";
@@ -74,7 +74,7 @@ function findMissing(groups: readonly (readonly RowsReader[])[]): InputError[] {
   if (missing.length === 0) return [];
   const named = missing.slice(0, MOST_NAMED).map((number) => `${number}/${groups.length}`);
   const more = missing.length > named.length ? [`${missing.length - named.length} more`] : [];
-  const problem = `${counted(missing.length, "part")} of the sweep ${missing.length === 1 ? "is" : "are"} missing`;
+  const problem = `${pluralize(missing.length, "part")} of the sweep ${missing.length === 1 ? "is" : "are"} missing`;
   return [
     { file: "merge", line: 0, column: 0, problem, found: `no --shard ${[...named, ...more].join(", ")}` },
   ];
@@ -105,8 +105,8 @@ function findWrongRow(readers: readonly RowsReader[]): InputError[] {
       problemOf(
         reader,
         reader.rows === all
-          ? `this part is not complete: it has its ${counted(all, "run")}, but the closing line "]}" is missing`
-          : `this part is not complete: it has ${thousands(reader.rows)} of ${counted(all, "run")}`,
+          ? `this part is not complete: it has its ${pluralize(all, "run")}, but the closing line "]}" is missing`
+          : `this part is not complete: it has ${thousands(reader.rows)} of ${pluralize(all, "run")}`,
       ),
     );
 }

@@ -1,23 +1,23 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
-import { judgeFile, type Judgement, type Question } from "../../judge/index.ts";
+import { checkHistoryFile, type CheckReport, type HistoryCheckOptions } from "../../judge/index.ts";
 import { isStopped } from "../cancellation.ts";
 import { readHistoryFiles } from "../input/history-files.ts";
 import { joinChunks } from "../input/history-input.ts";
 
 interface CheckJob {
   readonly file: string;
-  readonly question: Question;
+  readonly question: HistoryCheckOptions;
   /** The contents of the file if it is standard input or a pipe, which the main thread reads. */
   readonly chunks: readonly Uint8Array[] | undefined;
   /** See `Ending.stopFlag`. The time limit expires when it is set. */
   readonly stopFlag: Int32Array;
 }
 
-export type CheckResult = Result<Judgement, readonly InputError[]>;
+export type CheckResult = Result<CheckReport, readonly InputError[]>;
 
 /** Reads and checks one history. */
 export default function runCheck({ file, question, chunks, stopFlag }: CheckJob): CheckResult {
   const source = chunks === undefined ? readHistoryFiles(file) : ok(joinChunks(chunks));
   const clock = (): number => (isStopped(stopFlag) ? Infinity : performance.now());
-  return source.ok ? judgeFile(source.value, file, question, clock) : source;
+  return source.ok ? checkHistoryFile(source.value, file, question, clock) : source;
 }

@@ -1,18 +1,18 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
-import { verify, type Verification } from "../../scenario/index.ts";
+import { checkDeterminism, type DeterminismReport } from "../../scenario/index.ts";
 import { openRun, type RunFlags } from "../input/open-run.ts";
 import type { RunPosition } from "../output/progress.ts";
 import { compareWithSaved, type Comparison } from "../input/saved-fingerprint.ts";
 
 export interface Verified {
-  readonly result: Verification;
+  readonly result: DeterminismReport;
   /** Present for a saved run whose two executions agree. */
   readonly comparison?: Comparison;
 }
 
 interface VerifyUpdate {
   /** The result if the command is interrupted now. */
-  readonly result: Verification;
+  readonly result: DeterminismReport;
   readonly maxEvents: number;
   readonly position?: RunPosition;
 }
@@ -27,9 +27,9 @@ export default function verifyFile(
   const { scenario, limits, saved } = opened.value;
   const seed = limits.seed ?? scenario.seed;
   const maxEvents = scenario.limits.events;
-  const start: Verification = { same: null, seed, events: 0, fingerprint: "", budget: "interrupted" };
+  const start: DeterminismReport = { same: null, seed, events: 0, fingerprint: "", budget: "interrupted" };
   publish({ result: start, maxEvents });
-  const result = verify(scenario, {
+  const result = checkDeterminism(scenario, {
     ...limits,
     onProgress(cluster) {
       const { nowUs, events, spec } = cluster;

@@ -7,12 +7,12 @@ import {
   type LevelResult,
 } from "../../checkers/index.ts";
 import type { Operation } from "../../history/index.ts";
-import { inTime, shapesOf } from "./history-shapes.ts";
+import { toCausalOrder, shapesOf } from "./history-shapes.ts";
 import { toOperations, toTransactions } from "./small-history.ts";
 import { transactionShapesOf } from "./transaction-shapes.ts";
 
 /** A query for a history in `family` that satisfies the model `holds` and violates the model `broken`. */
-export interface Wanted {
+export interface HistoryQuery {
   readonly family: Family;
   readonly holds: string;
   readonly broken: string;
@@ -36,7 +36,7 @@ export interface SearchProgress {
 }
 
 /** The result of a search. */
-export type Found =
+export type HistorySearchResult =
   | {
       readonly kind: "found";
       readonly operations: readonly Operation[];
@@ -52,10 +52,10 @@ export type Found =
   /** The search reached a limit or was stopped before it finished. */
   | { readonly kind: "stopped"; readonly operations: number; readonly looked: number };
 
-const DEFAULT_OPERATIONS = 6;
-const DEFAULT_HISTORIES = 2_000_000;
+const DEFAULT_MAX_OPERATIONS = 6;
+const DEFAULT_MAX_HISTORIES = 2_000_000;
 /** Number of histories between progress reports and stop checks. */
-const SLICE = 512;
+const POLL_INTERVAL = 512;
 
 /**
  * Finds the smallest history that distinguishes two consistency models. Enumerates histories by number of reads and
@@ -64,51 +64,60 @@ const SLICE = 512;
  *
  * For real-time models, transactions run sequentially, which is the strictest case. Other models ignore time.
  */
-export function findHistory({ family, holds, broken }: Wanted, options: SearchOptions = {}): Found {
+export function findHistory(
+  { family, holds, broken }: HistoryQuery,
+  options: SearchOptions = {},
+): HistorySearchResult {
   const levels = levelsOf(family);
   if (holds === broken || weakerThan(levels, holds).includes(broken)) return { kind: "implied" };
-  const maxOperations = options.maxOperations ?? DEFAULT_OPERATIONS;
-  const maxHistories = options.maxHistories ?? DEFAULT_HISTORIES;
+  const maxOperations = options.maxOperations ?? DEFAULT_MAX_OPERATIONS;
+  const maxHistories = options.maxHistories ?? DEFAULT_MAX_HISTORIES;
   let looked = 0;
   for (let size = 1; size <= maxOperations; size++) {
     for (const operations of historiesOf(size, { family, holds, broken })) {
       looked++;
-      if (looked % SLICE === 0) {
+      if (looked % POLL_INTERVAL === 0) {
         options.onProgress?.({ operations: size, looked });
         if (looked >= maxHistories || options.shouldStop?.() === true)
           return { kind: "stopped", operations: size, looked };
       }
-      const found = hold(operations, { family, holds, broken });
+      const found = checkCandidate(operations, { family, holds, broken });
       if (found !== undefined) return { kind: "found", ...found, looked };
     }
   }
   return { kind: "none", operations: maxOperations, looked };
 }
 
-function* historiesOf(size: number, { family, holds, broken }: Wanted): Generator<readonly Operation[]> {
+function* historiesOf(
+  size: number,
+  { family, holds, broken }: HistoryQuery,
+): Generator<readonly Operation[]> {
   if (family === "transactions") {
-    const looksAtClock = ["strict-serializable", "strong-snapshot-isolation"].includes(broken);
+    const usesRealTime = ["strict-serializable", "strong-snapshot-isolation"].includes(broken);
     for (const shape of transactionShapesOf(size)) {
-      const operations = toTransactions(shape, looksAtClock);
+      const operations = toTransactions(shape, usesRealTime);
       if (operations !== undefined) yield operations;
     }
     return;
   }
   const looksAtClock = [holds, broken].includes("linearizable");
   for (const shape of shapesOf(size, looksAtClock)) {
-    const timed = inTime(shape);
+    const timed = toCausalOrder(shape);
     if (timed !== undefined) yield toOperations(timed);
   }
 }
 
-type Held = Pick<Extract<Found, { kind: "found" }>, "operations" | "holds" | "broken">;
+type Witness = Pick<Extract<HistorySearchResult, { kind: "found" }>, "operations" | "holds" | "broken">;
 
-function hold(operations: readonly Operation[], { family, holds, broken }: Wanted): Held | undefined {
+function checkCandidate(
+  operations: readonly Operation[],
+  { family, holds, broken }: HistoryQuery,
+): Witness | undefined {
   const model = models[family === "objects" ? "key-value" : "rw-register"]!;
-  const judge = (level: string): LevelResult =>
+  const checkLevel = (level: string): LevelResult =>
     checkLevels(operations, model, [level], { callerOf: ({ process }) => `p${process + 1}` }).results[level]!;
-  const violated = judge(broken);
+  const violated = checkLevel(broken);
   if (violated.verdict !== "invalid") return undefined;
-  const kept = judge(holds);
-  return kept.verdict === "valid" ? { operations, holds: kept, broken: violated } : undefined;
+  const satisfied = checkLevel(holds);
+  return satisfied.verdict === "valid" ? { operations, holds: satisfied, broken: violated } : undefined;
 }

@@ -10,7 +10,7 @@ export interface Step {
 export type Shape = readonly Step[];
 
 const KEYS = ["x", "y"];
-const MOST_PROCESSES = 3;
+const MAX_PROCESSES = 3;
 
 /**
  * Enumerates all histories of `size` operations by at most three processes on at most two keys, up to renaming: the nth
@@ -43,9 +43,9 @@ function* skeletonsOf(
     return;
   }
   const last = before.at(-1)?.process ?? 0;
-  const used = before.reduce((most, { process }) => Math.max(most, process), -1);
+  const used = before.reduce((highest, { process }) => Math.max(highest, process), -1);
   const keys = before.some(({ key }) => key === KEYS[1]) ? 2 : before.length === 0 ? 0 : 1;
-  for (let process = byClock ? 0 : last; process <= Math.min(used + 1, MOST_PROCESSES - 1); process++) {
+  for (let process = byClock ? 0 : last; process <= Math.min(used + 1, MAX_PROCESSES - 1); process++) {
     for (const key of KEYS.slice(0, keys + 1)) {
       yield* skeletonsOf(size, byClock, [...before, { process, f: "write", key }]);
       yield* skeletonsOf(size, byClock, [...before, { process, f: "read", key }]);
@@ -86,7 +86,7 @@ function* fill(
  * Reorders operations so that every value is written before it is read, preserving the order within each process. An
  * order that is already valid is unchanged. Returns undefined if no such order exists.
  */
-export function inTime(shape: Shape): Shape | undefined {
+export function toCausalOrder(shape: Shape): Shape | undefined {
   const waiting = shape.slice();
   const timed: Step[] = [];
   while (waiting.length > 0) {

@@ -17,7 +17,7 @@ const LENGTH_US = 1_000;
 
 /** Converts a shape into a sequential history, in which no operations overlap. */
 export function toOperations(shape: Shape): Operation[] {
-  return join(
+  return buildHistory(
     shape.map(({ process, f, key, value }, slot) => ({
       process,
       slot,
@@ -36,7 +36,7 @@ export function toOperations(shape: Shape): Operation[] {
  */
 export function toTransactions(shape: TransactionShape, inSequence: boolean): Operation[] | undefined {
   if (inSequence && readsTheFuture(shape)) return undefined;
-  return join(
+  return buildHistory(
     shape.map(({ process, steps }, index) => ({
       process,
       slot: inSequence ? index : shape.slice(0, index).filter((one) => one.process === process).length,
@@ -57,7 +57,7 @@ function readsTheFuture(shape: TransactionShape): boolean {
 }
 
 /** Numbers the history entries in time order. Calls in the same slot are invoked and completed in the given order. */
-function join(calls: readonly TimedCall[]): Operation[] {
+function buildHistory(calls: readonly TimedCall[]): Operation[] {
   const inOrder = calls.toSorted((a, b) => a.slot - b.slot);
   return inOrder.map((call, index): Operation => {
     const before = inOrder.filter(({ slot }) => slot < call.slot).length;

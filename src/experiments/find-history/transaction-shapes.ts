@@ -8,7 +8,7 @@ export type TransactionShape = readonly {
 }[];
 
 const KEYS = ["x", "y"];
-const MOST_TRANSACTIONS = 4;
+const MAX_TRANSACTIONS = 4;
 
 type Step = readonly [f: "r" | "w", key: string];
 
@@ -26,7 +26,7 @@ type Skeleton = readonly { readonly process: number; readonly steps: readonly St
  * writes.
  */
 export function* transactionShapesOf(size: number): Generator<TransactionShape> {
-  for (let transactions = 1; transactions <= Math.min(size, MOST_TRANSACTIONS); transactions++)
+  for (let transactions = 1; transactions <= Math.min(size, MAX_TRANSACTIONS); transactions++)
     for (const skeleton of skeletonsOf(size, transactions, [])) yield* withReadValues(skeleton);
 }
 
@@ -46,10 +46,10 @@ function* skeletonsOf(left: number, transactions: number, before: Skeleton): Gen
 }
 
 /** Enumerates all transactions of at most `maxSteps` steps. */
-function* transactionsOf(most: number): Generator<Skeleton[number]["steps"]> {
+function* transactionsOf(maxSteps: number): Generator<Skeleton[number]["steps"]> {
   for (let chosen = 1; chosen < 1 << STEPS.length; chosen++) {
     const steps = STEPS.filter((_, index) => (chosen & (1 << index)) !== 0);
-    if (steps.length <= most) yield steps;
+    if (steps.length <= maxSteps) yield steps;
   }
 }
 

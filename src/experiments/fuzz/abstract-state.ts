@@ -3,7 +3,7 @@ import type { Run } from "../../scenario/index.ts";
 type Cluster = Run["cluster"];
 
 /** Upper bound on the number of requests in one session of a trial. */
-const MOST_REQUESTS = 1_000_000;
+const MAX_SESSION_REQUESTS = 1_000_000;
 
 /**
  * Returns a coarse summary of the cluster state, used to measure coverage. It contains the number of cut links and, for
@@ -17,7 +17,7 @@ export function abstractState({ nodes, network }: Cluster): string {
     const { role, term } = program.roleOf?.(state) ?? { role: "", term: 0 };
     const log = program.commands?.(state) ?? [];
     const { session, id } = log.at(-1) ?? { session: 0, id: 0 };
-    return { status, role, term, length: log.length, last: session * MOST_REQUESTS + id };
+    return { status, role, term, length: log.length, last: session * MAX_SESSION_REQUESTS + id };
   });
   const terms = ranksOf(seen.map(({ term }) => term));
   const lengths = ranksOf(seen.map(({ length }) => length));

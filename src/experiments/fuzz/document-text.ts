@@ -1,11 +1,11 @@
-import { flowText } from "../../scenario/index.ts";
-import type { DocumentData } from "./subject.ts";
+import { formatFlowYaml } from "../../scenario/index.ts";
+import type { RawScenario } from "./subject.ts";
 
 /** Maximum line length, in characters. */
-const WIDTH = 100;
+const MAX_LINE_LENGTH = 100;
 
 /** Preferred order of top-level keys. */
-const ORDER = [
+const KEY_ORDER = [
   "lightcone",
   "title",
   "summary",
@@ -18,17 +18,17 @@ const ORDER = [
 ];
 
 /** Formats scenario data as readable YAML. Values that fit on one line use flow style. */
-export function documentText(data: DocumentData): string {
-  const rank = (key: string): number => (ORDER.includes(key) ? ORDER.indexOf(key) : ORDER.length);
+export function formatScenarioYaml(data: RawScenario): string {
+  const rank = (key: string): number => (KEY_ORDER.includes(key) ? KEY_ORDER.indexOf(key) : KEY_ORDER.length);
   const entries = Object.entries(data).sort(([a], [b]) => rank(a) - rank(b));
-  return entries.map(([key, value]) => `${entryText(key, value, "")}\n`).join("");
+  return entries.map(([key, value]) => `${formatEntry(key, value, "")}\n`).join("");
 }
 
-function entryText(key: string, value: unknown, indent: string): string {
-  const line = `${indent}${key}: ${flowText(value)}`;
-  if (line.length <= WIDTH || typeof value !== "object" || value === null) return line;
+function formatEntry(key: string, value: unknown, indent: string): string {
+  const line = `${indent}${key}: ${formatFlowYaml(value)}`;
+  if (line.length <= MAX_LINE_LENGTH || typeof value !== "object" || value === null) return line;
   const within = Array.isArray(value)
-    ? value.map((item) => `${indent}  - ${flowText(item)}`)
-    : Object.entries(value).map(([name, one]) => entryText(name, one, `${indent}  `));
+    ? value.map((item) => `${indent}  - ${formatFlowYaml(item)}`)
+    : Object.entries(value).map(([name, one]) => formatEntry(name, one, `${indent}  `));
   return [`${indent}${key}:`, ...within].join("\n");
 }

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../base/index.ts";
-import { wholeMs, type Luck } from "./random.ts";
-import type { DocumentData } from "./subject.ts";
+import { roundToMs, type FuzzRandom } from "./random.ts";
+import type { RawScenario } from "./subject.ts";
 
 /**
  * The default fault kinds for fuzzing. All are transient, and every program is expected to tolerate them. Clock jumps
@@ -39,14 +39,14 @@ export function kindsFor(replicas: number, kinds: readonly FaultKind[] = FAULT_K
 }
 
 /** The parameters for generating a trial's faults. */
-export interface Trouble {
+export interface FaultProfile {
   readonly kinds: readonly FaultKind[];
   readonly count: number;
   /** Maximum duration of a fault. */
   readonly longestUs: number;
 }
 
-interface Surroundings {
+interface FaultContext {
   readonly replicas: readonly string[];
   readonly hasLeader: boolean;
   /** Whether the first fault starts immediately. */
@@ -59,21 +59,21 @@ interface Surroundings {
 
 /** Generates faults in time order. Each starts at or after `fromUs` and ends by `untilUs`. */
 export function drawFaults(
-  { kinds, count, longestUs }: Trouble,
-  surroundings: Surroundings,
+  { kinds, count, longestUs }: FaultProfile,
+  context: FaultContext,
   fromUs: number,
   untilUs: number,
-  luck: Luck,
-): DocumentData[] {
+  rng: FuzzRandom,
+): RawScenario[] {
   if (kinds.length === 0) return [];
-  const instants = surroundings.instants.filter((us) => us >= fromUs);
+  const instants = context.instants.filter((us) => us >= fromUs);
   const planned = Array.from({ length: count }, (_, index) => {
-    const isNow = index === 0 && surroundings.isUrgent === true;
-    const atUs = isNow ? fromUs : Math.min(untilUs - 1_000, drawTimeUs(instants, fromUs, untilUs, luck));
+    const isNow = index === 0 && context.isUrgent === true;
+    const atUs = isNow ? fromUs : Math.min(untilUs - 1_000, drawTimeUs(instants, fromUs, untilUs, rng));
     // Later faults may start near the start or end of this one.
-    const forUs = Math.min(luck.lengthUs(5_000, longestUs), untilUs - atUs);
+    const forUs = Math.min(rng.lengthUs(5_000, longestUs), untilUs - atUs);
     instants.push(atUs, atUs + forUs);
-    return { atUs, forUs, faults: drawFault(luck.pick(kinds), surroundings, luck) };
+    return { atUs, forUs, faults: drawFault(rng.pick(kinds), context, rng) };
   });
   return planned
     .sort((a, b) => a.atUs - b.atUs)
@@ -82,52 +82,57 @@ export function drawFaults(
     );
 }
 
-function drawTimeUs(instants: readonly number[], fromUs: number, untilUs: number, luck: Luck): number {
-  if (instants.length > 0 && luck.chance(0.5)) return luck.pick(instants) + luck.spanUs(1_000, 64_000);
-  return fromUs + wholeMs(luck.below(Math.max(1, untilUs - fromUs)));
+function drawTimeUs(instants: readonly number[], fromUs: number, untilUs: number, rng: FuzzRandom): number {
+  if (instants.length > 0 && rng.chance(0.5)) return rng.pick(instants) + rng.logUniformUs(1_000, 64_000);
+  return fromUs + roundToMs(rng.below(Math.max(1, untilUs - fromUs)));
 }
 
 /** Generates one fault, or a pair for a bidirectional cut. */
 function drawFault(
   kind: FaultKind,
-  { replicas, hasLeader }: Surroundings,
-  luck: Luck,
-): readonly DocumentData[] {
-  const one = (): string => (hasLeader && luck.chance(0.3) ? "leader" : luck.pick(replicas));
-  const probability = (): number => luck.between(1, 5) / 10;
+  { replicas, hasLeader }: FaultContext,
+  rng: FuzzRandom,
+): readonly RawScenario[] {
+  const pickNode = (): string => (hasLeader && rng.chance(0.3) ? "leader" : rng.pick(replicas));
+  const probability = (): number => rng.between(1, 5) / 10;
   switch (kind) {
     case "power failure":
       return [{ crash: "all" }];
     case "crash":
     case "pause":
     case "isolate":
-      return [{ [kind]: luck.chance(0.7) ? one() : luck.some(replicas) }];
+      return [{ [kind]: rng.chance(0.7) ? pickNode() : rng.subset(replicas) }];
     case "partition":
-      return [drawPartition(replicas, luck)];
+      return [drawPartition(replicas, rng)];
     case "cut": {
-      const [from, to] = drawLink(replicas, luck);
-      return luck.chance(0.5) ? [{ cut: [from, to] }] : [{ cut: [from, to] }, { cut: [to, from] }];
+      const [from, to] = drawLink(replicas, rng);
+      return rng.chance(0.5) ? [{ cut: [from, to] }] : [{ cut: [from, to] }, { cut: [to, from] }];
     }
     case "slow-link":
-      return [{ "slow-link": drawLink(replicas, luck), add: formatDuration(luck.spanUs(5_000, 400_000)) }];
+      return [
+        { "slow-link": drawLink(replicas, rng), add: formatDuration(rng.logUniformUs(5_000, 400_000)) },
+      ];
     case "packet-loss":
     case "duplicate":
     case "reorder":
       return [{ [kind]: "all", probability: probability() }];
     case "disk-slow":
-      return [{ "disk-slow": one(), add: formatDuration(luck.spanUs(1_000, 200_000)) }];
+      return [{ "disk-slow": pickNode(), add: formatDuration(rng.logUniformUs(1_000, 200_000)) }];
   }
 }
 
 /** Picks a link from one replica to one or more others. */
-function drawLink(replicas: readonly string[], luck: Luck): readonly [string, string | readonly string[]] {
-  const from = luck.pick(replicas);
+function drawLink(
+  replicas: readonly string[],
+  rng: FuzzRandom,
+): readonly [string, string | readonly string[]] {
+  const from = rng.pick(replicas);
   const others = replicas.filter((name) => name !== from);
-  return [from, luck.chance(0.5) ? luck.pick(others) : luck.some(others)];
+  return [from, rng.chance(0.5) ? rng.pick(others) : rng.subset(others)];
 }
 
-function drawPartition(replicas: readonly string[], luck: Luck): DocumentData {
-  const side = luck.some(replicas);
+function drawPartition(replicas: readonly string[], rng: FuzzRandom): RawScenario {
+  const side = rng.subset(replicas);
   const rest = replicas.filter((name) => !side.includes(name));
-  return rest.length === 0 ? { isolate: luck.pick(replicas) } : { partition: [side, rest] };
+  return rest.length === 0 ? { isolate: rng.pick(replicas) } : { partition: [side, rest] };
 }

@@ -1,13 +1,13 @@
 import { err, ok, type Result } from "../../base/index.ts";
-import { runCampaign, type CampaignJob, type CampaignResult, type Find } from "./campaign.ts";
+import { runCampaign, type CampaignJob, type CampaignResult, type FuzzFinding } from "./campaign.ts";
 import { PROGRESS } from "./properties.ts";
-import { reduce, type Failure, type ReduceJob } from "./reduce.ts";
+import { reduce, type Failure, type ShrinkJob } from "./reduce.ts";
 import type { TrialRunner } from "./run-trial.ts";
-import type { Subject } from "./subject.ts";
-import { addTried, NOTHING_TRIED, type Tried } from "./tried.ts";
+import type { FuzzTarget } from "./subject.ts";
+import { mergeCoverage, EMPTY_COVERAGE, type FuzzCoverage } from "./tried.ts";
 
 export interface FuzzPlan {
-  readonly subject: Subject;
+  readonly subject: FuzzTarget;
   readonly seed: string;
   /** Maximum number of runs. Default: unlimited. */
   readonly runs?: number;
@@ -16,10 +16,10 @@ export interface FuzzPlan {
 }
 
 /** A unit of work for a worker thread, as plain data. */
-export type FuzzJob = { readonly campaign: CampaignJob } | { readonly reduce: ReduceJob };
-export type FuzzAnswer = { readonly campaign: CampaignResult } | { readonly reduced: Failure };
+export type FuzzJob = { readonly campaign: CampaignJob } | { readonly reduce: ShrinkJob };
+export type FuzzJobResult = { readonly campaign: CampaignResult } | { readonly reduced: Failure };
 
-export function runFuzzJob(job: FuzzJob, runner: TrialRunner): FuzzAnswer {
+export function runFuzzJob(job: FuzzJob, runner: TrialRunner): FuzzJobResult {
   return "campaign" in job
     ? { campaign: runCampaign(job.campaign, runner) }
     : { reduced: reduce(job.reduce, runner) };
@@ -31,8 +31,8 @@ export interface FuzzResult {
   /** One failure for each set of properties that a minimal scenario violates. */
   readonly failures: readonly Failure[];
   /** A failure that was found but not shrunk because time ran out. */
-  readonly unfinished?: Find;
-  readonly tried: Tried;
+  readonly unfinished?: FuzzFinding;
+  readonly tried: FuzzCoverage;
   /** The pairs of fault kind and message type that coincided, such as `crash × AppendEntries`. */
   readonly meetings: readonly string[];
   /**
@@ -43,26 +43,26 @@ export interface FuzzResult {
 }
 
 /** Number of trials per campaign. */
-const TRIALS = 16;
+const TRIALS_PER_CAMPAIGN = 16;
 /** Maximum number of runs spent shrinking one failure. */
-const TRIES = 2_000;
+const MAX_SHRINK_RUNS = 2_000;
 
 /**
  * Searches for a run that violates a scenario's properties. The caller executes the jobs, in parallel if it can. The
  * result depends only on the plan: campaign results are processed in order, and failures are shrunk one at a time.
  */
-export class Fuzz {
+export class Fuzzer {
   readonly #plan: FuzzPlan;
   readonly #early = new Map<number, CampaignResult>();
   /** Violations waiting to be shrunk. The first is in progress if `#isReducing` is set. */
-  readonly #finds: Find[] = [];
+  readonly #finds: FuzzFinding[] = [];
   readonly #failures: Failure[] = [];
   #isReducing = false;
   #started = 0;
   #taken = 0;
   #runs = 0;
   #events = 0;
-  #tried = NOTHING_TRIED;
+  #tried = EMPTY_COVERAGE;
   readonly #meetings = new Set<string>();
   readonly #states = new Set<string>();
   /** The totals after each campaign. */
@@ -78,17 +78,17 @@ export class Fuzz {
     const [find] = this.#finds;
     if (find !== undefined && !this.#isReducing) {
       this.#isReducing = true;
-      return { reduce: { find, demanded: subject.demanded, tries: TRIES } };
+      return { reduce: { find, demanded: subject.demanded, tries: MAX_SHRINK_RUNS } };
     }
-    const trials = Math.min(TRIALS, runs - this.#started * TRIALS);
+    const trials = Math.min(TRIALS_PER_CAMPAIGN, runs - this.#started * TRIALS_PER_CAMPAIGN);
     if (trials <= 0 || this.#hasEnough()) return undefined;
     return { campaign: { index: this.#started++, seed, trials, subject } };
   }
 
   /** Accepts a job's result. Results may arrive in any order. */
-  take(answer: FuzzAnswer): void {
-    if ("reduced" in answer) this.#addFailure(answer.reduced);
-    else this.#takeCampaign(answer.campaign);
+  take(jobResult: FuzzJobResult): void {
+    if ("reduced" in jobResult) this.#addFailure(jobResult.reduced);
+    else this.#takeCampaign(jobResult.campaign);
   }
 
   result(): FuzzResult {
@@ -122,8 +122,8 @@ export class Fuzz {
   #addCoverage({ runs, events, tried, meetings, states }: CampaignResult): void {
     this.#runs += runs;
     this.#events += events;
-    this.#tried = addTried(this.#tried, tried);
-    for (const meeting of meetings) this.#meetings.add(meeting);
+    this.#tried = mergeCoverage(this.#tried, tried);
+    for (const pair of meetings) this.#meetings.add(pair);
     for (const state of states) this.#states.add(state);
     this.#growth.push({ runs: this.#runs, states: this.#states.size });
   }
@@ -149,7 +149,11 @@ export class Fuzz {
 }
 
 /** Returns the names of the properties that fuzzing checks, or an error message if there are none. */
-export function propertiesToFuzz({ demanded, workload, spared }: Subject): Result<readonly string[], string> {
+export function propertiesToFuzz({
+  demanded,
+  workload,
+  spared,
+}: FuzzTarget): Result<readonly string[], string> {
   const properties = [...demanded, ...(workload === undefined ? [] : [PROGRESS])];
   if (properties.length > 0) return ok(properties);
   const skipped = spared.map(([check, why]) => `${check} is not judged: ${why}`);

@@ -1,10 +1,10 @@
 import { createRun, dataOf, type Scenario } from "../../scenario/index.ts";
 import { asScript } from "../shrink/as-script.ts";
-import type { Find } from "./campaign.ts";
+import type { FuzzFinding } from "./campaign.ts";
 import { expectViolation, STUCK_CLAIM } from "./properties.ts";
-import { brokenBy, type TrialRunner } from "./run-trial.ts";
-import { stuckFind } from "./stuck.ts";
-import { withoutLesson, type DocumentData } from "./subject.ts";
+import { trialViolations, type TrialRunner } from "./run-trial.ts";
+import { stuckFinding } from "./stuck.ts";
+import { withoutLesson, type RawScenario } from "./subject.ts";
 
 /**
  * Returns the first violation in a scenario's own run, prepared for shrinking, or undefined if there is none. This
@@ -16,17 +16,17 @@ import { withoutLesson, type DocumentData } from "./subject.ts";
 export function knownFailure(
   scenario: Scenario,
   runner: TrialRunner,
-  onReproduced?: (find: Find) => void,
-): Find | undefined {
+  onReproduced?: (find: FuzzFinding) => void,
+): FuzzFinding | undefined {
   const run = createRun(scenario, { record: "full" });
   run.advance();
   const result = run.result();
-  const [broken] = brokenBy({ result: { ...result, claims: [] }, cluster: run.cluster });
+  const [broken] = trialViolations({ result: { ...result, claims: [] }, cluster: run.cluster });
   if (broken === undefined)
     return result.claims.some(
       ({ description, verdict }) => description === STUCK_CLAIM && verdict === "valid",
     )
-      ? stuckFind(dataOf(scenario.text))
+      ? stuckFinding(dataOf(scenario.text))
       : undefined;
   const data = expectViolation(
     { ...withoutLesson(dataOf(scenario.text)), seed: seedValue(scenario.seed) },
@@ -34,8 +34,8 @@ export function knownFailure(
   );
   onReproduced?.({ ...broken, data });
   const scripted = asScript(data, run.cluster);
-  const shown = scripted && withLuck(scripted, runner);
-  return { ...broken, data: shown ?? data };
+  const reproducing = scripted && findFailingSeed(scripted, runner);
+  return { ...broken, data: reproducing ?? data };
 }
 
 /**
@@ -48,8 +48,8 @@ const SEEDS = 20;
  * Finds a seed with which the scripted scenario still fails. Scripted operations start at the first replica, so it also
  * tries sticky targets.
  */
-function withLuck(data: DocumentData, runner: TrialRunner): DocumentData | undefined {
-  const sticky = { ...data, workload: { ...(data["workload"] as DocumentData), target: "sticky" } };
+function findFailingSeed(data: RawScenario, runner: TrialRunner): RawScenario | undefined {
+  const sticky = { ...data, workload: { ...(data["workload"] as RawScenario), target: "sticky" } };
   const others = [data, sticky].flatMap((one) =>
     Array.from({ length: SEEDS }, (_, index) => ({ ...one, seed: index + 1 })),
   );

@@ -1,4 +1,4 @@
-import type { DocumentData } from "./subject.ts";
+import type { RawScenario } from "./subject.ts";
 
 /** The liveness property that a system recovers once all faults have ended. All other properties are check names. */
 export const PROGRESS = "progress";
@@ -13,7 +13,7 @@ export function progressBy(client: string): string {
 }
 
 /** Turns a trial's scenario into a regression test, whose run is valid as long as it violates the property. */
-export function expectViolation(data: DocumentData, property: string): DocumentData {
+export function expectViolation(data: RawScenario, property: string): RawScenario {
   const { checks: _checks, claims = [], ...rest } = data;
   if (property !== PROGRESS)
     return { ...rest, title: `Found: ${property} is violated`, checks: [{ [property]: "invalid" }] };

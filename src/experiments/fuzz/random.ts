@@ -1,7 +1,7 @@
 import { RandomStreams, type RandomStream } from "../../scenario/index.ts";
 
 /** The fuzzer's source of random choices, determined by a seed and a stream name. */
-export class Luck {
+export class FuzzRandom {
   readonly #random: RandomStream;
 
   constructor(seed: string, name: string) {
@@ -9,8 +9,8 @@ export class Luck {
   }
 
   /** Returns true with the given probability. */
-  chance(share: number): boolean {
-    return this.#random() < share;
+  chance(probability: number): boolean {
+    return this.#random() < probability;
   }
 
   /** Returns an integer in [0, count). */
@@ -19,8 +19,8 @@ export class Luck {
   }
 
   /** Returns an integer between the bounds, inclusive. */
-  between(least: number, most: number): number {
-    return least + this.below(most - least + 1);
+  between(low: number, high: number): number {
+    return low + this.below(high - low + 1);
   }
 
   pick<T>(list: readonly T[]): T {
@@ -28,7 +28,7 @@ export class Luck {
   }
 
   /** Returns a nonempty random subset, in the original order. Each item is included with probability 0.5. */
-  some<T>(list: readonly T[]): readonly T[] {
+  subset<T>(list: readonly T[]): readonly T[] {
     const drawn = list.filter(() => this.chance(0.5));
     return drawn.length > 0 ? drawn : [this.pick(list)];
   }
@@ -41,17 +41,17 @@ export class Luck {
   }
 
   /** Returns a roughly log-uniform duration in microseconds, rounded to whole milliseconds. */
-  spanUs(leastUs: number, mostUs: number): number {
+  logUniformUs(minUs: number, maxUs: number): number {
     let doublings = 0;
-    while (leastUs * (1 << (doublings + 1)) <= mostUs) doublings++;
-    const us = leastUs * (1 << this.below(doublings + 1)) * (1 + this.#random());
-    return wholeMs(Math.min(us, mostUs));
+    while (minUs * (1 << (doublings + 1)) <= maxUs) doublings++;
+    const us = minUs * (1 << this.below(doublings + 1)) * (1 + this.#random());
+    return roundToMs(Math.min(us, maxUs));
   }
 
   /** Returns a duration that is log-uniform (usually short) or uniform (usually long), with equal probability. */
-  lengthUs(leastUs: number, mostUs: number): number {
-    if (this.chance(0.5)) return this.spanUs(leastUs, mostUs);
-    return wholeMs(leastUs + this.#random() * Math.max(0, mostUs - leastUs));
+  lengthUs(minUs: number, maxUs: number): number {
+    if (this.chance(0.5)) return this.logUniformUs(minUs, maxUs);
+    return roundToMs(minUs + this.#random() * Math.max(0, maxUs - minUs));
   }
 }
 
@@ -59,6 +59,6 @@ export class Luck {
  * Rounds microseconds to whole milliseconds, and to at least 1 ms. This keeps times readable and is still finer than
  * message latencies.
  */
-export function wholeMs(us: number): number {
+export function roundToMs(us: number): number {
   return Math.max(1, Math.round(us / 1_000)) * 1_000;
 }

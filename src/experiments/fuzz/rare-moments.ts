@@ -1,11 +1,11 @@
 import { abstractState } from "./abstract-state.ts";
-import type { Luck } from "./random.ts";
+import type { FuzzRandom } from "./random.ts";
 import type { Checkpoint, Trial } from "./run-trial.ts";
-import type { DocumentData } from "./subject.ts";
+import type { RawScenario } from "./subject.ts";
 
 /** A point in a trial from which another trial can branch. */
-export interface Moment {
-  readonly data: DocumentData;
+export interface BranchPoint {
+  readonly data: RawScenario;
   readonly atUs: number;
   readonly checkpoint: Checkpoint;
   /** Number of times that its abstract state was observed in any trial, plus the number of branches from it. */
@@ -13,38 +13,38 @@ export interface Moment {
 }
 
 /** Margin before the end of the fault period in which it is too late to branch. */
-const LATEST_US = 20_000;
+const END_MARGIN_US = 20_000;
 
 /** The abstract states of a campaign's runs, each with the point at which it was first observed. */
-export class RareMoments {
+export class BranchPoints {
   readonly #untilUs: number;
-  readonly #moments = new Map<string, Moment | undefined>();
+  readonly #points = new Map<string, BranchPoint | undefined>();
 
   constructor(activeUs: number) {
-    this.#untilUs = activeUs - LATEST_US;
+    this.#untilUs = activeUs - END_MARGIN_US;
   }
 
   get states(): readonly string[] {
-    return Array.from(this.#moments.keys());
+    return Array.from(this.#points.keys());
   }
 
-  look(cluster: Trial["cluster"], data: DocumentData): void {
+  observe(cluster: Trial["cluster"], data: RawScenario): void {
     const state = abstractState(cluster);
-    const known = this.#moments.get(state);
+    const known = this.#points.get(state);
     if (known !== undefined) known.visits++;
-    if (this.#moments.has(state)) return;
+    if (this.#points.has(state)) return;
     const atUs = cluster.nowUs;
-    const moment =
+    const point =
       atUs < this.#untilUs ? { data, atUs, checkpoint: cluster.checkpoint(), visits: 1 } : undefined;
-    this.#moments.set(state, moment);
+    this.#points.set(state, point);
   }
 
   /** Picks one of the least visited branch points. */
-  pick(luck: Luck): Moment | undefined {
-    const moments = Array.from(this.#moments.values()).filter((moment) => moment !== undefined);
-    if (moments.length === 0) return undefined;
-    const fewest = moments.reduce((least, { visits }) => Math.min(least, visits), Infinity);
-    const moment = luck.pick(moments.filter(({ visits }) => visits === fewest));
+  pick(rng: FuzzRandom): BranchPoint | undefined {
+    const points = Array.from(this.#points.values()).filter((point) => point !== undefined);
+    if (points.length === 0) return undefined;
+    const minVisits = points.reduce((lowest, { visits }) => Math.min(lowest, visits), Infinity);
+    const moment = rng.pick(points.filter(({ visits }) => visits === minVisits));
     moment.visits++;
     return moment;
   }

@@ -1,14 +1,14 @@
 import { formatDuration } from "../../base/index.ts";
 import { shrinkScenario } from "../shrink/shrink-scenario.ts";
-import type { Find } from "./campaign.ts";
+import type { FuzzFinding } from "./campaign.ts";
 import { expectViolation, PROGRESS } from "./properties.ts";
-import { brokenBy, type TrialRunner } from "./run-trial.ts";
-import { isPatient, stuckFind } from "./stuck.ts";
-import type { DocumentData } from "./subject.ts";
+import { trialViolations, type TrialRunner } from "./run-trial.ts";
+import { waitsLongEnough, stuckFinding } from "./stuck.ts";
+import type { RawScenario } from "./subject.ts";
 
 /** A failure to shrink, as plain data. */
-export interface ReduceJob {
-  readonly find: Find;
+export interface ShrinkJob {
+  readonly find: FuzzFinding;
   /** All required checks, used to find the other properties that the shrunk scenario violates. */
   readonly demanded: readonly string[];
   /** Maximum number of runs. */
@@ -16,7 +16,7 @@ export interface ReduceJob {
 }
 
 /** A shrunk failure. */
-export interface Failure extends Find {
+export interface Failure extends FuzzFinding {
   /** All violated properties, in scenario order. */
   readonly properties: readonly string[];
   /** Whether shrinking finished. If it hit the run limit, a smaller scenario may also fail. */
@@ -25,27 +25,30 @@ export interface Failure extends Find {
 
 /** Shrinks a failure. `onSmaller` receives each smaller one as it is found, for callers that may be interrupted. */
 export function reduce(
-  { find, demanded, tries }: ReduceJob,
+  { find, demanded, tries }: ShrinkJob,
   runner: TrialRunner,
-  onSmaller?: (find: Find) => void,
+  onSmaller?: (find: FuzzFinding) => void,
 ): Failure {
   const { property } = find;
-  const accepts = property === PROGRESS ? isPatient : undefined;
+  const accepts = property === PROGRESS ? waitsLongEnough : undefined;
   const { value, isDone } = shrinkScenario(find.data, runner, { tries }, accepts, (data, trial) =>
-    onSmaller?.(property === PROGRESS ? stuckFind(data) : { ...find, ...brokenBy(trial)[0], data }),
+    onSmaller?.(property === PROGRESS ? stuckFinding(data) : { ...find, ...trialViolations(trial)[0], data }),
   );
-  if (property === PROGRESS) return { ...stuckFind(value), properties: [PROGRESS], isSmallest: isDone };
+  if (property === PROGRESS) return { ...stuckFinding(value), properties: [PROGRESS], isSmallest: isDone };
   // Other checks may no longer apply to the shrunk scenario.
-  const broken = brokenBy(runner.run({ ...value, checks: demanded }) ?? runner.run(value)!);
+  const broken = trialViolations(runner.run({ ...value, checks: demanded }) ?? runner.run(value)!);
   const properties = broken.map((one) => one.property);
-  const shown = broken.find((one) => one.property === property);
+  const violation = broken.find((one) => one.property === property);
   // A trial aborts expensive checks, so it may not confirm a failure that a full run has shown.
-  if (shown === undefined) return { ...find, properties: [property], isSmallest: false };
-  const shownAt = { ...expectViolations(value, properties), view: { from: formatDuration(shown.atUs) } };
-  return { ...shown, data: shownAt, properties, isSmallest: isDone };
+  if (violation === undefined) return { ...find, properties: [property], isSmallest: false };
+  const savedScenario = {
+    ...expectViolations(value, properties),
+    view: { from: formatDuration(violation.atUs) },
+  };
+  return { ...violation, data: savedScenario, properties, isSmallest: isDone };
 }
 
-function expectViolations(data: DocumentData, properties: readonly string[]): DocumentData {
+function expectViolations(data: RawScenario, properties: readonly string[]): RawScenario {
   return {
     ...expectViolation(data, properties[0]!),
     checks: properties.map((name) => ({ [name]: "invalid" })),

@@ -1,7 +1,7 @@
 import { valuesOf } from "../../base/index.ts";
 import { createRun, parseScenario, type Run, type RunResult } from "../../scenario/index.ts";
 import { PROGRESS } from "./properties.ts";
-import type { DocumentData } from "./subject.ts";
+import type { RawScenario } from "./subject.ts";
 
 /** The file name for scenarios that have no file. */
 const FILE = "trial.yaml";
@@ -10,15 +10,15 @@ const FILE = "trial.yaml";
  * Number of stop polls, each a few thousand steps apart, after which an expensive check is aborted. Many short trials
  * find more bugs than a few long ones.
  */
-const LOOKS = 30;
+const MAX_CHECK_POLLS = 30;
 
 /**
  * Number of events between observations of a run. This is frequent enough to catch a leader that has only just
  * announced itself.
  */
-const LOOK_EVERY = 12;
+const OBSERVE_INTERVAL = 12;
 /** Event count after which a run is no longer observed. */
-const LOOK_UNTIL = 50_000;
+const MAX_OBSERVED_EVENTS = 50_000;
 
 /** A finished trial run. */
 export interface Trial {
@@ -45,8 +45,8 @@ export class TrialRunner {
 
   /** Runs a scenario. Returns undefined if it is invalid, as when shrinking has removed something that it needs. */
   run(
-    data: DocumentData,
-    { from, isTraced = false, onLook, lookEvery = LOOK_EVERY }: TrialOptions = {},
+    data: RawScenario,
+    { from, isTraced = false, onLook, lookEvery = OBSERVE_INTERVAL }: TrialOptions = {},
   ): Trial | undefined {
     const scenario = parseScenario("", FILE, { data });
     if (!scenario.ok) return undefined;
@@ -60,23 +60,23 @@ export class TrialRunner {
     this.#used = run;
     const { cluster } = run;
     if (onLook !== undefined)
-      while (cluster.events < LOOK_UNTIL && !cluster.run(Infinity, cluster.events + lookEvery))
+      while (cluster.events < MAX_OBSERVED_EVENTS && !cluster.run(Infinity, cluster.events + lookEvery))
         onLook(cluster);
     run.advance();
-    let looks = 0;
-    return { result: run.result({ shouldStop: () => ++looks > LOOKS }), cluster };
+    let polls = 0;
+    return { result: run.result({ shouldStop: () => ++polls > MAX_CHECK_POLLS }), cluster };
   }
 }
 
 /** A property that a run violates. */
-export interface Broken {
+export interface PropertyViolation {
   readonly property: string;
   readonly why: string;
   /** The time of the violation. */
   readonly atUs: number;
 }
 
-export function brokenBy({ result, cluster }: Trial): Broken[] {
+export function trialViolations({ result, cluster }: Trial): PropertyViolation[] {
   const { checks, claims } = result;
   const broken = checks
     .filter(({ verdict }) => verdict === "invalid")

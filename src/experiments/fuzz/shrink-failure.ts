@@ -1,6 +1,6 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
-import type { Find } from "./campaign.ts";
+import type { FuzzFinding } from "./campaign.ts";
 import { knownFailure } from "./known-failure.ts";
 import { reduce, type Failure } from "./reduce.ts";
 import { TrialRunner } from "./run-trial.ts";
@@ -11,7 +11,7 @@ export function shrinkFailure(
   maxRuns: number,
   onSmaller?: (failure: Failure) => void,
 ): Result<Failure, readonly InputError[]> {
-  const onFind = (find: Find): void =>
+  const onFind = (find: FuzzFinding): void =>
     onSmaller?.({ ...find, properties: [find.property], isSmallest: false });
   const runner = new TrialRunner();
   const find = knownFailure(scenario, runner, onFind);

@@ -1,8 +1,8 @@
 import { formatDuration, parseDuration } from "../../base/index.ts";
-import type { Find } from "./campaign.ts";
+import type { FuzzFinding } from "./campaign.ts";
 import { PROGRESS, STUCK_CLAIM } from "./properties.ts";
-import { brokenBy, type TrialRunner } from "./run-trial.ts";
-import type { DocumentData } from "./subject.ts";
+import { trialViolations, type TrialRunner } from "./run-trial.ts";
+import type { RawScenario } from "./subject.ts";
 
 /** Number of consecutive unsuccessful operations after which a system is considered unable to recover. */
 const ATTEMPTS = 12;
@@ -14,25 +14,26 @@ const MIN_GAP_US = 3_000_000;
  * recover slowly, and a lossy network may drop a single operation. The wait grows in steps, so that one long timeout in the scenario
  * does not make every trial long.
  */
-export function confirmStuck(data: DocumentData, runner: TrialRunner): DocumentData | undefined {
+export function confirmStuck(data: RawScenario, runner: TrialRunner): RawScenario | undefined {
   const maxGapUs = requiredGapUs(data);
   for (let gapUs = MIN_GAP_US; ; gapUs = Math.min(4 * gapUs, maxGapUs)) {
     const extended = withAttempts(data, gapUs);
     const run = runner.run(extended);
-    if (run === undefined || !brokenBy(run).some(({ property }) => property === PROGRESS)) return undefined;
+    if (run === undefined || !trialViolations(run).some(({ property }) => property === PROGRESS))
+      return undefined;
     if (gapUs === maxGapUs) return extended;
   }
 }
 
 /** Returns the failure that a scenario with `STUCK_CLAIM` shows at the end of its run. */
-export function stuckFind(data: DocumentData): Find {
-  return { property: PROGRESS, why: STUCK_CLAIM, atUs: timeOf((data["run"] as DocumentData)["until"]), data };
+export function stuckFinding(data: RawScenario): FuzzFinding {
+  return { property: PROGRESS, why: STUCK_CLAIM, atUs: timeOf((data["run"] as RawScenario)["until"]), data };
 }
 
 /** Replaces the last operation of a trial with `ATTEMPTS` copies of it, `gapUs` apart. */
-function withAttempts(data: DocumentData, gapUs: number): DocumentData {
-  const workload = data["workload"] as DocumentData;
-  const script = workload["script"] as readonly DocumentData[];
+function withAttempts(data: RawScenario, gapUs: number): RawScenario {
+  const workload = data["workload"] as RawScenario;
+  const script = workload["script"] as readonly RawScenario[];
   const last = script.at(-1)!;
   const atUs = timeOf(last["at"]);
   const attempts = Array.from({ length: ATTEMPTS }, (_, index) => ({
@@ -47,8 +48,8 @@ function withAttempts(data: DocumentData, gapUs: number): DocumentData {
 }
 
 /** Returns the time between attempts: twice the longest duration in the system, network and client settings. */
-function requiredGapUs(data: DocumentData): number {
-  const { script: _, ...clients } = (data["workload"] ?? {}) as DocumentData;
+function requiredGapUs(data: RawScenario): number {
+  const { script: _, ...clients } = (data["workload"] ?? {}) as RawScenario;
   // Durations also occur inside ranges and distributions: `30s..60s`, `uniform(1s, 2min)`.
   const quantities = JSON.stringify([data["cluster"], data["network"], clients]).matchAll(QUANTITY);
   return Array.from(quantities).reduce((gapUs, [text]) => Math.max(gapUs, 2 * timeOf(text)), MIN_GAP_US);
@@ -57,14 +58,14 @@ function requiredGapUs(data: DocumentData): number {
 const QUANTITY = /\d+(?:\.\d+)?(?:e[+-]?\d+)? *[a-zµ]+/g;
 
 /** Returns whether a scenario waits long enough to distinguish a stuck system from a slow recovery. */
-export function isPatient(data: DocumentData): boolean {
+export function waitsLongEnough(data: RawScenario): boolean {
   const { script = [], clients } = (data["workload"] ?? {}) as Partial<Record<"script" | "clients", unknown>>;
-  const attempts = (script as readonly DocumentData[]).filter(
+  const attempts = (script as readonly RawScenario[]).filter(
     ({ client }) => client === `c${String(clients)}`,
   );
-  const faults = (data["faults"] ?? []) as readonly DocumentData[];
+  const faults = (data["faults"] ?? []) as readonly RawScenario[];
   const healedUs = faults.reduce((end, { at, for: span = 0 }) => Math.max(end, timeOf(at) + timeOf(span)), 0);
-  const { until } = data["run"] as DocumentData;
+  const { until } = data["run"] as RawScenario;
   const gapUs = requiredGapUs(data);
   const isLate = (index: number): boolean => timeOf(attempts[index]!["at"]) >= healedUs + (index + 1) * gapUs;
   return (

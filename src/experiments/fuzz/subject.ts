@@ -1,21 +1,21 @@
-import { dataOf, parseScenario, storeFacts, type Scenario } from "../../scenario/index.ts";
+import { dataOf, parseScenario, storeCapabilities, type Scenario } from "../../scenario/index.ts";
 
 /** A scenario as plain data, parsed from its YAML. */
-export type DocumentData = Readonly<Record<string, unknown>>;
+export type RawScenario = Readonly<Record<string, unknown>>;
 
 /** The fuzzer's view of the scenario under test, as plain data. */
-export interface Subject {
+export interface FuzzTarget {
   /** The sections that every trial preserves: the systems under test. */
-  readonly kept: DocumentData;
+  readonly kept: RawScenario;
   readonly replicas: readonly string[];
   /**
    * The same system with three replicas, if the scenario has more and stays valid with three. It takes fewer faults to
    * expose a bug there.
    */
-  readonly smaller?: Pick<Subject, "kept" | "replicas">;
+  readonly smaller?: Pick<FuzzTarget, "kept" | "replicas">;
   /** Whether a fault can target `leader`. */
   readonly hasLeader: boolean;
-  readonly workload: SubjectWorkload | undefined;
+  readonly workload: FuzzWorkload | undefined;
   /** Checks that must pass in every trial. */
   readonly demanded: readonly string[];
   /** Checks of the scenario that the fuzzer skips, each with the reason. */
@@ -26,10 +26,10 @@ export interface Subject {
 }
 
 /** The workload of a single-system scenario. */
-export interface SubjectWorkload {
+export interface FuzzWorkload {
   readonly kind: string;
   /** The client settings that trials preserve, as written. */
-  readonly kept: DocumentData;
+  readonly kept: RawScenario;
   /** Operation weights, if the scenario specifies them. */
   readonly mix: Readonly<Record<string, number>> | undefined;
   readonly keys: readonly string[];
@@ -41,7 +41,7 @@ export interface VariedParam {
   readonly values: readonly unknown[];
 }
 
-const KEPT = ["lightcone", "cluster", "services", "network", "clients"];
+const PRESERVED_SECTIONS = ["lightcone", "cluster", "services", "network", "clients"];
 
 /** Workload settings that determine which operations run and when. A trial replaces them with a script. */
 const DRAWN_BY_TRIALS = [
@@ -80,50 +80,56 @@ function reserve(paths: readonly string[], reason: string): Record<string, strin
   return Object.fromEntries(paths.map((path) => [path, reason]));
 }
 
-const LONGEST_US = 10_000_000;
-const SHORTEST_US = 500_000;
+const MAX_ACTIVE_US = 10_000_000;
+const MIN_ACTIVE_US = 500_000;
 
-export function subjectOf(scenario: Scenario): Subject {
+export function fuzzTargetOf(scenario: Scenario): FuzzTarget {
   const data = dataOf(scenario.text);
   const { checks, untilUs } = scenario;
-  const spared = sparedChecks(scenario);
-  const kept = only(data, KEPT);
+  const spared = skippedChecks(scenario);
+  const kept = pickKeys(data, PRESERVED_SECTIONS);
   const workload = workloadOf(scenario, data);
   return {
     kept,
     ...smallerOf(scenario, kept, workload),
     replicas: scenario.replicas,
-    hasLeader: storeFacts(scenario).hasRoles,
+    hasLeader: storeCapabilities(scenario).hasRoles,
     workload,
     demanded: checks.filter((name) => !spared.some(([one]) => one === name)),
     spared,
-    activeUs: Math.min(LONGEST_US, Math.max(SHORTEST_US, untilUs)),
+    activeUs: Math.min(MAX_ACTIVE_US, Math.max(MIN_ACTIVE_US, untilUs)),
     params: variedParams(scenario),
   };
 }
 
-const FEW = 3;
+const SMALL_CLUSTER_SIZE = 3;
 
 function smallerOf(
   { replicas, document }: Scenario,
-  kept: DocumentData,
-  workload: SubjectWorkload | undefined,
-): Pick<Subject, "smaller"> {
-  if (document.cluster === undefined || typeof document.cluster.nodes !== "number" || replicas.length <= FEW)
+  kept: RawScenario,
+  workload: FuzzWorkload | undefined,
+): Pick<FuzzTarget, "smaller"> {
+  if (
+    document.cluster === undefined ||
+    typeof document.cluster.nodes !== "number" ||
+    replicas.length <= SMALL_CLUSTER_SIZE
+  )
     return {};
-  const cluster = { ...(kept["cluster"] as DocumentData), nodes: FEW };
+  const cluster = { ...(kept["cluster"] as RawScenario), nodes: SMALL_CLUSTER_SIZE };
   // The clients may name a replica as their target.
   const clients = workload && { workload: { ...workload.kept, clients: Math.max(1, highestClientIn(kept)) } };
   const data = { ...kept, ...clients, title: "T", cluster, run: { until: "1s" } };
   const isAllowed = parseScenario("", "smaller.yaml", { data }).ok;
-  return isAllowed ? { smaller: { kept: { ...kept, cluster }, replicas: replicas.slice(0, FEW) } } : {};
+  return isAllowed
+    ? { smaller: { kept: { ...kept, cluster }, replicas: replicas.slice(0, SMALL_CLUSTER_SIZE) } }
+    : {};
 }
 
 /**
  * Returns the highest client number that these sections refer to, such as 7 for a link from `c7`, or 0 if there is
  * none.
  */
-export function highestClientIn(kept: DocumentData): number {
+export function highestClientIn(kept: RawScenario): number {
   const names = JSON.stringify(kept).matchAll(/"c(\d+)"/g);
   return Array.from(names).reduce((highest, [, number]) => Math.max(highest, Number(number)), 0);
 }
@@ -132,25 +138,25 @@ export function highestClientIn(kept: DocumentData): number {
  * Returns the checks to skip, which would fail immediately and mask other failures. Consistency models are checked only
  * if the scenario names them, because not every store guarantees one.
  */
-function sparedChecks({ violations, checks, document }: Scenario): Subject["spared"] {
-  return checks.flatMap((name): Subject["spared"] => {
+function skippedChecks({ violations, checks, document }: Scenario): FuzzTarget["spared"] {
+  return checks.flatMap((name): FuzzTarget["spared"] => {
     if (violations.includes(name)) return [[name, "the document expects its violation"]];
     if (document.checks !== undefined || name.includes("/") || name === "convergence") return [];
     return [[name, "the document does not name it under `checks`"]];
   });
 }
 
-function workloadOf(scenario: Scenario, data: DocumentData): SubjectWorkload | undefined {
+function workloadOf(scenario: Scenario, data: RawScenario): FuzzWorkload | undefined {
   const { document } = scenario;
   if (document.workload === undefined) return undefined;
-  const written = data["workload"] as DocumentData;
+  const written = data["workload"] as RawScenario;
   return {
     kind: document.workload.kind ?? "key-value",
     kept: {
-      ...(storeFacts(scenario).takesTokens ? { session: "token" } : {}),
-      ...except(written, DRAWN_BY_TRIALS),
+      ...(storeCapabilities(scenario).takesTokens ? { session: "token" } : {}),
+      ...omitKeys(written, DRAWN_BY_TRIALS),
     },
-    mix: written["mix"] as SubjectWorkload["mix"],
+    mix: written["mix"] as FuzzWorkload["mix"],
     keys: ["x", "y", "z"],
   };
 }
@@ -167,7 +173,7 @@ function variedParams({ document }: Scenario): VariedParam[] {
 }
 
 /** Top-level keys that describe the lesson for the original run. They do not apply to a derived scenario. */
-const LESSON = [
+const LESSON_KEYS = [
   "claims",
   "concept",
   "summary",
@@ -180,14 +186,14 @@ const LESSON = [
   "view",
 ];
 
-export function withoutLesson(data: DocumentData): DocumentData {
-  return except(data, LESSON);
+export function withoutLesson(data: RawScenario): RawScenario {
+  return omitKeys(data, LESSON_KEYS);
 }
 
-function only(data: DocumentData, keys: readonly string[]): DocumentData {
+function pickKeys(data: RawScenario, keys: readonly string[]): RawScenario {
   return Object.fromEntries(Object.entries(data).filter(([key]) => keys.includes(key)));
 }
 
-export function except(data: DocumentData, keys: readonly string[]): DocumentData {
+export function omitKeys(data: RawScenario, keys: readonly string[]): RawScenario {
   return Object.fromEntries(Object.entries(data).filter(([key]) => !keys.includes(key)));
 }

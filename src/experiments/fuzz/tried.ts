@@ -2,7 +2,7 @@ import { isLeadingRole, valuesOf } from "../../base/index.ts";
 import type { Trial } from "./run-trial.ts";
 
 /** Coverage counts for a search. They show how much weight to give a search that found nothing. */
-export interface Tried {
+export interface FuzzCoverage {
   /** Faults that took effect, by kind. */
   readonly faults: Readonly<Record<string, number>>;
   /** The number of leader changes. */
@@ -13,9 +13,9 @@ export interface Tried {
   readonly undecided: Readonly<Record<string, number>>;
 }
 
-export const NOTHING_TRIED: Tried = { faults: {}, leaders: 0, operations: {}, undecided: {} };
+export const EMPTY_COVERAGE: FuzzCoverage = { faults: {}, leaders: 0, operations: {}, undecided: {} };
 
-export function triedBy({ result, cluster }: Trial): Tried {
+export function trialCoverage({ result, cluster }: Trial): FuzzCoverage {
   const notes = valuesOf(cluster.notes);
   const faults: Record<string, number> = {};
   for (const { fault } of notes)
@@ -30,7 +30,7 @@ export function triedBy({ result, cluster }: Trial): Tried {
   return { faults, leaders, operations: result.operations, undecided };
 }
 
-export function addTried(a: Tried, b: Tried): Tried {
+export function mergeCoverage(a: FuzzCoverage, b: FuzzCoverage): FuzzCoverage {
   return {
     faults: sumOf(a.faults, b.faults),
     leaders: a.leaders + b.leaders,
@@ -39,7 +39,7 @@ export function addTried(a: Tried, b: Tried): Tried {
   };
 }
 
-function sumOf(a: Tried["faults"], b: Tried["faults"]): Tried["faults"] {
+function sumOf(a: FuzzCoverage["faults"], b: FuzzCoverage["faults"]): FuzzCoverage["faults"] {
   const sum: Record<string, number> = { ...a };
   for (const [name, count] of Object.entries(b)) sum[name] = (sum[name] ?? 0) + count;
   return sum;

@@ -4,14 +4,14 @@ import type { Bounds } from "./bounds.ts";
 export const Cost = { none: 0, crash: 1, duplicate: 2, timeout: 3, operation: 4 } as const;
 
 /** Bits per counter. A counter is at most 100, and there are at most 8 operations, so everything fits in 32 bits. */
-const WIDTH = 7;
-const FIELD = (1 << WIDTH) - 1;
+const COUNTER_BITS = 7;
+const COUNTER_MASK = (1 << COUNTER_BITS) - 1;
 
 /**
  * Enforces the bounds on events. The consumption is packed into one integer: seven bits each for crashes, duplicates
  * and timeouts, then one bit per operation.
  */
-export class Allowance {
+export class EventBudget {
   /** The bounds that have prevented at least one event. */
   readonly reached = new Set<"maxCrashes" | "maxDuplicates" | "maxTimeouts">();
   readonly #bounds: Bounds;
@@ -23,14 +23,14 @@ export class Allowance {
   /** Returns the packed consumption after an event of this cost, or -1 if the bounds forbid the event. */
   spend(spent: number, cost: number): number {
     if (cost >= Cost.operation) {
-      const bit = 1 << (3 * WIDTH + cost - Cost.operation);
+      const bit = 1 << (3 * COUNTER_BITS + cost - Cost.operation);
       return (spent & bit) === 0 ? spent | bit : -1;
     }
     const name =
       cost === Cost.crash ? "maxCrashes" : cost === Cost.duplicate ? "maxDuplicates" : "maxTimeouts";
     if (this.#bounds[name] === Infinity) return spent;
-    const shift = (cost - 1) * WIDTH;
-    if (((spent >> shift) & FIELD) < this.#bounds[name]) return spent + (1 << shift);
+    const shift = (cost - 1) * COUNTER_BITS;
+    if (((spent >> shift) & COUNTER_MASK) < this.#bounds[name]) return spent + (1 << shift);
     this.reached.add(name);
     return -1;
   }

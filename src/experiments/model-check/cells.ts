@@ -7,13 +7,13 @@ import { Inboxes } from "./inboxes.ts";
 import type { LocalSteps } from "./local-steps.ts";
 import type { NodeEvent } from "./node-event.ts";
 import { PairTable } from "./pair-table.ts";
-import { lookAt } from "./past.ts";
+import { encodeObservation } from "./past.ts";
 
 /**
  * Number of integers per move in `moves`: the next cell, the offset of the sent messages, the cost, the event, and the
  * observation for the invariants (-1 for none).
  */
-export const MOVE = 5;
+export const MOVE_WIDTH = 5;
 
 /**
  * Interns cells and their transitions. A cell is a node's local state together with its inbox of in-flight messages,
@@ -48,16 +48,16 @@ export class Cells {
   readonly #bounds: Bounds;
 
   /** Whether to skip steps in which a node ignores a message. */
-  readonly #areIdleLeftOut: boolean;
+  readonly #skipsIgnoredMessages: boolean;
   /** Whether identical in-flight messages to a node are merged. */
-  readonly #isOneOfAlike: boolean;
+  readonly #mergesIdenticalMessages: boolean;
 
   constructor(locals: LocalSteps, bounds: Bounds) {
     this.#locals = locals;
     this.#bounds = bounds;
     const { messages, maxTimeouts } = bounds;
-    this.#areIdleLeftOut = messages === "late";
-    this.#isOneOfAlike = messages === "set" || (messages === "late" && maxTimeouts === Infinity);
+    this.#skipsIgnoredMessages = messages === "late";
+    this.#mergesIdenticalMessages = messages === "set" || (messages === "late" && maxTimeouts === Infinity);
     this.sent.push(0);
   }
 
@@ -94,8 +94,8 @@ export class Cells {
     const known = this.#received.get(cell, message);
     if (known >= 0) return known;
     const inbox = this.#inboxOf.data[cell]!;
-    const isKept = this.#isOneOfAlike && this.inboxes.lists[inbox]!.includes(message);
-    const next = isKept
+    const isMerged = this.#mergesIdenticalMessages && this.inboxes.lists[inbox]!.includes(message);
+    const next = isMerged
       ? cell
       : this.numberOf(this.localOf.data[cell]!, this.inboxes.withOne(inbox, message));
     this.#received.add(cell, message, next);
@@ -177,21 +177,21 @@ export class Cells {
     if (next < 0) return;
     if (cost !== Cost.timeout) this.succeeded |= succeeded;
     const isIdle =
-      next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#areIdleLeftOut);
+      next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#skipsIgnoredMessages);
     // An operation that the node ignores is equivalent to one that has not arrived yet.
-    if (isIdle && (isRefused || cost !== Cost.none || this.#areIdleLeftOut)) return;
+    if (isIdle && (isRefused || cost !== Cost.none || this.#skipsIgnoredMessages)) return;
     if (cost === Cost.timeout && succeeded !== 0) this.succeededByTimeout.set(this.moves.length, succeeded);
     this.moves.push(isIdle ? cell : this.numberOf(next, inbox));
     this.moves.push(sent);
     this.moves.push(cost);
     this.moves.push(event);
-    this.moves.push(this.#lookAfter(next, event));
+    this.moves.push(this.#observationAfter(next, event));
   }
 
   /** Returns the observation after an event. As in a run, invariants observe a node after each of its events. */
-  #lookAfter(local: number, event: number): number {
+  #observationAfter(local: number, event: number): number {
     const { do: kind } = this.events.all[event]!;
-    return kind === "crash" || kind === "lose" ? -1 : lookAt(local, kind === "restart");
+    return kind === "crash" || kind === "lose" ? -1 : encodeObservation(local, kind === "restart");
   }
 
   /**
@@ -202,20 +202,20 @@ export class Cells {
     const known = this.#steps.get(local, event);
     if (known >= 0) return known;
     const taken = this.#locals.step(local, this.events.all[event]!);
-    const place = this.#stepsTaken.length;
-    this.#steps.add(local, event, place);
-    this.#stepsTaken.push(this.#isBeyond(taken.local) ? -1 : taken.local);
+    const offset = this.#stepsTaken.length;
+    this.#steps.add(local, event, offset);
+    this.#stepsTaken.push(this.#isOutOfBounds(taken.local) ? -1 : taken.local);
     this.#stepsTaken.push(this.listOf(this.#locals.nodeOf[local]!, taken.sent));
     this.#stepsTaken.push(taken.isRefused ? 1 : 0);
     this.#stepsTaken.push(taken.succeeded.reduce((bits, index) => bits | (1 << index), 0));
-    return place;
+    return offset;
   }
 
-  #isBeyond(local: number): boolean {
+  #isOutOfBounds(local: number): boolean {
     const { maxEntries, maxTerms } = this.#bounds;
-    const isLate = (this.#locals.roleOf(local)?.term ?? 0) > maxTerms;
-    if (!isLate && this.#locals.entriesOf(local) <= maxEntries) return false;
-    this.reached.add(isLate ? "maxTerms" : "maxEntries");
+    const exceedsTerm = (this.#locals.roleOf(local)?.term ?? 0) > maxTerms;
+    if (!exceedsTerm && this.#locals.entriesOf(local) <= maxEntries) return false;
+    this.reached.add(exceedsTerm ? "maxTerms" : "maxEntries");
     return true;
   }
 
@@ -228,12 +228,12 @@ export class Cells {
   /** Stores the messages that a node sent and returns the offset of the list. */
   listOf(from: NodeId, sent: ReturnType<LocalSteps["step"]>["sent"]): number {
     if (sent.length === 0) return 0;
-    const place = this.sent.length;
+    const offset = this.sent.length;
     this.sent.push(sent.length);
     for (const { to, message } of sent) {
       this.sent.push(to);
       this.sent.push(this.events.ofMessage(from, to, message));
     }
-    return place;
+    return offset;
   }
 }

@@ -1,30 +1,32 @@
-import { dataOf, flowText, type Scenario } from "../../scenario/index.ts";
+import { dataOf, formatFlowYaml, type Scenario } from "../../scenario/index.ts";
 import type { NodeEvent } from "./node-event.ts";
 import type { PathStep } from "./path.ts";
 import type { Search } from "./search.ts";
 
 /** The scenario sections that a counterexample preserves. */
-const KEPT = ["cluster", "services"] as const;
+const PRESERVED_SECTIONS = ["cluster", "services"] as const;
 
 /**
  * Formats a path as an ordinary scenario with manual scheduling, whose fault plan executes one step per millisecond.
  * `what` describes the violation, and `check` names the violated invariant, if any.
  */
-export function counterExample(
+export function formatCounterexample(
   scenario: Scenario,
   search: Search,
   steps: readonly PathStep[],
   { what, check }: { readonly what: string; readonly check?: string },
 ): string {
   const data = dataOf(scenario.text);
-  const faults = new Plan(scenario, search).write(steps);
+  const faults = new FaultPlanWriter(scenario, search).write(steps);
   const hasOperations = steps.some(({ event }) => search.cells.events.all[event]!.do === "operation");
-  return documentText({
+  return formatYaml({
     lightcone: 1,
     title: `${scenario.title.slice(0, 180)}: counter-example`,
     ...(scenario.concept === "" ? {} : { concept: scenario.concept }),
     summary: what,
-    ...Object.fromEntries(KEPT.filter((name) => data[name] !== undefined).map((name) => [name, data[name]])),
+    ...Object.fromEntries(
+      PRESERVED_SECTIONS.filter((name) => data[name] !== undefined).map((name) => [name, data[name]]),
+    ),
     // Client k calls replica k. No client starts an operation on its own.
     ...(hasOperations
       ? { workload: { clients: scenario.replicas.length, thinkTime: "1s", target: "sticky", retry: false } }
@@ -38,7 +40,7 @@ export function counterExample(
 type Entry = Readonly<Record<string, unknown>>;
 
 /** A message in flight in the generated scenario. */
-interface UnderWay {
+interface InFlightMessage {
   readonly from: string;
   readonly to: string;
   readonly type: string;
@@ -49,10 +51,10 @@ interface UnderWay {
  * Converts steps into fault plan entries. It tracks in-flight messages, because a `deliver` fault identifies a message
  * by its position on the link.
  */
-class Plan {
+class FaultPlanWriter {
   readonly #scenario: Scenario;
   readonly #search: Search;
-  readonly #underWay: UnderWay[] = [];
+  readonly #inFlight: InFlightMessage[] = [];
 
   constructor(scenario: Scenario, search: Search) {
     this.#scenario = scenario;
@@ -91,13 +93,15 @@ class Plan {
    * flight.
    */
   #deliver(to: string, message: number, isCopy: boolean): Entry {
-    const same = this.#underWay.filter((one) => one.message === message);
+    const same = this.#inFlight.filter((one) => one.message === message);
     const first = same[0]!;
     const { from, type } = first;
-    const alike = this.#underWay.filter((one) => one.from === from && one.to === to && one.type === type);
-    const nth = alike.indexOf(first) + 1;
+    const sameLinkAndType = this.#inFlight.filter(
+      (one) => one.from === from && one.to === to && one.type === type,
+    );
+    const nth = sameLinkAndType.indexOf(first) + 1;
     const stays = isCopy && same.length === 1;
-    if (!stays) this.#underWay.splice(this.#underWay.indexOf(first), 1);
+    if (!stays) this.#inFlight.splice(this.#inFlight.indexOf(first), 1);
     return { deliver: [from, to], type, ...(nth === 1 ? {} : { nth }), ...(stays ? { copy: true } : {}) };
   }
 
@@ -118,17 +122,17 @@ class Plan {
       const { all } = this.#search.cells.events;
       const event = all[message] as Extract<NodeEvent, { do: "deliver" }>;
       const to = replicas[event.to]!;
-      this.#underWay.push({ from: replicas[node]!, to, type: event.message.kind, message });
+      this.#inFlight.push({ from: replicas[node]!, to, type: event.message.kind, message });
     }
   }
 }
 
 /** Formats a scenario as YAML, with one line per section and one line per fault. */
-function documentText(data: Entry): string {
+function formatYaml(data: Entry): string {
   const lines = Object.entries(data).map(([name, value]) =>
     name === "faults" && (value as readonly Entry[]).length > 0
-      ? `faults:\n${(value as readonly Entry[]).map((fault) => `  - ${flowText(fault)}`).join("\n")}`
-      : `${name}: ${flowText(value)}`,
+      ? `faults:\n${(value as readonly Entry[]).map((fault) => `  - ${formatFlowYaml(fault)}`).join("\n")}`
+      : `${name}: ${formatFlowYaml(value)}`,
   );
   return `${lines.join("\n")}\n`;
 }

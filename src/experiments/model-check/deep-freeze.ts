@@ -3,5 +3,5 @@ export function deepFreeze(value: unknown): void {
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value) || Object.isFrozen(value))
     return;
   Object.freeze(value);
-  for (const held of Object.values(value)) deepFreeze(held);
+  for (const child of Object.values(value)) deepFreeze(child);
 }

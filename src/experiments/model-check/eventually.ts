@@ -1,10 +1,10 @@
 import { Cost } from "./allowance.ts";
-import { MOVE } from "./cells.ts";
+import { MOVE_WIDTH } from "./cells.ts";
 import type { Condition } from "./conditions.ts";
 import type { Search } from "./search.ts";
 
 /** A state from which a condition can no longer become true, reached by a path on which it never held. */
-export interface Hopeless {
+export interface LivenessViolation {
   readonly state: number;
   /** Each state's predecessor on a path on which the condition never holds. */
   readonly parents: Int32Array;
@@ -17,14 +17,14 @@ export interface Hopeless {
  * duplicates are faults and need not occur. A fair path that never satisfies the condition therefore ends in states
  * from which no fault-free path leads to it.
  */
-export function findHopeless(search: Search, condition: Condition): Hopeless | undefined {
-  const hopeful = findHopeful(search, condition);
+export function findLivenessViolation(search: Search, condition: Condition): LivenessViolation | undefined {
+  const canReach = findStatesReaching(search, condition);
   const { count } = search.table;
   const parents = new Int32Array(count).fill(-1);
   if (condition.holds(0)) return undefined;
   const queue = [0];
   for (const state of queue) {
-    if (hopeful[state] === 0) return { state, parents };
+    if (canReach[state] === 0) return { state, parents };
     forEachNext(search, state, (next) => {
       if (next === 0 || parents[next] !== -1 || condition.holds(next)) return;
       parents[next] = state;
@@ -35,24 +35,24 @@ export function findHopeless(search: Search, condition: Condition): Hopeless | u
 }
 
 /** Marks with 1 each state in which the condition holds or is reachable without faults. */
-function findHopeful(search: Search, condition: Condition): Uint8Array {
+function findStatesReaching(search: Search, condition: Condition): Uint8Array {
   const { count } = search.table;
-  const hopeful = Uint8Array.from({ length: count }, (_, state) => (condition.holds(state) ? 1 : 0));
+  const canReach = Uint8Array.from({ length: count }, (_, state) => (condition.holds(state) ? 1 : 0));
   for (let isChanged = true; isChanged;) {
     isChanged = false;
     for (let state = count - 1; state >= 0; state--) {
-      if (hopeful[state] === 1) continue;
+      if (canReach[state] === 1) continue;
       forEachNext(search, state, (next, isOrdinary) => {
-        if (!isOrdinary || hopeful[next] === 0) return;
-        hopeful[state] = 1;
+        if (!isOrdinary || canReach[next] === 0) return;
+        canReach[state] = 1;
         isChanged = true;
       });
     }
   }
-  return hopeful;
+  return canReach;
 }
 
-const LUCK: readonly string[] = ["crash", "restart", "lose"];
+const FAULT_EVENTS: readonly string[] = ["crash", "restart", "lose"];
 
 function forEachNext(
   search: Search,
@@ -64,12 +64,12 @@ function forEachNext(
   for (let node = 0; node < replicas; node++) {
     const cell = table.states[state * table.width + node]!;
     const end = cells.endOf(cell);
-    for (let move = cells.firstMove.data[cell]!; move < end; move += MOVE) {
+    for (let move = cells.firstMove.data[cell]!; move < end; move += MOVE_WIDTH) {
       table.read(state, vector);
       if (!search.take(vector, node, move)) continue;
       const { do: kind } = cells.events.all[cells.moves.data[move + 3]!]!;
-      const isLuck = LUCK.includes(kind) || cells.moves.data[move + 2] === Cost.duplicate;
-      visit(search.stateOf(vector), !isLuck);
+      const isFault = FAULT_EVENTS.includes(kind) || cells.moves.data[move + 2] === Cost.duplicate;
+      visit(search.stateOf(vector), !isFault);
     }
   }
 }

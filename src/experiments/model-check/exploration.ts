@@ -1,6 +1,6 @@
 import {
   compile,
-  isInstant,
+  hasInstantFsync,
   toOperation,
   type Scenario,
   type StateCondition,
@@ -8,8 +8,8 @@ import {
 } from "../../scenario/index.ts";
 import { NO_BOUNDS, type Bounds } from "./bounds.ts";
 import { Condition } from "./conditions.ts";
-import { counterExample } from "./counter-example.ts";
-import { findHopeless } from "./eventually.ts";
+import { formatCounterexample } from "./counter-example.ts";
+import { findLivenessViolation } from "./eventually.ts";
 import { pathTo, type PathStep } from "./path.ts";
 import { Search } from "./search.ts";
 
@@ -27,20 +27,20 @@ export interface Property {
   steps?: number;
 }
 
-type Asked = Exclude<Property["kind"], "invariant">;
+type ConditionKind = Exclude<Property["kind"], "invariant">;
 
 /**
  * The reason that model checking ended: all states were explored, a violation was found, a limit was reached, or it was
  * interrupted.
  */
-export type ExplorationEnd = "complete" | "violation" | "states" | "memory" | "time" | "interrupted";
+export type ModelCheckEnd = "complete" | "violation" | "states" | "memory" | "time" | "interrupted";
 
-export interface ExplorationResult {
+export interface ModelCheckResult {
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
   readonly bytes: number;
-  readonly ended: ExplorationEnd;
+  readonly ended: ModelCheckEnd;
   /** The bounds that prevented at least one step. */
   readonly reached: readonly string[];
   readonly properties: readonly Property[];
@@ -51,7 +51,7 @@ export interface ExplorationResult {
 }
 
 /** Returns `valid` only if there are properties and all of them hold. */
-export function modelCheckVerdict({ properties }: ExplorationResult): Verdict {
+export function modelCheckVerdict({ properties }: ModelCheckResult): Verdict {
   const findings = properties.map(({ finding }) => finding);
   if (findings.includes("violated")) return "invalid";
   return findings.length === 0 || findings.includes("unknown") ? "unknown" : "valid";
@@ -64,7 +64,7 @@ const RUN_ONLY_SECTIONS = ["network", "workload", "clients", "faults", "nemesis"
 const RUN_ONLY_CLUSTER_KEYS = ["initiallyDown", "clocks"];
 
 /** Model checks a scenario's cluster. Call `advance` until it returns false, then call `finish`. */
-export class Exploration {
+export class ModelChecker {
   readonly search: Search;
   readonly #scenario: Scenario;
   readonly #properties: readonly Property[];
@@ -79,13 +79,16 @@ export class Exploration {
   constructor(scenario: Scenario) {
     this.#scenario = scenario;
     const spec = compile(scenario);
-    this.search = new Search(spec, boundsOf(scenario, isInstant(spec.disk)));
+    this.search = new Search(spec, boundsOf(scenario, hasInstantFsync(spec.disk)));
     this.#initialGhosts = this.search.past.watches.map(({ ghosts }) => ghosts.length);
     const { always = [], sometimes = [], eventually = [] } = scenario.document.modelCheck ?? {};
-    const asked = Object.entries({ always, sometimes, eventually }) as [Asked, readonly StateCondition[]][];
+    const conditionsByKind = Object.entries({ always, sometimes, eventually }) as [
+      ConditionKind,
+      readonly StateCondition[],
+    ][];
     this.#properties = [
       ...this.search.past.watches.map(({ name }) => createProperty("invariant", name)),
-      ...asked.flatMap(([kind, conditions]) =>
+      ...conditionsByKind.flatMap(([kind, conditions]) =>
         conditions.map((condition) => {
           const property = createProperty(kind, condition.text);
           this.#conditions.set(property, new Condition(this.search, condition));
@@ -112,7 +115,7 @@ export class Exploration {
   }
 
   /** Expands the next batch of states. Returns why the search has to stop, or undefined if it can continue. */
-  advanceWithin(limits: { readonly states: number; readonly bytes: number }): ExplorationEnd | undefined {
+  advanceWithin(limits: { readonly states: number; readonly bytes: number }): ModelCheckEnd | undefined {
     const { table } = this.search;
     // Each state has several successors, so batches get smaller near the limit.
     const count = Math.max(1, Math.min(MAX_BATCH, Math.floor((limits.states - table.count) / 16)));
@@ -122,11 +125,11 @@ export class Exploration {
   }
 
   /** Returns the result. `ended` is the reason to report if the search neither completed nor found a violation. */
-  finish(ended: ExplorationEnd): ExplorationResult {
+  finish(ended: ModelCheckEnd): ModelCheckResult {
     const { search } = this;
     const isComplete = search.isDone && !this.#isViolated && ended !== "interrupted";
     const stopped = this.#isViolated ? "violation" : ended;
-    if (isComplete) this.#judgeAll();
+    if (isComplete) this.#decideRemaining();
     const { table, transitions, depth, locals } = search;
     return {
       states: table.count,
@@ -163,7 +166,7 @@ export class Exploration {
     const { table, past, replicas } = this.search;
     for (; this.#checked < table.count && !this.#isViolated; this.#checked++) {
       const state = this.#checked;
-      const broken = past.brokenIn(table.states[state * table.width + replicas]!);
+      const broken = past.violatedIn(table.states[state * table.width + replicas]!);
       for (const property of this.#properties) {
         const { kind, name, finding } = property;
         if (finding !== "unknown") continue;
@@ -186,14 +189,16 @@ export class Exploration {
     property.why = why;
     property.steps = steps.length;
     const check = property.kind === "invariant" ? { check: property.name } : {};
-    this.#counterExample = counterExample(this.#scenario, this.search, steps, { what: why, ...check });
+    this.#counterExample = formatCounterexample(this.#scenario, this.search, steps, { what: why, ...check });
   }
 
   /** Decides the remaining properties after all states have been explored. */
-  #judgeAll(): void {
+  #decideRemaining(): void {
     const isCertain = this.search.locals.lucky.size === 0;
     // Liveness cannot be decided if a bound has kept a node from making progress.
-    const isCut = this.#reached.some((bound) => ["maxTimeouts", "maxTerms", "maxEntries"].includes(bound));
+    const isTruncated = this.#reached.some((bound) =>
+      ["maxTimeouts", "maxTerms", "maxEntries"].includes(bound),
+    );
     const operations = this.#scenario.document.modelCheck?.operations ?? [];
     const unsuccessful = operations.flatMap((_, index) =>
       ((this.search.cells.succeeded >> index) & 1) === 0 ? `modelCheck.operations[${index}]` : [],
@@ -223,15 +228,17 @@ export class Exploration {
         property.why = "there is no such state within the bounds";
         continue;
       }
-      if (kind === "eventually" && isCut) {
+      if (kind === "eventually" && isTruncated) {
         property.why = "the bounds keep nodes from going on; leave out timeouts, terms and entries";
         continue;
       }
-      const hopeless =
-        kind === "eventually" ? findHopeless(this.search, this.#conditions.get(property)!) : undefined;
-      if (hopeless !== undefined) {
+      const violation =
+        kind === "eventually"
+          ? findLivenessViolation(this.search, this.#conditions.get(property)!)
+          : undefined;
+      if (violation !== undefined) {
         const why = "it may never hold: no message and no time-out leads to it any more";
-        this.#violate(property, hopeless.state, why, hopeless.parents);
+        this.#violate(property, violation.state, why, violation.parents);
       } else if (isCertain) property.finding = "holds";
     }
   }

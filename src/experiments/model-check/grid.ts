@@ -1,4 +1,4 @@
-import { grown } from "../../base/index.ts";
+import { growInt32Array } from "../../base/index.ts";
 
 /** A table of nonnegative integers with `width` columns. Rows are allocated on demand. */
 export class Grid {
@@ -18,7 +18,7 @@ export class Grid {
 
   add(row: number, column: number, value: number): void {
     const at = row * this.#width + column;
-    if (at >= this.#data.length) this.#data = grown(this.#data, 2 * at + 2);
+    if (at >= this.#data.length) this.#data = growInt32Array(this.#data, 2 * at + 2);
     this.#data[at] = value + 1;
   }
 }

@@ -10,7 +10,7 @@ import {
   type NodeImage,
 } from "./node-image.ts";
 import { RecordingContext, type Sent } from "./recording-context.ts";
-import type { Surroundings } from "./surroundings.ts";
+import type { NodeEnvironment } from "./surroundings.ts";
 import { valueKey } from "./value-key.ts";
 
 /** The effect of an event at one node. */
@@ -25,7 +25,7 @@ export interface LocalStep {
 }
 
 /** Maximum number of steps that are rerun with other random values. */
-const MOST_TRIALS = 2_000;
+const MAX_RANDOMNESS_PROBES = 2_000;
 
 /**
  * Interns local node states and runs the program's handlers on them. An event's effect depends only on the local state,
@@ -44,9 +44,9 @@ export class LocalSteps {
   readonly #isDiskInstant: boolean;
   #trials = 0;
 
-  constructor(surroundings: Surroundings, isDiskInstant: boolean) {
-    this.#specs = surroundings.nodes;
-    this.#contexts = surroundings.nodes.map((_, id) => new RecordingContext(id, surroundings));
+  constructor(environment: NodeEnvironment, isDiskInstant: boolean) {
+    this.#specs = environment.nodes;
+    this.#contexts = environment.nodes.map((_, id) => new RecordingContext(id, environment));
     this.#isDiskInstant = isDiskInstant;
   }
 
@@ -83,7 +83,8 @@ export class LocalSteps {
     const context = this.#contexts[node]!;
     context.draws = 0;
     const result = this.#run(local, event);
-    if (context.draws > 0 && this.#trials < MOST_TRIALS) this.#tryOtherLuck(local, event, result);
+    if (context.draws > 0 && this.#trials < MAX_RANDOMNESS_PROBES)
+      this.#probeRandomness(local, event, result);
     if (result.local !== local || result.sent.length > 0) return result;
     return { ...result, isRefused: this.#isRefused(local, event) };
   }
@@ -146,17 +147,17 @@ export class LocalSteps {
     return this.images.length - 1;
   }
 
-  #tryOtherLuck(local: number, event: NodeEvent, { local: next, sent }: LocalStep): void {
+  #probeRandomness(local: number, event: NodeEvent, { local: next, sent }: LocalStep): void {
     this.#trials++;
     const node = this.nodeOf[local]!;
     const context = this.#contexts[node]!;
-    const usual = context.luck;
-    for (const luck of [0, 0.99]) {
-      context.luck = luck;
+    const original = context.luck;
+    for (const randomValue of [0, 0.99]) {
+      context.luck = randomValue;
       const other = this.#run(local, event);
       if (other.local !== next || valueKey(other.sent) !== valueKey(sent)) this.lucky.add(node);
     }
-    context.luck = usual;
+    context.luck = original;
   }
 
   /**

@@ -50,19 +50,19 @@ export function crashImage(image: NodeImage): void {
   image.state = undefined;
   image.timers = [];
   loseUnsynced(image.disk);
-  forgetCounts(image.disk);
+  renumberWrites(image.disk);
 }
 
 /** Completes the oldest fsync and returns its token. */
 export function completeOldest(disk: DiskState): number {
   const { token } = disk.syncs[0]!;
   completeSync(disk);
-  forgetCounts(disk);
+  renumberWrites(disk);
   return token;
 }
 
 /** Renumbers pending writes from 1, so that the number of earlier writes does not distinguish states. */
-function forgetCounts(disk: DiskState): void {
+function renumberWrites(disk: DiskState): void {
   const done = disk.issued - disk.pending.length;
   if (done === 0) return;
   disk.issued -= done;

@@ -1,15 +1,15 @@
-import { MOVE } from "./cells.ts";
+import { MOVE_WIDTH } from "./cells.ts";
 import type { Search } from "./search.ts";
 
 /** A node's move, identified by event and cost. The cost distinguishes a duplicate from the final delivery. */
-interface Taken {
+interface Transition {
   readonly node: number;
   readonly event: number;
   readonly cost: number;
 }
 
 /** Maximum length of an interleaving. A longer one is assumed not to terminate. */
-const MOST_DEPTH = 2_000;
+const MAX_DEPTH = 2_000;
 
 /**
  * Counts the complete interleavings that differ in what some node observes. Events at different nodes commute, so n
@@ -18,10 +18,10 @@ const MOST_DEPTH = 2_000;
  *
  * Returns -1 if counting takes more than `maxSteps` steps, as when a run need not terminate.
  */
-export function countOrders(search: Search, most: number): number {
+export function countInterleavings(search: Search, maxSteps: number): number {
   const start = new Int32Array(search.table.width);
   search.table.read(0, start);
-  const left = { steps: most, depth: MOST_DEPTH };
+  const left = { steps: maxSteps, depth: MAX_DEPTH };
   const count = countFrom(search, start, [], left);
   return left.steps < 0 ? -1 : count;
 }
@@ -29,19 +29,19 @@ export function countOrders(search: Search, most: number): number {
 function countFrom(
   search: Search,
   state: Int32Array,
-  asleep: readonly Taken[],
+  asleep: readonly Transition[],
   left: { steps: number; depth: number },
 ): number {
   const { cells, replicas } = search;
   let count = 0;
-  let isOver = true;
+  let isTerminal = true;
   const sleeping = asleep.slice();
   for (let node = 0; node < replicas; node++) {
     const end = cells.endOf(state[node]!);
-    for (let move = cells.firstMove.data[state[node]!]!; move < end; move += MOVE) {
+    for (let move = cells.firstMove.data[state[node]!]!; move < end; move += MOVE_WIDTH) {
       const next = state.slice();
       if (!search.take(next, node, move)) continue;
-      isOver = false;
+      isTerminal = false;
       const cost = cells.moves.data[move + 2]!;
       const event = cells.moves.data[move + 3]!;
       if (sleeping.some((one) => one.node === node && one.event === event && one.cost === cost)) continue;
@@ -55,5 +55,5 @@ function countFrom(
       sleeping.push({ node, event, cost });
     }
   }
-  return isOver ? 1 : count;
+  return isTerminal ? 1 : count;
 }

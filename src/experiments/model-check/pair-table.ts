@@ -18,9 +18,9 @@ export class PairTable {
     const mask = this.#mask;
     for (let slot = hashOf(a, b) & mask; ; slot = (slot + 1) & mask) {
       const at = 3 * slot;
-      const held = slots[at]!;
-      if (held === a + 1 && slots[at + 1] === b) return slots[at + 2]!;
-      if (held === 0) return -1;
+      const stored = slots[at]!;
+      if (stored === a + 1 && slots[at + 1] === b) return slots[at + 2]!;
+      if (stored === 0) return -1;
     }
   }
 

@@ -1,12 +1,12 @@
 import { clone } from "../../base/index.ts";
 import { replicasByGroup, unmetCondition, type ClusterSpec, type Invariant } from "../../runtime/index.ts";
-import { answersClients } from "../../scenario/index.ts";
+import { programServesClients } from "../../scenario/index.ts";
 import type { LocalSteps } from "./local-steps.ts";
 import { PairTable } from "./pair-table.ts";
 import { valueKey } from "./value-key.ts";
 
 /** An invariant over one replica group, with its interned ghost states (history variables). */
-interface Watch {
+interface Monitor {
   /** The qualified name, such as `raft/election-safety`. */
   readonly name: string;
   readonly invariant: Invariant;
@@ -22,16 +22,16 @@ interface Watch {
 }
 
 /** The ghost state of a violated invariant, which is no longer checked. */
-const BROKEN = 0;
+const VIOLATED = 0;
 
 /** Encodes an observation of a node as `2 * local`, plus 1 if the node has just restarted. */
-export function lookAt(local: number, isRestart: boolean): number {
+export function encodeObservation(local: number, isRestart: boolean): number {
   return 2 * local + (isRestart ? 1 : 0);
 }
 
 /** Interns the combined ghost states of all invariants, and their transitions on each node observation. */
-export class Past {
-  readonly watches: readonly Watch[];
+export class GhostStates {
+  readonly watches: readonly Monitor[];
   /** For each combined state, the ghost state of each invariant. */
   readonly #pasts: number[][] = [];
   readonly #numbers = new Map<string, number>();
@@ -42,28 +42,30 @@ export class Past {
   constructor(spec: ClusterSpec, locals: LocalSteps) {
     this.#locals = locals;
     this.#nameOf = (id) => spec.nodes[id]?.name ?? "nobody";
-    this.watches = watchesOf(spec);
+    this.watches = monitorsOf(spec);
   }
 
   /** Returns the combined ghost state before any node has started. */
   start(): number {
-    return this.#numberOf(this.watches.map((watch) => ghostNumber(watch, watch.ghosts[1])));
+    return this.#numberOf(this.watches.map((monitor) => ghostNumber(monitor, monitor.ghosts[1])));
   }
 
-  after(past: number, look: number): number {
-    const known = this.#next.get(past, look);
+  after(past: number, observation: number): number {
+    const known = this.#next.get(past, observation);
     if (known >= 0) return known;
     const ghosts = this.#pasts[past]!;
-    const next = this.#numberOf(this.watches.map((watch, at) => this.#afterLook(watch, ghosts[at]!, look)));
-    this.#next.add(past, look, next);
+    const next = this.#numberOf(
+      this.watches.map((monitor, at) => this.#afterObservation(monitor, ghosts[at]!, observation)),
+    );
+    this.#next.add(past, observation, next);
     return next;
   }
 
   /** Returns the first invariant that is violated in a combined ghost state. */
-  brokenIn(past: number): Watch | undefined {
+  violatedIn(past: number): Monitor | undefined {
     // Fast path: no violation has been recorded yet.
     if (this.watches.every(({ message }) => message === undefined)) return undefined;
-    return this.watches[this.#pasts[past]!.indexOf(BROKEN)];
+    return this.watches[this.#pasts[past]!.indexOf(VIOLATED)];
   }
 
   #numberOf(ghosts: number[]): number {
@@ -74,23 +76,23 @@ export class Past {
     return this.#pasts.push(ghosts) - 1;
   }
 
-  #afterLook(watch: Watch, ghost: number, look: number): number {
-    const local = look >> 1;
+  #afterObservation(monitor: Monitor, ghost: number, observation: number): number {
+    const local = observation >> 1;
     const node = this.#locals.nodeOf[local]!;
-    if (ghost === BROKEN || !watch.members.has(node)) return ghost;
-    const known = watch.next.get(ghost, look);
+    if (ghost === VIOLATED || !monitor.members.has(node)) return ghost;
+    const known = monitor.next.get(ghost, observation);
     if (known >= 0) return known;
-    const changed = clone(watch.ghosts[ghost]);
-    if ((look & 1) === 1) watch.invariant.onRestart?.(changed, node);
-    const message = watch.invariant.check(changed, this.#locals.images[local]!.state, node, this.#nameOf);
-    if (message !== undefined) watch.message ??= message;
-    const next = message === undefined ? ghostNumber(watch, changed) : BROKEN;
-    watch.next.add(ghost, look, next);
+    const changed = clone(monitor.ghosts[ghost]);
+    if ((observation & 1) === 1) monitor.invariant.onRestart?.(changed, node);
+    const message = monitor.invariant.check(changed, this.#locals.images[local]!.state, node, this.#nameOf);
+    if (message !== undefined) monitor.message ??= message;
+    const next = message === undefined ? ghostNumber(monitor, changed) : VIOLATED;
+    monitor.next.add(ghost, observation, next);
     return next;
   }
 }
 
-function ghostNumber({ ghosts, numbers }: Watch, ghost: unknown): number {
+function ghostNumber({ ghosts, numbers }: Monitor, ghost: unknown): number {
   const key = valueKey(ghost);
   const known = numbers.get(key);
   if (known !== undefined) return known;
@@ -99,14 +101,14 @@ function ghostNumber({ ghosts, numbers }: Watch, ghost: unknown): number {
 }
 
 /** Returns the invariants that the checks request and that the programs guarantee with their options. */
-function watchesOf({ nodes, invariants }: ClusterSpec): Watch[] {
+function monitorsOf({ nodes, invariants }: ClusterSpec): Monitor[] {
   return [...replicasByGroup(nodes).values()].flatMap((ids) => {
     const members = ids.map((id) => nodes[id]!);
     const { program } = members[0]!;
     return (program.invariants ?? [])
       .map((invariant) => ({ name: `${program.name}/${invariant.name}`, invariant }))
       .filter(({ name }) => invariants.includes(name) && unmetCondition(name, members) === undefined)
-      .map(({ name, invariant }): Watch => {
+      .map(({ name, invariant }): Monitor => {
         const ghost = invariant.ghost(nodes.length, members.length);
         const numbers = new Map([[valueKey(ghost), 1]]);
         const ghosts = [undefined, ghost];
@@ -114,7 +116,7 @@ function watchesOf({ nodes, invariants }: ClusterSpec): Watch[] {
           name,
           invariant,
           members: new Set(ids),
-          servesClients: answersClients(program),
+          servesClients: programServesClients(program),
           ghosts,
           numbers,
           next: new PairTable(),

@@ -1,5 +1,5 @@
 import { Cost } from "./allowance.ts";
-import { MOVE } from "./cells.ts";
+import { MOVE_WIDTH } from "./cells.ts";
 import type { Search } from "./search.ts";
 
 /** One step on a path from the initial state. */
@@ -32,11 +32,11 @@ function stepTo(search: Search, vector: Int32Array, next: number): PathStep {
   const tried = vector.slice();
   for (let node = 0; node < replicas; node++) {
     const end = cells.endOf(vector[node]!);
-    for (let move = cells.firstMove.data[vector[node]!]!; move < end; move += MOVE) {
+    for (let move = cells.firstMove.data[vector[node]!]!; move < end; move += MOVE_WIDTH) {
       tried.set(vector);
       if (!search.take(tried, node, move) || search.stateOf(tried) !== next) continue;
       vector.set(tried);
-      const [, list, cost, event] = cells.moves.data.subarray(move, move + MOVE);
+      const [, list, cost, event] = cells.moves.data.subarray(move, move + MOVE_WIDTH);
       return { node, event: event!, isCopy: cost === Cost.duplicate, sent: cells.messagesIn(list!) };
     }
   }

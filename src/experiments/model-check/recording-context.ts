@@ -8,7 +8,7 @@ import {
   type Message,
   type NodeId,
 } from "../../runtime/index.ts";
-import type { Surroundings } from "./surroundings.ts";
+import type { NodeEnvironment } from "./surroundings.ts";
 import type { NodeImage } from "./node-image.ts";
 
 /** A message that a handler has sent. */
@@ -37,13 +37,13 @@ export class RecordingContext implements Context {
   /** The operations, by index, to which the handler responded with `ok`. */
   succeeded: number[] = [];
   #image: NodeImage | undefined;
-  readonly #surroundings: Surroundings;
+  readonly #environment: NodeEnvironment;
 
-  constructor(self: NodeId, surroundings: Surroundings) {
+  constructor(self: NodeId, environment: NodeEnvironment) {
     this.self = self;
-    this.#surroundings = surroundings;
-    this.replicas = surroundings.groups.replicasOf(surroundings.nodes[self]!);
-    this.index = surroundings.groups.indexOf(self);
+    this.#environment = environment;
+    this.replicas = environment.groups.replicasOf(environment.nodes[self]!);
+    this.index = environment.groups.indexOf(self);
     this.peers = this.replicas.filter((id) => id !== self);
     this.disk = this.#createDisk();
   }
@@ -56,7 +56,7 @@ export class RecordingContext implements Context {
   }
 
   resolve(group: string): readonly NodeId[] {
-    return this.#surroundings.groups.named(group);
+    return this.#environment.groups.named(group);
   }
 
   hasRoles(group: string): boolean {
@@ -78,13 +78,13 @@ export class RecordingContext implements Context {
   }
 
   nameOf(id: NodeId): string {
-    return this.#surroundings.nameOf(id);
+    return this.#environment.nameOf(id);
   }
 
   send(to: NodeId, message: Message): void {
-    if (this.#surroundings.nodes[to]?.kind === "replica") this.sent.push({ to, message });
+    if (this.#environment.nodes[to]?.kind === "replica") this.sent.push({ to, message });
     // The client of an operation has an ID beyond those of the nodes.
-    const operation = to - this.#surroundings.nodes.length;
+    const operation = to - this.#environment.nodes.length;
     if (operation >= 0 && (message as Partial<ClientResponse>).outcome === "ok")
       this.succeeded.push(operation);
   }
@@ -117,7 +117,7 @@ export class RecordingContext implements Context {
   }
 
   localTime(): number {
-    return this.#surroundings.nodes[this.self]!.clockOffsetUs ?? 0;
+    return this.#environment.nodes[this.self]!.clockOffsetUs ?? 0;
   }
 
   intervalStart(): number {
@@ -142,20 +142,20 @@ export class RecordingContext implements Context {
 
   #programOf(group: string) {
     const [first] = this.resolve(group);
-    return first === undefined ? undefined : this.#surroundings.nodes[first]!.program;
+    return first === undefined ? undefined : this.#environment.nodes[first]!.program;
   }
 
   #createDisk(): Disk {
-    const held = () => this.#image!.disk;
+    const currentDisk = () => this.#image!.disk;
     return {
-      write: (cell, value) => issueWrite(held(), { do: "write", cell, value }),
-      append: (file, value) => issueWrite(held(), { do: "append", file, value }),
-      truncate: (file, length) => issueWrite(held(), { do: "truncate", file, length }),
+      write: (cell, value) => issueWrite(currentDisk(), { do: "write", cell, value }),
+      append: (file, value) => issueWrite(currentDisk(), { do: "append", file, value }),
+      truncate: (file, length) => issueWrite(currentDisk(), { do: "truncate", file, length }),
       fold(file, count, result) {
-        const values = held().files[file];
+        const values = currentDisk().files[file];
         if (values !== undefined && values.length >= count) foldList(values, count, result);
       },
-      sync: (token) => void issueSync(held(), token, false, 0, 0),
+      sync: (token) => void issueSync(currentDisk(), token, false, 0, 0),
     };
   }
 }

@@ -5,7 +5,7 @@ import type { LocalSteps } from "./local-steps.ts";
 import type { NodeImage } from "./node-image.ts";
 
 /** Returns a local state with its node IDs mapped through `to`. */
-export function renamedImage(
+export function permuteImage(
   locals: LocalSteps,
   specs: readonly NodeSpec[],
   local: number,
@@ -21,7 +21,7 @@ export function renamedImage(
  * Permutes the node IDs in cells. Each permutation moves one interchangeable node to an earlier position and shifts the
  * nodes in between by one. Results are memoized.
  */
-export class Renaming {
+export class CellPermuter {
   readonly #cells: Cells;
   readonly #locals: LocalSteps;
   readonly #specs: readonly NodeSpec[];
@@ -43,31 +43,35 @@ export class Renaming {
   }
 
   move(cell: number, from: number, to: number): number {
-    const way = from * this.#nodes.length + to;
-    const known = this.#movedCells.get(cell, way);
+    const permutation = from * this.#nodes.length + to;
+    const known = this.#movedCells.get(cell, permutation);
     if (known >= 0) return known;
-    const messages = this.#cells.inboxOf(cell).map((message) => this.#moveMessage(message, way));
-    const local = this.#moveLocal(this.#cells.localOf.data[cell]!, way);
+    const messages = this.#cells.inboxOf(cell).map((message) => this.#moveMessage(message, permutation));
+    const local = this.#moveLocal(this.#cells.localOf.data[cell]!, permutation);
     const next = this.#cells.numberOf(local, this.#cells.inboxes.numberOf(messages));
-    this.#movedCells.add(cell, way, next);
+    this.#movedCells.add(cell, permutation, next);
     return next;
   }
 
-  #moveLocal(local: number, way: number): number {
-    const known = this.#movedLocals.get(local, way);
+  #moveLocal(local: number, permutation: number): number {
+    const known = this.#movedLocals.get(local, permutation);
     if (known >= 0) return known;
-    const image = renamedImage(this.#locals, this.#specs, local, (id) => this.#moveId(id, way));
-    const next = this.#locals.numberOf(this.#moveId(this.#locals.nodeOf[local]!, way), image);
-    this.#movedLocals.add(local, way, next);
+    const image = permuteImage(this.#locals, this.#specs, local, (id) => this.#moveId(id, permutation));
+    const next = this.#locals.numberOf(this.#moveId(this.#locals.nodeOf[local]!, permutation), image);
+    this.#movedLocals.add(local, permutation, next);
     return next;
   }
 
-  #moveMessage(message: number, way: number): number {
-    const known = this.#movedMessages.get(message, way);
+  #moveMessage(message: number, permutation: number): number {
+    const known = this.#movedMessages.get(message, permutation);
     if (known >= 0) return known;
     const { from, to, message: content } = this.#cells.messageAt(message);
-    const next = this.#cells.events.ofMessage(this.#moveId(from, way), this.#moveId(to, way), content);
-    this.#movedMessages.add(message, way, next);
+    const next = this.#cells.events.ofMessage(
+      this.#moveId(from, permutation),
+      this.#moveId(to, permutation),
+      content,
+    );
+    this.#movedMessages.add(message, permutation, next);
     return next;
   }
 
@@ -75,11 +79,11 @@ export class Renaming {
    * Applies a permutation to one ID. `permutation` encodes the source and destination positions as
    * `from * nodes.length + to`.
    */
-  #moveId(id: NodeId, way: number): NodeId {
-    const place = this.#nodes.indexOf(id);
-    const from = Math.floor(way / this.#nodes.length);
-    const to = way % this.#nodes.length;
-    if (place === from) return this.#nodes[to]!;
-    return place >= to && place < from ? this.#nodes[place + 1]! : id;
+  #moveId(id: NodeId, permutation: number): NodeId {
+    const position = this.#nodes.indexOf(id);
+    const from = Math.floor(permutation / this.#nodes.length);
+    const to = permutation % this.#nodes.length;
+    if (position === from) return this.#nodes[to]!;
+    return position >= to && position < from ? this.#nodes[position + 1]! : id;
   }
 }

@@ -1,11 +1,11 @@
 import type { ClusterSpec } from "../../runtime/index.ts";
-import { Allowance, Cost } from "./allowance.ts";
+import { EventBudget, Cost } from "./allowance.ts";
 import type { Bounds } from "./bounds.ts";
-import { Cells, MOVE } from "./cells.ts";
+import { Cells, MOVE_WIDTH } from "./cells.ts";
 import { LocalSteps } from "./local-steps.ts";
-import { lookAt, Past } from "./past.ts";
+import { encodeObservation, GhostStates } from "./past.ts";
 import { hashFactors, StateTable } from "./state-table.ts";
-import { surroundingsOf } from "./surroundings.ts";
+import { nodeEnvironmentOf } from "./surroundings.ts";
 import { Symmetry } from "./symmetry.ts";
 
 /**
@@ -15,8 +15,8 @@ import { Symmetry } from "./symmetry.ts";
 export class Search {
   readonly locals: LocalSteps;
   readonly cells: Cells;
-  readonly past: Past;
-  readonly allowance: Allowance;
+  readonly past: GhostStates;
+  readonly allowance: EventBudget;
   readonly table: StateTable;
   readonly replicas: number;
   /** For each node, the offset in `cells.sent` of the messages that it sent at startup. */
@@ -33,19 +33,19 @@ export class Search {
   readonly #vector: Int32Array;
 
   constructor(spec: ClusterSpec, bounds: Bounds) {
-    const surroundings = surroundingsOf(spec);
+    const environment = nodeEnvironmentOf(spec);
     this.replicas = spec.nodes.filter(({ kind }) => kind === "replica").length;
-    this.locals = new LocalSteps(surroundings, bounds.isDiskInstant);
+    this.locals = new LocalSteps(environment, bounds.isDiskInstant);
     this.cells = new Cells(this.locals, bounds);
-    this.past = new Past(spec, this.locals);
-    this.allowance = new Allowance(bounds);
+    this.past = new GhostStates(spec, this.locals);
+    this.allowance = new EventBudget(bounds);
     const width = this.replicas + 2;
     this.table = new StateTable(width);
     this.#factors = hashFactors(width);
     this.#vector = new Int32Array(width);
     this.sentAtStart = this.#start();
     if (bounds.isSymmetric)
-      this.#symmetry = new Symmetry(this.cells, this.locals, surroundings.nodes, this.table.states);
+      this.#symmetry = new Symmetry(this.cells, this.locals, environment.nodes, this.table.states);
   }
 
   get isDone(): boolean {
@@ -68,13 +68,13 @@ export class Search {
     for (let node = 0; node < replicas; node++) {
       const cell = vector[node]!;
       const end = cells.endOf(cell);
-      for (let move = cells.firstMove.data[cell]!; move < end; move += MOVE) {
+      for (let move = cells.firstMove.data[cell]!; move < end; move += MOVE_WIDTH) {
         const moves = cells.moves.data;
         if (moves[move + 1] === 0 && moves[move + 2] === Cost.none && symmetry === undefined) {
-          this.#takeAlone(state, hash, node, moves[move]!, moves[move + 4]!);
+          this.#takeLocalMove(state, hash, node, moves[move]!, moves[move + 4]!);
           continue;
         }
-        if (symmetry?.isOfTwin(node, moves[move + 3]!) === true) continue;
+        if (symmetry?.isTwinMove(node, moves[move + 3]!) === true) continue;
         if (this.take(vector, node, move)) {
           this.transitions++;
           symmetry?.sort(vector);
@@ -88,13 +88,13 @@ export class Search {
   /**
    * Fast path for the common move that changes at most one cell and the ghost state. It updates the hash incrementally.
    */
-  #takeAlone(state: number, hash: number, node: number, next: number, look: number): void {
+  #takeLocalMove(state: number, hash: number, node: number, next: number, observation: number): void {
     const vector = this.#vector;
     const factors = this.#factors;
     const { replicas } = this;
     const cell = vector[node]!;
     const past = vector[replicas]!;
-    const nextPast = look < 0 ? past : this.past.after(past, look);
+    const nextPast = observation < 0 ? past : this.past.after(past, observation);
     this.transitions++;
     if (next === cell && nextPast === past) return;
     const change = Math.imul(next - cell, factors[node]!) + Math.imul(nextPast - past, factors[replicas]!);
@@ -114,7 +114,7 @@ export class Search {
     const moves = this.cells.moves.data;
     const cost = moves[move + 2]!;
     const sent = moves[move + 1]!;
-    const look = moves[move + 4]!;
+    const observation = moves[move + 4]!;
     if (cost !== Cost.none) {
       const spent = this.allowance.spend(vector[replicas + 1]!, cost);
       if (spent < 0) return false;
@@ -122,8 +122,8 @@ export class Search {
       if (cost === Cost.timeout) this.cells.succeeded |= this.cells.succeededByTimeout.get(move) ?? 0;
     }
     vector[node] = moves[move]!;
-    if (sent !== 0) this.#putUnderWay(vector, sent);
-    if (look >= 0) vector[replicas] = this.past.after(vector[replicas]!, look);
+    if (sent !== 0) this.#addInFlight(vector, sent);
+    if (observation >= 0) vector[replicas] = this.past.after(vector[replicas]!, observation);
     return true;
   }
 
@@ -149,13 +149,16 @@ export class Search {
     const starts = Array.from({ length: replicas }, (_, node) => locals.start(node));
     starts.forEach(({ local }, node) => (vector[node] = cells.numberOf(local, 0)));
     const sent = starts.map((start, node) => cells.listOf(node, start.sent));
-    for (const list of sent) this.#putUnderWay(vector, list);
-    vector[replicas] = starts.reduce((now, { local }) => past.after(now, lookAt(local, false)), past.start());
+    for (const list of sent) this.#addInFlight(vector, list);
+    vector[replicas] = starts.reduce(
+      (now, { local }) => past.after(now, encodeObservation(local, false)),
+      past.start(),
+    );
     this.table.add(vector, this.hash(vector), -1);
     return sent;
   }
 
-  #putUnderWay(vector: Int32Array, list: number): void {
+  #addInFlight(vector: Int32Array, list: number): void {
     const { cells } = this;
     const end = list + 1 + 2 * cells.sent.data[list]!;
     for (let at = list + 1; at < end; at += 2) {

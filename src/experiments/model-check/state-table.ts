@@ -1,4 +1,4 @@
-import { grown } from "../../base/index.ts";
+import { growInt32Array } from "../../base/index.ts";
 
 /**
  * The visited states in discovery order, each an integer vector with a parent pointer. An open-addressing hash table
@@ -36,9 +36,9 @@ export class StateTable {
   find(vector: Int32Array, hash: number): number {
     const slots = this.#slots;
     for (let slot = spread(hash) & this.#mask; ; slot = (slot + 1) & this.#mask) {
-      const held = slots[2 * slot]!;
-      if (held === 0) return -1;
-      if (slots[2 * slot + 1] === hash && this.#isAt((held - 1) * this.width, vector)) return held - 1;
+      const stored = slots[2 * slot]!;
+      if (stored === 0) return -1;
+      if (slots[2 * slot + 1] === hash && this.#isAt((stored - 1) * this.width, vector)) return stored - 1;
     }
   }
 
@@ -49,9 +49,9 @@ export class StateTable {
     const mask = this.#mask;
     let slot = spread(hash) & mask;
     for (;;) {
-      const held = slots[2 * slot]!;
-      if (held === 0) break;
-      if (slots[2 * slot + 1] === hash && this.#isAt((held - 1) * width, vector)) return false;
+      const stored = slots[2 * slot]!;
+      if (stored === 0) break;
+      if (slots[2 * slot + 1] === hash && this.#isAt((stored - 1) * width, vector)) return false;
       slot = (slot + 1) & mask;
     }
     if (this.count === this.parents.length) this.#growStates();
@@ -73,8 +73,8 @@ export class StateTable {
 
   #growStates(): void {
     const length = 2 * this.parents.length;
-    this.states = grown(this.states, length * this.width);
-    this.parents = grown(this.parents, length);
+    this.states = growInt32Array(this.states, length * this.width);
+    this.parents = growInt32Array(this.parents, length);
   }
 
   #growSlots(): void {

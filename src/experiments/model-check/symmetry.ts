@@ -3,7 +3,7 @@ import type { Cells } from "./cells.ts";
 import { Grid } from "./grid.ts";
 import type { LocalSteps } from "./local-steps.ts";
 import { imageKey } from "./node-image.ts";
-import { renamedImage, Renaming } from "./renaming.ts";
+import { permuteImage, CellPermuter } from "./renaming.ts";
 import { valueKey } from "./value-key.ts";
 
 /** Placeholder IDs for the node being examined and for any other interchangeable node. */
@@ -20,7 +20,7 @@ const OTHER = -3;
  */
 export class Symmetry {
   /** The interchangeable nodes, in order. */
-  readonly #alike: readonly NodeId[];
+  readonly #interchangeable: readonly NodeId[];
   readonly #others: readonly NodeId[];
   readonly #cells: Cells;
   readonly #locals: LocalSteps;
@@ -28,10 +28,10 @@ export class Symmetry {
   /** Interned signatures. */
   readonly #numbers = new Map<string, number>();
   /** Memoized signatures, by cell, local state or message, and by node. */
-  readonly #looks: Grid;
-  readonly #localLooks: Grid;
-  readonly #messageLooks: Grid;
-  readonly #renaming: Renaming;
+  readonly #cellSignatures: Grid;
+  readonly #localSignatures: Grid;
+  readonly #messageSignatures: Grid;
+  readonly #renaming: CellPermuter;
   /** Whether each cell refers to an interchangeable node. */
   readonly #naming: Grid;
   /** The sort key at each position, `#keyWidth` integers each. */
@@ -45,30 +45,30 @@ export class Symmetry {
     this.#locals = locals;
     this.#specs = specs;
     const replicas = Array.from(specs.keys()).filter((node) => specs[node]!.kind === "replica");
-    this.#alike = largestGroup(
+    this.#interchangeable = largestGroup(
       replicas.filter((node) => specs[node]!.program.renamed !== undefined),
       (node) => {
         const self = (id: NodeId): NodeId => (id === node ? THIS : id);
-        const image = renamedImage(locals, specs, cells.localOf.data[start[node]!]!, self);
+        const image = permuteImage(locals, specs, cells.localOf.data[start[node]!]!, self);
         return `${specs[node]!.program.name} ${valueKey(specs[node]!.options)} ${imageKey(image)}`;
       },
     );
-    this.#others = replicas.filter((node) => !this.#alike.includes(node));
+    this.#others = replicas.filter((node) => !this.#interchangeable.includes(node));
     const createGrid = (): Grid => new Grid(replicas.length);
-    this.#looks = createGrid();
-    this.#localLooks = createGrid();
-    this.#messageLooks = createGrid();
-    this.#renaming = new Renaming(cells, locals, specs, this.#alike);
+    this.#cellSignatures = createGrid();
+    this.#localSignatures = createGrid();
+    this.#messageSignatures = createGrid();
+    this.#renaming = new CellPermuter(cells, locals, specs, this.#interchangeable);
     this.#naming = new Grid(1);
     this.#twins = new Uint8Array(replicas.length);
     this.#keyWidth = 1 + this.#others.length;
-    this.#keys = new Int32Array(this.#keyWidth * this.#alike.length);
+    this.#keys = new Int32Array(this.#keyWidth * this.#interchangeable.length);
   }
 
   /** Canonicalizes a state in place by sorting the interchangeable nodes by key. */
   sort(vector: Int32Array): void {
-    const count = this.#alike.length;
-    for (let place = 0; place < count; place++) this.#readKey(vector, place);
+    const count = this.#interchangeable.length;
+    for (let position = 0; position < count; position++) this.#readKey(vector, position);
     for (let place = 1; place < count; place++) {
       let to = place;
       while (to > 0 && this.#isBefore(place, to - 1)) to--;
@@ -81,82 +81,87 @@ export class Symmetry {
    * predecessor has equivalent moves and messages, so the moves of a twin can be skipped.
    */
   findTwins(vector: Int32Array): void {
-    const alike = this.#alike;
-    for (let place = 0; place < alike.length; place++) this.#readKey(vector, place);
+    const interchangeable = this.#interchangeable;
+    for (let position = 0; position < interchangeable.length; position++) this.#readKey(vector, position);
     // In a sorted state, a key that is not greater than the previous one is equal to it.
-    for (let place = 1; place < alike.length; place++)
-      this.#twins[alike[place]!] = !this.#isBefore(place - 1, place) && this.#isTwin(vector, place) ? 1 : 0;
+    for (let place = 1; place < interchangeable.length; place++)
+      this.#twins[interchangeable[place]!] =
+        !this.#isBefore(place - 1, place) && this.#isTwin(vector, place) ? 1 : 0;
   }
 
   /** Returns whether a move belongs to a twin or delivers a message from a twin. */
-  isOfTwin(node: NodeId, event: number): boolean {
+  isTwinMove(node: NodeId, event: number): boolean {
     if (this.#twins[node] === 1) return true;
     const taken = this.#cells.events.all[event]!;
     return taken.do === "deliver" && this.#twins[taken.from] === 1;
   }
 
-  #isTwin(vector: Int32Array, place: number): boolean {
-    const node = this.#alike[place]!;
-    const before = this.#alike[place - 1]!;
+  #isTwin(vector: Int32Array, position: number): boolean {
+    const node = this.#interchangeable[position]!;
+    const before = this.#interchangeable[position - 1]!;
     const renaming = this.#renaming;
     return (
-      renaming.move(vector[node]!, place, place - 1) === vector[before] &&
-      this.#others.every((other) => renaming.move(vector[other]!, place, place - 1) === vector[other]) &&
-      this.#alike.every((other) => other === node || other === before || !this.#namesAlike(vector[other]!))
+      renaming.move(vector[node]!, position, position - 1) === vector[before] &&
+      this.#others.every(
+        (other) => renaming.move(vector[other]!, position, position - 1) === vector[other],
+      ) &&
+      this.#interchangeable.every(
+        (other) => other === node || other === before || !this.#refersToInterchangeable(vector[other]!),
+      )
     );
   }
 
-  #readKey(vector: Int32Array, place: number): void {
-    const node = this.#alike[place]!;
+  #readKey(vector: Int32Array, position: number): void {
+    const node = this.#interchangeable[position]!;
     const others = this.#others;
-    const start = place * this.#keyWidth;
-    this.#keys[start] = this.#lookAt(vector[node]!, node);
+    const start = position * this.#keyWidth;
+    this.#keys[start] = this.#cellSignature(vector[node]!, node);
     for (let at = 0; at < others.length; at++)
-      this.#keys[start + 1 + at] = this.#lookAt(vector[others[at]!]!, node);
+      this.#keys[start + 1 + at] = this.#cellSignature(vector[others[at]!]!, node);
   }
 
-  #isBefore(place: number, other: number): boolean {
+  #isBefore(position: number, other: number): boolean {
     const width = this.#keyWidth;
     for (let at = 0; at < width; at++) {
-      const difference = this.#keys[place * width + at]! - this.#keys[other * width + at]!;
+      const difference = this.#keys[position * width + at]! - this.#keys[other * width + at]!;
       if (difference !== 0) return difference < 0;
     }
     return false;
   }
 
   /** Returns a signature of how a cell refers to a node, independent of that node's ID. */
-  #lookAt(cell: number, node: NodeId): number {
-    const known = this.#looks.get(cell, node);
+  #cellSignature(cell: number, node: NodeId): number {
+    const known = this.#cellSignatures.get(cell, node);
     if (known >= 0) return known;
-    const messages = this.#cells.inboxOf(cell).map((message) => this.#lookAtMessage(message, node));
-    const local = this.#lookAtLocal(this.#cells.localOf.data[cell]!, node);
-    const look = this.#numberOf(`${local}:${messages.sort((a, b) => a - b).join()}`);
-    this.#looks.add(cell, node, look);
-    return look;
+    const messages = this.#cells.inboxOf(cell).map((message) => this.#messageSignature(message, node));
+    const local = this.#localSignature(this.#cells.localOf.data[cell]!, node);
+    const signature = this.#numberOf(`${local}:${messages.sort((a, b) => a - b).join()}`);
+    this.#cellSignatures.add(cell, node, signature);
+    return signature;
   }
 
-  #lookAtLocal(local: number, node: NodeId): number {
-    const known = this.#localLooks.get(local, node);
+  #localSignature(local: number, node: NodeId): number {
+    const known = this.#localSignatures.get(local, node);
     if (known >= 0) return known;
-    const look = this.#numberOf(
-      imageKey(renamedImage(this.#locals, this.#specs, local, (id) => this.#blur(id, node))),
+    const signature = this.#numberOf(
+      imageKey(permuteImage(this.#locals, this.#specs, local, (id) => this.#anonymize(id, node))),
     );
-    this.#localLooks.add(local, node, look);
-    return look;
+    this.#localSignatures.add(local, node, signature);
+    return signature;
   }
 
-  #lookAtMessage(message: number, node: NodeId): number {
-    const known = this.#messageLooks.get(message, node);
+  #messageSignature(message: number, node: NodeId): number {
+    const known = this.#messageSignatures.get(message, node);
     if (known >= 0) return known;
     const { from, message: content } = this.#cells.messageAt(message);
-    const look = this.#numberOf(`${this.#blur(from, node)} ${valueKey(content)}`);
-    this.#messageLooks.add(message, node, look);
-    return look;
+    const signature = this.#numberOf(`${this.#anonymize(from, node)} ${valueKey(content)}`);
+    this.#messageSignatures.add(message, node, signature);
+    return signature;
   }
 
-  #blur(id: NodeId, node: NodeId): NodeId {
+  #anonymize(id: NodeId, node: NodeId): NodeId {
     if (id === node) return THIS;
-    return this.#alike.includes(id) ? OTHER : id;
+    return this.#interchangeable.includes(id) ? OTHER : id;
   }
 
   #numberOf(text: string): number {
@@ -166,16 +171,17 @@ export class Symmetry {
   }
 
   #move(vector: Int32Array, from: number, to: number): void {
-    const alike = this.#alike;
+    const interchangeable = this.#interchangeable;
     for (const node of this.#others) vector[node] = this.#renaming.move(vector[node]!, from, to);
-    for (let place = 0; place < alike.length; place++) {
-      const cell = vector[alike[place]!]!;
-      if ((place >= to && place <= from) || this.#namesAlike(cell))
-        vector[alike[place]!] = this.#renaming.move(cell, from, to);
+    for (let position = 0; position < interchangeable.length; position++) {
+      const cell = vector[interchangeable[position]!]!;
+      if ((position >= to && position <= from) || this.#refersToInterchangeable(cell))
+        vector[interchangeable[position]!] = this.#renaming.move(cell, from, to);
     }
-    const moved = vector[alike[from]!]!;
-    for (let place = from; place > to; place--) vector[alike[place]!] = vector[alike[place - 1]!]!;
-    vector[alike[to]!] = moved;
+    const moved = vector[interchangeable[from]!]!;
+    for (let place = from; place > to; place--)
+      vector[interchangeable[place]!] = vector[interchangeable[place - 1]!]!;
+    vector[interchangeable[to]!] = moved;
     const width = this.#keyWidth;
     const key = this.#keys.slice(from * width, (from + 1) * width);
     this.#keys.copyWithin((to + 1) * width, to * width, from * width);
@@ -183,14 +189,16 @@ export class Symmetry {
   }
 
   /** Returns whether a cell refers to an interchangeable node. If not, permuting other nodes leaves it unchanged. */
-  #namesAlike(cell: number): boolean {
+  #refersToInterchangeable(cell: number): boolean {
     const known = this.#naming.get(cell, 0);
     if (known >= 0) return known === 1;
     const local = this.#cells.localOf.data[cell]!;
-    const blurred = renamedImage(this.#locals, this.#specs, local, (id) => this.#blur(id, THIS));
+    const anonymized = permuteImage(this.#locals, this.#specs, local, (id) => this.#anonymize(id, THIS));
     const names =
-      imageKey(blurred) !== imageKey(this.#locals.images[local]!) ||
-      this.#cells.inboxOf(cell).some((message) => this.#alike.includes(this.#cells.messageAt(message).from));
+      imageKey(anonymized) !== imageKey(this.#locals.images[local]!) ||
+      this.#cells
+        .inboxOf(cell)
+        .some((message) => this.#interchangeable.includes(this.#cells.messageAt(message).from));
     this.#naming.add(cell, 0, names ? 1 : 0);
     return names;
   }

@@ -28,8 +28,8 @@ function keyOfObject(value: object): string {
   if (ArrayBuffer.isView(value)) return keyOfList(Array.from(value as Uint8Array));
   let text = "{";
   for (const name of sortedKeys(value)) {
-    const held = (value as Record<string, unknown>)[name];
-    if (held !== undefined) text += `${name}:${valueKey(held)},`;
+    const child = (value as Record<string, unknown>)[name];
+    if (child !== undefined) text += `${name}:${valueKey(child)},`;
   }
   return `${text}}`;
 }
@@ -40,6 +40,6 @@ function keyOfList(values: readonly unknown[]): string {
   return `${text}]`;
 }
 
-function keyOfEntry([key, held]: readonly [unknown, unknown]): string {
-  return `${valueKey(key)}=${valueKey(held)}`;
+function keyOfEntry([key, child]: readonly [unknown, unknown]): string {
+  return `${valueKey(key)}=${valueKey(child)}`;
 }

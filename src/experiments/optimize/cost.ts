@@ -30,7 +30,7 @@ const UNITS = [
  * Durations are measured in seconds, rates per second, sizes in bytes, and percentages as fractions. Any other
  * non-numeric value makes the cost NaN.
  */
-export function readCost(text: string, varied: readonly string[]): Result<Cost, string> {
+export function parseCost(text: string, varied: readonly string[]): Result<Cost, string> {
   const terms = text.split("+").map((part) => {
     const [, weight = "1", name = ""] = TERM.exec(part.trim()) ?? [];
     return { weight: Number(weight), name: name.trim() };

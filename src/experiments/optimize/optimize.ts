@@ -1,6 +1,6 @@
-import { addValue, counted, createMoments, type Moments } from "../../base/index.ts";
+import { addValue, pluralize, createMoments, type Moments } from "../../base/index.ts";
 import { formatCoverage, type Coverage } from "../../scenario/index.ts";
-import { hasHeld, type Condition } from "../threshold/condition.ts";
+import { isSatisfied, type Condition } from "../threshold/condition.ts";
 import { observedValue, sumCoverage } from "../sweep/cell.ts";
 import type { Experiment } from "../experiment.ts";
 import { addRequests, formatFailedRequests, type RequestCounts } from "../failed-requests.ts";
@@ -17,7 +17,7 @@ import {
 } from "../long-runs.ts";
 import { formatBounds } from "../sweep/run-warnings.ts";
 import { meanInterval } from "../statistics/mean.ts";
-import { shareInterval } from "../statistics/share.ts";
+import { proportionInterval } from "../statistics/share.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import type { SweepJob, SweepRow, SweepSet } from "../sweep/sweep.ts";
 
@@ -26,7 +26,7 @@ export type Cost =
   | { readonly kind: "known"; readonly of: (set: SweepSet) => number }
   | { readonly kind: "metric"; readonly metric: string };
 
-export interface CheapestPlan {
+export interface OptimizePlan {
   readonly points: readonly SweepSet[];
   readonly cost: Cost;
   /** The constraint. It must hold in at least the fraction `share` of the runs. */
@@ -38,7 +38,7 @@ export interface CheapestPlan {
 }
 
 /** The results so far for one setting. */
-export interface TriedSetting {
+export interface EvaluatedSetting {
   readonly set: SweepSet;
   /**
    * The cost. A measured cost is NaN if every run had no value or ended in a transient, and Infinity if a run was
@@ -82,15 +82,15 @@ export interface TriedSetting {
   readonly growingBacklog?: string;
 }
 
-export interface CheapestResult extends Scope {
+export interface OptimizeResult extends Scope {
   /**
    * `found`: `best` meets the objective, and every cheaper setting fails (see `COST_TOLERANCE`). `none`: every setting fails. `inconclusive`: anything else.
    */
   readonly kind: "found" | "none" | "inconclusive";
   /** The cheapest setting that meets the objective or, if there is none, the cheapest `open` one that has met it in some runs. */
-  readonly best?: TriedSetting;
+  readonly best?: EvaluatedSetting;
   /** All settings, cheapest first. */
-  readonly tried: readonly TriedSetting[];
+  readonly tried: readonly EvaluatedSetting[];
   readonly runs: number;
   /** The number of settings that have not failed and may cost less than `best`; 0 without one. */
   readonly rivals: number;
@@ -121,7 +121,7 @@ interface Candidate {
 }
 
 /** Number of runs per setting in the first round. */
-const FIRST_RUNS = 4;
+const INITIAL_RUNS = 4;
 /** Minimum number of runs before a setting is abandoned as undecided. */
 const MIN_RUNS_UNDECIDED = 16;
 /**
@@ -141,18 +141,18 @@ const COST_TOLERANCE = 0.01;
  * The more expensive half is reconsidered if all cheaper settings fail. All settings use the same seeds (common random
  * numbers).
  */
-export class CheapestSearch implements Experiment {
-  readonly #plan: CheapestPlan;
+export class Optimizer implements Experiment {
+  readonly #plan: OptimizePlan;
   readonly #candidates: readonly Candidate[];
   /** Number of settings to run in the next round. */
   #width: number;
   /** The candidate for each job of the current batch. */
-  #placed: readonly Candidate[] = [];
+  #batch: readonly Candidate[] = [];
   #isLong = false;
   #runs = 0;
   #scope: Scope = {};
 
-  constructor(plan: CheapestPlan) {
+  constructor(plan: OptimizePlan) {
     this.#plan = plan;
     const { cost, points } = plan;
     this.#candidates = points.map((set) => ({
@@ -171,26 +171,26 @@ export class CheapestSearch implements Experiment {
   }
 
   get progress(): Experiment["progress"] {
-    const first = this.#candidates.length * FIRST_RUNS;
-    return { runs: this.#runs, expected: Math.max(this.#runs + this.#placed.length, 2 * first) };
+    const first = this.#candidates.length * INITIAL_RUNS;
+    return { runs: this.#runs, expected: Math.max(this.#runs + this.#batch.length, 2 * first) };
   }
 
   next(): SweepJob[] {
-    const open = this.#inOrder().filter((one) => this.#isContender(one));
+    const open = this.#sortedCandidates().filter((one) => this.#isContender(one));
     const [leader] = open;
-    const isDecided = leader === undefined || this.#isOver(leader);
+    const isDecided = leader === undefined || this.#isFinished(leader);
     const group = isDecided
       ? this.#nextToCompare(leader)
-      : open.slice(0, this.#width).filter((one) => !this.#isOver(one));
+      : open.slice(0, this.#width).filter((one) => !this.#isFinished(one));
     this.#isLong = group.length === 0;
     if (this.#isLong) return this.#nextLongRuns(leader);
     this.#width = Math.max(2, Math.ceil(Math.min(this.#width, open.length) / 2));
-    this.#placed = group.flatMap((one) => {
-      const more = Math.min(Math.max(FIRST_RUNS, one.runs), this.#plan.mostRuns - one.runs);
+    this.#batch = group.flatMap((one) => {
+      const more = Math.min(Math.max(INITIAL_RUNS, one.runs), this.#plan.mostRuns - one.runs);
       return new Array<Candidate>(more).fill(one);
     });
     const next = new Map<Candidate, number>();
-    return this.#placed.map((one, index) => {
+    return this.#batch.map((one, index) => {
       const seed = (next.get(one) ?? one.runs) + 1;
       next.set(one, seed);
       return { index: this.#runs + index, seed: String(seed), set: one.set, isSearch: true };
@@ -200,7 +200,7 @@ export class CheapestSearch implements Experiment {
   take(rows: readonly SweepRow[]): void {
     const { condition, cost } = this.#plan;
     for (const [index, row] of rows.entries()) {
-      const one = this.#placed[index]!;
+      const one = this.#batch[index]!;
       if (this.#isLong) {
         // Long runs show whether a backlog levels off.
         if (row.longRun?.whole === "valid") one.growingBacklog = row.growingBacklog;
@@ -210,7 +210,7 @@ export class CheapestSearch implements Experiment {
       this.#scope = widenScope(this.#scope, row);
       one.runs++;
       one.requests = addRequests(one.requests, row);
-      const passed = hasHeld(condition, row);
+      const passed = isSatisfied(condition, row);
       if (passed !== undefined) one.decided++;
       if (passed === true) one.passed++;
       one.growingBacklog ??= row.growingBacklog;
@@ -218,11 +218,11 @@ export class CheapestSearch implements Experiment {
       if (cost.kind === "metric") addCost(one, row, cost.metric);
     }
     this.#runs += rows.length;
-    this.#placed = [];
+    this.#batch = [];
   }
 
-  result(): CheapestResult {
-    const candidates = this.#inOrder();
+  result(): OptimizeResult {
+    const candidates = this.#sortedCandidates();
     const tried = candidates.map((one) => this.#describe(one));
     const best =
       tried.find(({ verdict }) => verdict === "holds") ??
@@ -287,26 +287,27 @@ export class CheapestSearch implements Experiment {
     if (best !== undefined && this.#verdictOf(best) === "holds")
       best.longRuns ??= new LongRunCheck({ kind: "reliable", probability: share, confidence });
     const isCheckingBest = (best?.longRuns?.wantedRuns ?? 0) > 0;
-    const failing = this.#inOrder().filter(
+    const failing = this.#sortedCandidates().filter(
       (one) =>
         this.#verdictOf(one) === "fails" &&
         one.passed <= one.runs / 2 &&
-        (best === undefined || priceOf(one) < priceOf(best)),
+        (best === undefined || costSortKey(one) < costSortKey(best)),
     );
-    this.#placed = (isCheckingBest ? [best!] : failing.slice(-MAX_PROBES)).flatMap((one) => {
+    this.#batch = (isCheckingBest ? [best!] : failing.slice(-MAX_PROBES)).flatMap((one) => {
       one.longRuns ??= new LongRunCheck({ kind: "fails" });
       return new Array<Candidate>(one.longRuns.wantedRuns).fill(one);
     });
-    return this.#placed.map((one, index) => {
+    return this.#batch.map((one, index) => {
       const seed = String(++one.longSeeds);
       return { index: this.#runs + index, seed, set: one.set, isSearch: true, isLong: true };
     });
   }
 
   /** Returns the candidates, cheapest first. Ties go to the higher success rate. */
-  #inOrder(): Candidate[] {
+  #sortedCandidates(): Candidate[] {
     return this.#candidates.toSorted(
-      (one, other) => priceOf(one) - priceOf(other) || other.passed * one.runs - one.passed * other.runs,
+      (one, other) =>
+        costSortKey(one) - costSortKey(other) || other.passed * one.runs - one.passed * other.runs,
     );
   }
 
@@ -316,36 +317,39 @@ export class CheapestSearch implements Experiment {
    */
   #isContender(one: Candidate): boolean {
     const verdict = this.#verdictOf(one);
-    return verdict === "holds" || (verdict === "open" && (!this.#isOver(one) || one.passed === one.runs));
+    return verdict === "holds" || (verdict === "open" && (!this.#isFinished(one) || one.passed === one.runs));
   }
 
   /** Returns whether more runs are unnecessary or not allowed. */
-  #isOver(one: Candidate): boolean {
+  #isFinished(one: Candidate): boolean {
     return one.runs >= this.#plan.mostRuns || this.#verdictOf(one) === "holds";
   }
 
-  #verdictOf(one: Candidate): TriedSetting["verdict"] {
+  #verdictOf(one: Candidate): EvaluatedSetting["verdict"] {
     const { share, confidence, mostRuns } = this.#plan;
-    const interval = this.#shareOf(one);
+    const interval = this.#probabilityOf(one);
     if (interval === undefined) return "open";
     if (interval.low >= share) {
       const long = one.longRuns?.result;
       return long?.contradiction === undefined ? "holds" : long.undecided > 0 ? "undecided" : "fails";
     }
     if (interval.high < share) return "fails";
-    const cannotHold = shareInterval(one.passed, one.runs, confidence)!.high < share;
+    const cannotHold = proportionInterval(one.passed, one.runs, confidence)!.high < share;
     return cannotHold && one.runs >= Math.min(mostRuns, MIN_RUNS_UNDECIDED) ? "undecided" : "open";
   }
 
-  #shareOf({ passed, runs, decided }: Candidate): Estimate | undefined {
-    const atLeast = shareInterval(passed, runs, this.#plan.confidence);
+  #probabilityOf({ passed, runs, decided }: Candidate): Estimate | undefined {
+    const atLeast = proportionInterval(passed, runs, this.#plan.confidence);
     if (atLeast === undefined || decided === runs) return atLeast;
-    return { ...atLeast, high: shareInterval(passed + runs - decided, runs, this.#plan.confidence)!.high };
+    return {
+      ...atLeast,
+      high: proportionInterval(passed + runs - decided, runs, this.#plan.confidence)!.high,
+    };
   }
 
-  #describe(one: Candidate): TriedSetting {
+  #describe(one: Candidate): EvaluatedSetting {
     const { set, passed, runs, decided, coverage, requests } = one;
-    const [share, verdict] = [this.#shareOf(one), this.#verdictOf(one)];
+    const [share, verdict] = [this.#probabilityOf(one), this.#verdictOf(one)];
     const mayHold = verdict === "holds" || (verdict === "open" && passed > 0);
     const outcomes = verdict === "fails" ? [false] : mayHold ? [true] : [undefined, false, true];
     const longRuns = one.longRuns?.result;
@@ -378,18 +382,21 @@ export class CheapestSearch implements Experiment {
 }
 
 /** Formats the conclusion of a search, for the CLI and the web app. */
-export function formatCheapest(result: CheapestResult, formatSetting: (set: SweepSet) => string): string {
+export function formatOptimizeResult(
+  result: OptimizeResult,
+  formatSetting: (set: SweepSet) => string,
+): string {
   const contradicted = result.tried.find(({ longRuns }) => longRuns?.contradiction !== undefined);
   const note = contradicted && formatContradiction(formatSetting(contradicted.set), contradicted.longRuns!);
   const { best } = result;
   const warning = best?.growingBacklog && formatBacklogWarning(formatSetting(best.set), best.growingBacklog);
   const failures = best && formatFailedRequests(formatSetting(best.set), best.requests);
-  return [formatAnswer(result, formatSetting), failures, warning, note]
+  return [formatConclusion(result, formatSetting), failures, warning, note]
     .filter((text) => text !== undefined)
     .join(" ");
 }
 
-function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => string): string {
+function formatConclusion(result: OptimizeResult, formatSetting: (set: SweepSet) => string): string {
   const { kind, best, tried } = result;
   const scope = formatScope(result);
   if (kind === "none")
@@ -414,11 +421,11 @@ function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => 
   const confirmation = scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`;
   return kind === "found"
     ? `The cheapest${scope}: ${found}.${confirmation}`
-    : `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${counted(result.rivals, "cheaper combination")}.${confirmation}`;
+    : `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${pluralize(result.rivals, "cheaper combination")}.${confirmation}`;
 }
 
 /** Returns the caveats of a measured cost, in parentheses after a space, or an empty string if there are none. */
-export function formatCostNote({ costBounds, coverage, missingCosts, runs }: TriedSetting): string {
+export function formatCostNote({ costBounds, coverage, missingCosts, runs }: EvaluatedSetting): string {
   const bounds = costBounds === undefined ? "" : `the runs only bound it: ${formatBounds(...costBounds)}`;
   const missing = missingCosts === undefined ? "" : `${missingCosts} of ${runs} runs gave no cost`;
   const note = [bounds, formatCoverage(coverage), missing].filter((text) => text !== "").join("; ");
@@ -426,7 +433,7 @@ export function formatCostNote({ costBounds, coverage, missingCosts, runs }: Tri
 }
 
 /** Formats the number of runs in which a setting met the objective, for the CLI and the web app. */
-export function formatHeld({ passed, runs, undecided, longRuns }: TriedSetting): string {
+export function formatPassCount({ passed, runs, undecided, longRuns }: EvaluatedSetting): string {
   const long = longRuns && `; ${formatLongRuns(longRuns)}`;
   return `${passed} of ${runs}${undecided === 0 ? "" : `, ${undecided} undecided`}${long ?? ""}`;
 }
@@ -454,7 +461,7 @@ function costOf({ cost, isUnbounded }: Candidate): number {
 }
 
 /** Returns the sort key of a cost. Costs that are unknown or have no upper bound sort after all finite ones. */
-function priceOf(candidate: Candidate): number {
+function costSortKey(candidate: Candidate): number {
   const cost = costOf(candidate);
   return Number.isNaN(cost) || (cost < Infinity && candidate.totals.high === Infinity)
     ? Number.MAX_VALUE

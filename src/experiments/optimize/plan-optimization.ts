@@ -1,19 +1,19 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { isYesOrNo } from "../../scenario/index.ts";
+import { isBooleanMetric } from "../../scenario/index.ts";
 import { CONFIDENCE } from "../experiment.ts";
 import { placeOf } from "../sweep/plan-sweep.ts";
 import {
   combinationsOf,
   countCombinations,
-  readCombination,
+  parseCombination,
   type SweepSet,
   type SweepSource,
   type Variations,
 } from "../sweep/sweep.ts";
 import { metricsSetting } from "../sweep/with-metrics.ts";
-import { conditionSettings, readCondition } from "../threshold/condition.ts";
-import { readCost } from "./cost.ts";
-import type { CheapestPlan } from "./optimize.ts";
+import { conditionSettings, parseSearchCondition } from "../threshold/condition.ts";
+import { parseCost } from "./cost.ts";
+import type { OptimizePlan } from "./optimize.ts";
 
 export interface OptimizationQuestion {
   readonly vary: Variations;
@@ -29,7 +29,7 @@ export interface OptimizationQuestion {
 const MOST_SETTINGS = 100_000;
 
 interface Planned {
-  readonly plan: CheapestPlan;
+  readonly plan: OptimizePlan;
   readonly source: SweepSource;
   readonly title: string;
 }
@@ -44,7 +44,7 @@ export function planOptimization(
     return err([
       problemOf("--vary", `that would be ${countCombinations(vary)} combinations; at most ${MOST_SETTINGS}`),
     ]);
-  const cost = readCost(
+  const cost = parseCost(
     options.minimize,
     vary.map(([path]) => path),
   );
@@ -54,8 +54,8 @@ export function planOptimization(
   const odd = price.kind === "known" ? points.find((point) => Number.isNaN(price.of(point))) : undefined;
   if (odd !== undefined)
     return err([problemOf("--minimize", `the cost is not a number for ${settingText(odd)}`)]);
-  const condition = readCondition(constraint);
-  if (condition.kind === "metric" && !isYesOrNo(condition.text))
+  const condition = parseSearchCondition(constraint);
+  if (condition.kind === "metric" && !isBooleanMetric(condition.text))
     return err([
       problemOf(
         "--constraint",
@@ -64,7 +64,7 @@ export function planOptimization(
     ]);
   const settings = conditionSettings(condition);
   const source = { ...asked, set: [...asked.set, ...settings] };
-  const first = readCombination(source, points[0]!);
+  const first = parseCombination(source, points[0]!);
   if (!first.ok)
     return err(
       first.error.map((error) => ({
@@ -76,7 +76,7 @@ export function planOptimization(
     price.kind === "known"
       ? source
       : { ...source, set: [...source.set, metricsSetting(first.value, [price.metric])] };
-  const last = readCombination(measured, points.at(-1)!);
+  const last = parseCombination(measured, points.at(-1)!);
   if (!last.ok)
     return err(
       last.error.map((error) => ({

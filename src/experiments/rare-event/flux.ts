@@ -6,11 +6,11 @@ import {
   type Recording,
 } from "../../runtime/index.ts";
 import { RandomStreams, Trace, type RandomStream } from "../../kernel/index.ts";
-import { levelReader, type WatchedLevel } from "./watched-level.ts";
+import { createGaugeReader, type WatchedGauge } from "./watched-level.ts";
 
 /** The parameters for estimating the mean time until a gauge reaches a rare level. */
 export interface RarePlan {
-  readonly watched: WatchedLevel;
+  readonly watched: WatchedGauge;
   /** The baseline. At or below this level, the system is considered healthy. */
   readonly baseline: number;
   /** The target level. */
@@ -64,9 +64,9 @@ interface Arrival {
  * Target fraction of branches that reach the next level. A lower value increases the variance, and a higher one
  * requires more levels.
  */
-const PASSING = 0.14;
+const TARGET_PASS_FRACTION = 0.14;
 /** Number of pilot branches that choose the next level, as a fraction of the branches used for the estimate. */
-const SCOUTS = 0.2;
+const PILOT_FRACTION = 0.2;
 /** Maximum number of events within which an excursion must start or end. */
 const MAX_EXCURSION_EVENTS = 2_000_000;
 
@@ -78,7 +78,7 @@ export function startRun(
 ): { readonly cluster: Cluster; readonly levelOf: () => number } {
   const cluster = Cluster.create(spec, seed, "off", { recording: NO_RECORDING });
   cluster.samples.stop();
-  return { cluster, levelOf: levelReader(cluster, watched) };
+  return { cluster, levelOf: createGaugeReader(cluster, watched) };
 }
 
 /**
@@ -117,7 +117,7 @@ class Sampler {
 
   estimate(probeLevels: readonly number[]): RareEstimate {
     const { threshold, splits, baseline } = this.#plan;
-    let { arrivals, calmUs: cycleUs } = this.#leaveCalm();
+    let { arrivals, calmUs: cycleUs } = this.#leaveBaseline();
     let probability = 1;
     const probes = probeLevels.map((probe): number => (probe <= baseline + 1 ? 1 : 0));
     for (let level = baseline + 1; level < threshold && arrivals.length > 0;) {
@@ -142,7 +142,7 @@ class Sampler {
   }
 
   /** Returns runs that have just exceeded the baseline, and the mean time that they spent at or below it. */
-  #leaveCalm(): { readonly arrivals: readonly Arrival[]; readonly calmUs: number } {
+  #leaveBaseline(): { readonly arrivals: readonly Arrival[]; readonly calmUs: number } {
     const { baseline, threshold, splits } = this.#plan;
     const arrivals: Arrival[] = [];
     let calmUs = 0;
@@ -152,11 +152,11 @@ class Sampler {
       const { cluster, levelOf } = startRun(this.#spec, this.#plan, seed);
       let [level, beforeUs, leftAt] = [0, 0, 0];
       while (arrivals.length < splits && level < threshold && this.#step(cluster, leftAt)) {
-        const wasCalm = level <= baseline;
+        const wasAtBaseline = level <= baseline;
         level = levelOf();
-        if (wasCalm) calmUs += cluster.nowUs - beforeUs;
+        if (wasAtBaseline) calmUs += cluster.nowUs - beforeUs;
         beforeUs = cluster.nowUs;
-        if (!wasCalm || level <= baseline) continue;
+        if (!wasAtBaseline || level <= baseline) continue;
         arrivals.push({ seed, checkpoint: cluster.checkpoint(), reseeds: [] });
         leftAt = cluster.events;
       }
@@ -168,10 +168,13 @@ class Sampler {
   #nextLevel(arrivals: readonly Arrival[], level: number): number {
     const { splits, threshold } = this.#plan;
     const highest = Array.from(
-      { length: Math.max(10, Math.round(splits * SCOUTS)) },
+      { length: Math.max(10, Math.round(splits * PILOT_FRACTION)) },
       () => this.#branch(this.#draw(arrivals), threshold).highest,
     ).sort((one, other) => other - one);
-    return Math.min(threshold, Math.max(level + 1, highest[Math.floor(highest.length * PASSING)]!));
+    return Math.min(
+      threshold,
+      Math.max(level + 1, highest[Math.floor(highest.length * TARGET_PASS_FRACTION)]!),
+    );
   }
 
   #draw(arrivals: readonly Arrival[]): Arrival {
@@ -188,7 +191,7 @@ class Sampler {
     const faults = [...this.#spec.faults, ...reseeds.map(asFault)];
     const spec = { ...this.#spec, faults };
     const cluster = Cluster.restore(spec, seed, checkpoint, new Trace("off"), NO_RECORDING);
-    const levelOf = levelReader(cluster, this.#plan.watched);
+    const levelOf = createGaugeReader(cluster, this.#plan.watched);
     let level = levelOf();
     // One event can raise the level by more than one.
     if (level >= until) return { highest: level, durationUs: 0, arrival: from };

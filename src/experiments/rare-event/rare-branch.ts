@@ -1,5 +1,5 @@
 /** Finds events that a scenario declares but that a run is too short to represent. */
-import { counted, formatDuration, pow, valuesOf } from "../../base/index.ts";
+import { pluralize, formatDuration, pow, valuesOf } from "../../base/index.ts";
 import {
   measureNode,
   type Distribution,
@@ -93,10 +93,10 @@ export function findRareBranch(
   const { document } = run.scenario;
   const sample = sampleOf(run, estimand, spanUs);
   const [rarest] = [
-    ...systemsInUse(document).flatMap((system) => ofSystem(system, sample)),
-    ...clientGroupsOf(document).flatMap((group) => ofClients(group, sample)),
-    ...ofNetwork(sample),
-    ...ofTails(run.cluster.spec.disk, sample.total - sample.reads, "the disk", sample),
+    ...systemsInUse(document).flatMap((system) => systemBranches(system, sample)),
+    ...clientGroupsOf(document).flatMap((group) => clientBranches(group, sample)),
+    ...networkBranches(sample),
+    ...tailBranches(run.cluster.spec.disk, sample.total - sample.reads, "the disk", sample),
   ]
     .map((branch) => ({ ...branch, expected: branch.expected * sample.scale }))
     .filter(({ expected }) => expected > 0 && expected < MIN_OCCURRENCES)
@@ -132,7 +132,7 @@ export function findRareReaction(run: Run): string | undefined {
   const rare = Array.from(counts).find(([, count]) => count > 0 && Math.ceil(count) < MIN_OCCURRENCES);
   return (
     rare &&
-    `${rare[0]} occurred ${counted(Math.ceil(rare[1]), "time")} in ${formatDuration(cluster.spec.untilUs)} and can recur; ${MIN_OCCURRENCES} occurrences are needed`
+    `${rare[0]} occurred ${pluralize(Math.ceil(rare[1]), "time")} in ${formatDuration(cluster.spec.untilUs)} and can recur; ${MIN_OCCURRENCES} occurrences are needed`
   );
 }
 
@@ -180,7 +180,7 @@ export function findRareFeedback(run: Run, longer: Run): string | undefined {
   const [fromUs, toUs] = [run.cluster.spec.untilUs, longer.cluster.spec.untilUs];
   return (
     rare &&
-    `${rare[0]} occurs ${counted(rare[1], "time")} if the run continues from ${formatDuration(fromUs)} to ${formatDuration(toUs)}; ${MIN_OCCURRENCES} occurrences are needed`
+    `${rare[0]} occurs ${pluralize(rare[1], "time")} if the run continues from ${formatDuration(fromUs)} to ${formatDuration(toUs)}; ${MIN_OCCURRENCES} occurrences are needed`
   );
 }
 
@@ -206,7 +206,7 @@ function sampleOf({ scenario, cluster }: Run, estimand: Estimand, spanUs: number
   return { scenario, cluster, scale: spanUs / untilUs, estimand, requests, total, reads };
 }
 
-function ofSystem({ name = "cluster", program, settings, replicas }: System, sample: Sample): Branch[] {
+function systemBranches({ name = "cluster", program, settings, replicas }: System, sample: Sample): Branch[] {
   const { cluster, scenario, total, reads } = sample;
   const owner = `"${name}"`;
   const ids = replicas.map((one) => cluster.nodeNamed(one)!.id);
@@ -221,15 +221,15 @@ function ofSystem({ name = "cluster", program, settings, replicas }: System, sam
     if (!variants.has(options)) variants.set(options, []);
     variants.get(options)!.push(id);
   }
-  const ofOptions = Array.from(variants).flatMap(([own, nodes]) => {
+  const optionBranches = Array.from(variants).flatMap(([own, nodes]) => {
     const { pauses, ...options } = own as CycleOptions;
     const draws = (requests * nodes.length) / ids.length;
     const pauseCount =
       pauses === undefined ? 0 : (nodes.length * cluster.spec.untilUs) / meanUs(pauses.interval);
     return [
-      ...ofTails(options, draws, owner, sample),
-      ...ofTails(pauses, pauseCount, `the pauses of ${owner}`, sample),
-      ...ofTimers({ ...options, pauses: pauses && meanUs(pauses.interval) }, owner, sample),
+      ...tailBranches(options, draws, owner, sample),
+      ...tailBranches(pauses, pauseCount, `the pauses of ${owner}`, sample),
+      ...timerBranches({ ...options, pauses: pauses && meanUs(pauses.interval) }, owner, sample),
     ];
   });
   const calls = programs[settings.program]!.calls(settings.options).flatMap(
@@ -243,7 +243,7 @@ function ofSystem({ name = "cluster", program, settings, replicas }: System, sam
         ...(share < 1
           ? [{ description: `the call from ${owner} to "${system}"`, expected: offered * share }]
           : []),
-        ...ofChoice(
+        ...choiceBranches(
           callees.map((node) => [`a request from ${owner} to ${node}`, weights![node] ?? 1]),
           offered,
         ),
@@ -252,27 +252,27 @@ function ofSystem({ name = "cluster", program, settings, replicas }: System, sam
   );
   return [
     ...calls,
-    ...ofOptions,
-    ...ofTails([settings.disk, changes], requests, owner, sample),
-    ...ofTimers(settings.disk, owner, sample),
+    ...optionBranches,
+    ...tailBranches([settings.disk, changes], requests, owner, sample),
+    ...timerBranches(settings.disk, owner, sample),
   ];
 }
 
-function ofClients(group: ClientGroup, sample: Sample): Branch[] {
+function clientBranches(group: ClientGroup, sample: Sample): Branch[] {
   const owner = `"${group.name ?? "workload"}"`;
   const { mix = {}, keys = 1, keyDistribution } = group.workload as Load;
   const requests = expectRequests(group, sample);
   const branches = [
-    ...ofChoice(
+    ...choiceBranches(
       Object.entries(mix).map(([f, weight]) => [`the operation "${f}" of ${owner}`, weight]),
       requests,
     ),
     {
       description: `a request of ${owner} for the less popular half of its keys`,
       expected:
-        requests * unpopularShare(typeof keys === "number" ? keys : keys.length, keyDistribution?.alpha),
+        requests * unpopularFraction(typeof keys === "number" ? keys : keys.length, keyDistribution?.alpha),
     },
-    ...ofTails(group.workload, requests, owner, sample),
+    ...tailBranches(group.workload, requests, owner, sample),
   ];
   const own = { description: `a request of ${owner}`, expected: requests };
   // If the group itself is rare, that is the more useful explanation.
@@ -297,7 +297,7 @@ function expectRequests({ name = "clients", workload, clients }: ClientGroup, sa
 }
 
 /** Returns the fraction of requests that go to the less popular half of the keys under Zipf's law; 0 if all are equally popular. */
-function unpopularShare(keys: number, alpha = 0): number {
+function unpopularFraction(keys: number, alpha = 0): number {
   if (alpha === 0) return 0;
   let [all, unpopular] = [0, 0];
   for (let rank = 1; rank <= keys; rank++) {
@@ -308,21 +308,21 @@ function unpopularShare(keys: number, alpha = 0): number {
   return unpopular / all;
 }
 
-function ofNetwork(sample: Sample): Branch[] {
+function networkBranches(sample: Sample): Branch[] {
   const { network, faults } = sample.cluster.spec;
-  const ofLink = (link: Partial<typeof network.defaults>, messages: number): Branch[] => [
+  const linkBranches = (link: Partial<typeof network.defaults>, messages: number): Branch[] => [
     ...(["loss", "duplicate", "reorder"] as const).map((key) => ({
       description: `a message affected by the network's \`${key}\``,
       expected: messages * (link[key] ?? 0),
     })),
-    ...ofTails(link, messages, "the network", sample),
+    ...tailBranches(link, messages, "the network", sample),
   ];
   // Every request sends at least two messages.
   const messages = 2 * sample.total;
   return [
-    ...ofLink(network.defaults, messages),
+    ...linkBranches(network.defaults, messages),
     ...network.overrides.flatMap(({ from, to, link }) =>
-      ofLink(link, Math.min(requestsAt(from, sample), requestsAt(to, sample))),
+      linkBranches(link, Math.min(requestsAt(from, sample), requestsAt(to, sample))),
     ),
     ...faults.flatMap(({ fault }) =>
       "probability" in fault
@@ -338,7 +338,7 @@ function ofNetwork(sample: Sample): Branch[] {
 }
 
 /** Returns the alternatives of a weighted choice, unless there is only one. */
-function ofChoice(
+function choiceBranches(
   alternatives: readonly (readonly [description: string, weight: number])[],
   draws: number,
 ): Branch[] {
@@ -348,10 +348,10 @@ function ofChoice(
     .map(([description, weight]) => ({ description, expected: (draws * weight) / sum }));
 }
 
-function ofTimers(options: unknown, owner: string, sample: Sample): Branch[] {
+function timerBranches(options: unknown, owner: string, sample: Sample): Branch[] {
   if (typeof options !== "object" || options === null) return [];
   return Object.entries(options).flatMap(([key, value]) => {
-    if (typeof value !== "number") return ofTimers(value, owner, sample);
+    if (typeof value !== "number") return timerBranches(value, owner, sample);
     const expected = sample.cluster.spec.untilUs / value;
     return TIMERS.has(key) && expected * sample.scale < MIN_PERIODS
       ? [{ description: `the timer \`${key}\` of ${owner}`, expected }]
@@ -359,7 +359,7 @@ function ofTimers(options: unknown, owner: string, sample: Sample): Branch[] {
   });
 }
 
-function ofTails(value: unknown, draws: number, owner: string, { scale, estimand }: Sample): Branch[] {
+function tailBranches(value: unknown, draws: number, owner: string, { scale, estimand }: Sample): Branch[] {
   return distributionsIn(value).flatMap((distribution) => {
     const needed = draws > 0 ? drawsNeeded(distribution, draws * scale, estimand) : undefined;
     return needed === undefined

@@ -1,19 +1,19 @@
 import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
 import type { ClusterSpec } from "../../runtime/index.ts";
 import { compile, dataOf, type Scenario } from "../../scenario/index.ts";
-import { documentText } from "../fuzz/document-text.ts";
+import { formatScenarioYaml } from "../fuzz/document-text.ts";
 import { withoutLesson } from "../fuzz/subject.ts";
 import { findScheduledChange, findTemporaryLoad } from "../steady-state/stationarity.ts";
-import { readCombination, type SweepSource } from "../sweep/sweep.ts";
+import { parseCombination, type SweepSource } from "../sweep/sweep.ts";
 import { observeDirectly, type DirectRun } from "./direct-run.ts";
 import { estimateRareEvent, type RareEstimate, type RarePath, type RarePlan } from "./flux.ts";
-import { readWatchedLevel } from "./watched-level.ts";
+import { parseWatchedGauge } from "./watched-level.ts";
 
 /**
  * The parameters of a rare-event search, as plain data: the gauge as text, its baseline and target levels, and the
  * branches per level.
  */
-export interface RareQuestion {
+export interface RareEventQuery {
   readonly gauge: string;
   readonly baseline: number;
   readonly threshold: number;
@@ -25,18 +25,18 @@ export interface RareQuestion {
 /** One unit of work for a `RareRunner`, on any thread. */
 export interface RareJob {
   readonly source: SweepSource;
-  readonly question: RareQuestion;
+  readonly question: RareEventQuery;
   readonly seed: string;
   /** For a splitting estimate, the intermediate levels for which it also reports a rate. Absent for the direct run. */
   readonly probes?: readonly number[];
 }
 
-export type RareAnswer =
+export type RareJobResult =
   | { readonly kind: "direct"; readonly run: DirectRun }
   | { readonly kind: "splitting"; readonly seed: string; readonly estimate: RareEstimate };
 
 /** Settings for runs that end only when a level is reached and that measure nothing else. */
-const ENDLESS: SweepSource["set"] = [
+const UNBOUNDED_RUN_SETTINGS: SweepSource["set"] = [
   ["run.until", "1000000h"],
   ["checks", "[]"],
   ["metrics", "[]"],
@@ -45,12 +45,15 @@ const ENDLESS: SweepSource["set"] = [
 
 /** For `findSettingConflicts`: the paths that a rare-event search replaces. */
 export const RESERVED_BY_RARE = Object.fromEntries(
-  ENDLESS.map(([path]) => [path, "the runs continue until they reach a level, and measure nothing else"]),
+  UNBOUNDED_RUN_SETTINGS.map(([path]) => [
+    path,
+    "the runs continue until they reach a level, and measure nothing else",
+  ]),
 );
 
 export interface PreparedRare {
   readonly source: SweepSource;
-  readonly question: RareQuestion;
+  readonly question: RareEventQuery;
   readonly seed: string;
   /** The scenario as written, with the settings applied. */
   readonly written: Scenario;
@@ -64,9 +67,9 @@ export interface PreparedRare {
 
 export function prepareRare(
   source: SweepSource,
-  question: RareQuestion,
+  question: RareEventQuery,
 ): Result<PreparedRare, readonly InputError[]> {
-  const written = readCombination(source, []);
+  const written = parseCombination(source, []);
   if (!written.ok) return written;
   // The runs continue past `run.until`, so a load that ends at any time is temporary.
   const change =
@@ -74,12 +77,14 @@ export function prepareRare(
     findTemporaryLoad({ ...written.value, untilUs: Infinity }) ??
     findReseed(written.value);
   const endless =
-    change === undefined ? readCombination({ ...source, set: [...source.set, ...ENDLESS] }, []) : written;
+    change === undefined
+      ? parseCombination({ ...source, set: [...source.set, ...UNBOUNDED_RUN_SETTINGS] }, [])
+      : written;
   if (!endless.ok) return endless;
   const scenario = endless.value;
   const spec = compile(scenario);
   const { gauge, baseline, threshold, splits } = question;
-  const watched = readWatchedLevel(gauge, spec.nodes);
+  const watched = parseWatchedGauge(gauge, spec.nodes);
   if (!watched.ok) return err([{ file: "--gauge", line: 0, column: 0, problem: watched.error }]);
   return ok({
     source,
@@ -103,7 +108,7 @@ function findReseed(scenario: Scenario): string | undefined {
  * Returns the text of a scenario that follows `path` to the level. It omits the checks, claims and metrics of the original, which
  * describe a run with another seed and length.
  */
-export function rareDocument(
+export function rareScenarioText(
   { written, change }: PreparedRare,
   { seed, reseeds, reachedUs }: RarePath,
 ): string {
@@ -114,7 +119,13 @@ export function rareDocument(
     ...((data["faults"] ?? []) as readonly object[]),
     ...reseeds.map((one) => ({ at: formatDuration(one.atUs), reseed: one.seed })),
   ];
-  return documentText({ ...data, faults, seed, run: { ...(data["run"] as object), until }, checks: [] });
+  return formatScenarioYaml({
+    ...data,
+    faults,
+    seed,
+    run: { ...(data["run"] as object), until },
+    checks: [],
+  });
 }
 
 /** Runs jobs sequentially. The scenario is parsed again only when the source or the query changes. */
@@ -127,7 +138,7 @@ export class RareRunner {
    *
    * @param shouldStop - Polled during the direct run, which returns a partial result once it is true.
    */
-  run({ source, question, seed, probes }: RareJob, shouldStop = (): boolean => false): RareAnswer {
+  run({ source, question, seed, probes }: RareJob, shouldStop = (): boolean => false): RareJobResult {
     const key = JSON.stringify([source, question]);
     if (this.#prepared === undefined || key !== this.#key) {
       const prepared = prepareRare(source, question);

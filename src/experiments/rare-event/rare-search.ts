@@ -2,10 +2,10 @@ import { findMetric, findSlowCycle } from "../../scenario/index.ts";
 import { findHeavyTail } from "../steady-state/stationarity.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
 import { MIN_EFFECTIVE_SAMPLES, ratioInterval, type RatioSample } from "../statistics/ratio.ts";
-import { shareInterval } from "../statistics/share.ts";
+import { proportionInterval } from "../statistics/share.ts";
 import type { DirectRun } from "./direct-run.ts";
 import type { RareEstimate, RarePath } from "./flux.ts";
-import type { PreparedRare, RareAnswer, RareJob } from "./rare-job.ts";
+import type { PreparedRare, RareJobResult, RareJob } from "./rare-job.ts";
 
 export interface RareResult {
   /** The source of `everyS`: hits counted in the direct run, or forward flux sampling. Absent without an estimate. */
@@ -59,8 +59,8 @@ export class RareSearch {
   #direct: DirectRun | undefined;
   readonly #estimates: RareEstimate[] = [];
   /** Estimates that arrived out of order, by seed. */
-  readonly #early = new Map<string, RareEstimate>();
-  #begun = 0;
+  readonly #outOfOrder = new Map<string, RareEstimate>();
+  #started = 0;
   #isOver = false;
 
   constructor(prepared: PreparedRare, limits: Limits) {
@@ -71,35 +71,35 @@ export class RareSearch {
   /** Returns the next job, or undefined if the search is finished or is waiting for the direct run. */
   next(): RareJob | undefined {
     const { source, question, seed } = this.#prepared;
-    if (this.#begun === 0) {
-      this.#begun++;
+    if (this.#started === 0) {
+      this.#started++;
       return { source, question, seed };
     }
     if (
       this.#direct === undefined ||
       this.#direct.isPartial ||
       this.#isOver ||
-      this.#begun > this.#limits.most
+      this.#started > this.#limits.most
     )
       return undefined;
     const probes = this.#direct.peaks.map(({ level }) => level);
-    return { source, question, seed: this.#seedOf(this.#begun++), probes };
+    return { source, question, seed: this.#seedOf(this.#started++), probes };
   }
 
-  take(answer: RareAnswer): void {
-    if (answer.kind === "direct") {
-      this.#direct = answer.run;
-      this.#isOver = !answer.run.isPartial && this.#isDecided();
+  take(jobResult: RareJobResult): void {
+    if (jobResult.kind === "direct") {
+      this.#direct = jobResult.run;
+      this.#isOver = !jobResult.run.isPartial && this.#isDecided();
       return;
     }
-    this.#early.set(answer.seed, answer.estimate);
+    this.#outOfOrder.set(jobResult.seed, jobResult.estimate);
     for (
-      let next = this.#early.get(this.#seedOf(this.#estimates.length + 1));
+      let next = this.#outOfOrder.get(this.#seedOf(this.#estimates.length + 1));
       next !== undefined && !this.#isOver;
     ) {
       this.#estimates.push(next);
       this.#isOver = this.#estimates.length === this.#limits.most || this.#isDecided();
-      next = this.#early.get(this.#seedOf(this.#estimates.length + 1));
+      next = this.#outOfOrder.get(this.#seedOf(this.#estimates.length + 1));
     }
   }
 
@@ -143,8 +143,8 @@ export class RareSearch {
 
   #isDecided(): boolean {
     const { isPrecise, inapplicable, path } = this.result();
-    const isHopeless = path === undefined && this.#estimates.length >= MAX_EMPTY_ESTIMATES;
-    return isPrecise || inapplicable !== undefined || isHopeless;
+    const isUnreachable = path === undefined && this.#estimates.length >= MAX_EMPTY_ESTIMATES;
+    return isPrecise || inapplicable !== undefined || isUnreachable;
   }
 
   #whyInconclusive({ hitsUs, maxLevel, isPartial }: DirectRun, inapplicable: string | undefined): string {
@@ -199,7 +199,7 @@ export class RareSearch {
     for (const [index, { level, count }] of peaks.entries()) {
       const samples = this.#estimates.map(({ probes }): RatioSample => [probes[index]!, 1]);
       const predicted = ratioInterval(samples, CHECK_CONFIDENCE);
-      const seen = shareInterval(count, excursions, CHECK_CONFIDENCE)!;
+      const seen = proportionInterval(count, excursions, CHECK_CONFIDENCE)!;
       if (predicted === undefined || (seen.low <= predicted.high && predicted.low <= seen.high)) continue;
       const expected = Number((predicted.value * excursions).toPrecision(2));
       return `it predicts that ${expected} of ${excursions} excursions reach ${level}, but ${count} do in the direct run: the system probably depends on slowly changing state that the level does not measure`;
@@ -214,7 +214,9 @@ export class RareSearch {
     if (censoredUs > 0) samples.push([censoredUs / 1e6, 0]);
     const { confidence } = this.#limits;
     const everyS = ratioInterval(samples, confidence);
-    return everyS && this.#finding("direct", everyS, shareInterval(hitsUs.length, excursions, confidence)!);
+    return (
+      everyS && this.#finding("direct", everyS, proportionInterval(hitsUs.length, excursions, confidence)!)
+    );
   }
 
   #fromSplitting(): Finding | undefined {

@@ -2,7 +2,7 @@ import { err, nearestName, ok, type Result } from "../../base/index.ts";
 import { measureNode, type Cluster, type ClusterSpec, type Node } from "../../runtime/index.ts";
 
 /** The gauge that a rare-event search tracks: a sum of measures over some nodes. */
-export interface WatchedLevel {
+export interface WatchedGauge {
   /** Measure names. */
   readonly measures: readonly string[];
   /** Node names. */
@@ -12,32 +12,33 @@ export interface WatchedLevel {
 type Nodes = ClusterSpec["nodes"];
 
 /** Reads `queue-length`, `queue-length + active of orders`: each measure is summed over the named system or node, or over all nodes that have it. An error is a sentence. */
-export function readWatchedLevel(text: string, nodes: Nodes): Result<WatchedLevel, string> {
+export function parseWatchedGauge(text: string, nodes: Nodes): Result<WatchedGauge, string> {
   const [, wanted = "", owner] = /^(.*?)(?:\s+of\s+(\S+))?$/.exec(text.trim()) ?? [];
   const measures = wanted.split("+").map((name) => name.trim());
   const replicas = nodes.filter(({ kind }) => kind === "replica");
   const owners = Array.from(new Set(replicas.flatMap(({ name, group }) => [group ?? name, name])));
-  if (owner !== undefined && !owners.includes(owner)) return err(unknown("system or node", owner, owners));
+  if (owner !== undefined && !owners.includes(owner))
+    return err(formatUnknownName("system or node", owner, owners));
   const named = replicas.filter(
     ({ name, group }) => owner === undefined || name === owner || group === owner,
   );
-  const levelsOf = ({ program }: Nodes[number]): string[] =>
+  const gaugesOf = ({ program }: Nodes[number]): string[] =>
     Object.entries(program.measures ?? {}).flatMap(([name, { kind }]) => (kind === "gauge" ? [name] : []));
-  const known = Array.from(new Set(named.flatMap(levelsOf)));
-  const strange = measures.find((name) => !known.includes(name));
-  if (strange !== undefined) return err(unknown("gauge", strange, known));
-  const having = named.filter((node) => measures.some((name) => levelsOf(node).includes(name)));
-  return ok({ measures, nodes: having.map(({ name }) => name) });
+  const known = Array.from(new Set(named.flatMap(gaugesOf)));
+  const unknownMeasure = measures.find((name) => !known.includes(name));
+  if (unknownMeasure !== undefined) return err(formatUnknownName("gauge", unknownMeasure, known));
+  const measuredNodes = named.filter((node) => measures.some((name) => gaugesOf(node).includes(name)));
+  return ok({ measures, nodes: measuredNodes.map(({ name }) => name) });
 }
 
-function unknown(what: string, name: string, known: readonly string[]): string {
+function formatUnknownName(what: string, name: string, known: readonly string[]): string {
   if (known.length === 0) return `there is no ${what} here`;
   const near = nearestName(name, known);
   return `there is no ${what} "${name}"; ${near === undefined ? `there are ${known.join(", ")}` : `did you mean ${near}?`}`;
 }
 
 /** Returns a function that reads the gauge's current value from a cluster. */
-export function levelReader(cluster: Cluster, { measures, nodes }: WatchedLevel): () => number {
+export function createGaugeReader(cluster: Cluster, { measures, nodes }: WatchedGauge): () => number {
   const watched = cluster.nodes
     .filter(({ name }) => nodes.includes(name))
     .map((node) => ({

@@ -1,7 +1,13 @@
 import { err, ok, type Result } from "../../base/index.ts";
 import { parseRange, RANGE_FORMS, rangeValue, type ValueRange } from "../threshold/range.ts";
 import type { SweepSet } from "../sweep/sweep.ts";
-import { linearly, logarithmically, readValues, roundWithin, splitValues } from "./read-values.ts";
+import {
+  interpolateLinear,
+  interpolateLog,
+  parseValueList,
+  roundWithin,
+  splitValues,
+} from "./read-values.ts";
 
 /** A parameter to sample, from either a range or a list. */
 export type Factor = { readonly path: string } & (
@@ -20,10 +26,10 @@ export const FACTOR_FORMS = [RANGE_FORMS[0]!, "log(1ms..1s)", "fifo,lifo"];
 const LOGARITHMIC = /^log\s*\(([^,]*)\)$/;
 
 /** Parses `0..0.3`, `log(1ms..1s)` or a list of at least two values. Returns a sentence on error. */
-export function readFactor(path: string, text: string): Result<Factor, string> {
+export function parseFactorValues(path: string, text: string): Result<Factor, string> {
   const inside = LOGARITHMIC.exec(text.trim())?.[1];
   if (inside === undefined && splitValues(text).length > 1) {
-    const values = readValues(text);
+    const values = parseValueList(text);
     if (!values.ok) return values;
     const isDistinct = new Set(values.value).size === values.value.length;
     return isDistinct
@@ -38,29 +44,32 @@ export function readFactor(path: string, text: string): Result<Factor, string> {
 }
 
 /** Restricts a range to integers if both of its bounds are integers. */
-export function wholeFactor(factor: Factor): Factor {
+export function toIntegerFactor(factor: Factor): Factor {
   const isPossible = factor.kind === "range" && [factor.range.low, factor.range.high].every(Number.isInteger);
   return isPossible ? { ...factor, isWhole: true } : factor;
 }
 
 /** Returns the value at a fraction in [0, 1] of a factor's range or list, in scenario syntax. */
-export function factorValue(factor: Factor, share: number): string {
+export function factorValue(factor: Factor, fraction: number): string {
   if (factor.kind === "list")
-    return factor.values[Math.min(factor.values.length - 1, Math.floor(share * factor.values.length))]!;
+    return factor.values[Math.min(factor.values.length - 1, Math.floor(fraction * factor.values.length))]!;
   const { range, isLogarithmic, isWhole } = factor;
   if (isLogarithmic) {
-    const value = logarithmically(range, share, 32);
+    const value = interpolateLog(range, fraction, 32);
     return rangeValue(range, isWhole ? Math.round(value) : value);
   }
   if (isWhole)
     return rangeValue(
       range,
-      Math.min(range.high, range.low + Math.floor(share * (range.high - range.low + 1))),
+      Math.min(range.high, range.low + Math.floor(fraction * (range.high - range.low + 1))),
     );
-  return rangeValue(range, roundWithin(range, linearly(range, share), 6, (range.high - range.low) / 1000));
+  return rangeValue(
+    range,
+    roundWithin(range, interpolateLinear(range, fraction), 6, (range.high - range.low) / 1000),
+  );
 }
 
 /** Converts a point of the unit cube, with one coordinate per factor, into settings. */
-export function pointSettings(factors: readonly Factor[], shares: readonly number[]): SweepSet {
-  return factors.map((factor, index) => [factor.path, factorValue(factor, shares[index]!)]);
+export function pointSettings(factors: readonly Factor[], coordinates: readonly number[]): SweepSet {
+  return factors.map((factor, index) => [factor.path, factorValue(factor, coordinates[index]!)]);
 }

@@ -5,7 +5,7 @@ import { parseRange, RANGE_FORMS, rangeValue, type ValueRange } from "../thresho
 export const VALUES_FORMS = ["0, 0.1, 0.2", "linear(0..0.3, 7)", "log(1ms..1s, 4)"];
 
 /** Maximum number of values in a series. A larger count is probably a typo. */
-const MOST_VALUES = 10_000;
+const MAX_SERIES_LENGTH = 10_000;
 
 const SERIES = /^(linear|log)\s*\((.*)\)$/s;
 
@@ -13,50 +13,50 @@ const SERIES = /^(linear|log)\s*\((.*)\)$/s;
  * Parses a parameter's list of values. In the list, `linear(0..0.3, 7)` expands to seven equally spaced values, and
  * `log(1ms..1s, 4)` to four geometrically spaced ones. Returns a sentence on error.
  */
-export function readValues(text: string): Result<readonly string[], string> {
+export function parseValueList(text: string): Result<readonly string[], string> {
   const values: string[] = [];
   for (const part of splitValues(text)) {
     if (part === "") return err(`a value is missing in "${text}"`);
     const series = SERIES.exec(part);
-    const read = series === null ? ok([part]) : readSeries(part, series[1] === "log", series[2]!);
+    const read = series === null ? ok([part]) : parseSeries(part, series[1] === "log", series[2]!);
     if (!read.ok) return read;
     for (const value of read.value) values.push(value);
   }
   return ok(values);
 }
 
-function readSeries(text: string, isLogarithmic: boolean, inside: string): Result<string[], string> {
+function parseSeries(text: string, isLogarithmic: boolean, inside: string): Result<string[], string> {
   const [ends = "", count = "", ...more] = inside.split(",").map((part) => part.trim());
   const steps = /^\d+$/.test(count) ? Number(count) : 0;
-  if (more.length > 0 || steps < 2 || steps > MOST_VALUES)
+  if (more.length > 0 || steps < 2 || steps > MAX_SERIES_LENGTH)
     return err(
-      `"${text}" needs a range and a number of values from 2 to ${MOST_VALUES}, such as (0..0.3, 7)`,
+      `"${text}" needs a range and a number of values from 2 to ${MAX_SERIES_LENGTH}, such as (0..0.3, 7)`,
     );
   const range = parseRange(ends);
   if (!range.ok) return err(`${range.error}; ranges look like ${RANGE_FORMS.join(", ")}`);
   if (isLogarithmic && range.value.low <= 0) return err(`a logarithm needs values above 0, not "${ends}"`);
   return ok(
     Array.from({ length: steps }, (_, index) => {
-      const share = index / (steps - 1);
+      const fraction = index / (steps - 1);
       const value = isLogarithmic
-        ? logarithmically(range.value, share, steps - 1)
-        : linearly(range.value, share);
+        ? interpolateLog(range.value, fraction, steps - 1)
+        : interpolateLinear(range.value, fraction);
       return rangeValue(range.value, value);
     }),
   );
 }
 
 /** Returns the value at a fraction in [0, 1] of a range. */
-export function linearly({ low, high }: ValueRange, share: number): number {
-  return low + share * (high - low);
+export function interpolateLinear({ low, high }: ValueRange, fraction: number): number {
+  return low + fraction * (high - low);
 }
 
 /** Returns the value at a fraction of a range on a logarithmic scale, rounded so that `steps` equal steps stay distinct. */
-export function logarithmically(range: ValueRange, share: number, steps: number): number {
+export function interpolateLog(range: ValueRange, fraction: number, steps: number): number {
   const { low, high } = range;
-  if (share <= 0) return low;
-  if (share >= 1) return high;
-  const value = low * exp(share * ln(high / low));
+  if (fraction <= 0) return low;
+  if (fraction >= 1) return high;
+  const value = low * exp(fraction * ln(high / low));
   // A value that is exact apart from floating-point error, such as 1024 or 1.331, is not rounded further.
   const exact = [Number(value.toPrecision(6)), Math.round(value)].find(
     (near) => Math.abs(near - value) <= 1e-13 * value,

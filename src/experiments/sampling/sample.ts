@@ -17,7 +17,9 @@ export interface SamplePlan {
  * Beckman & Conover 1979), or at random. Duplicates, which occur when factors have few values, are removed.
  */
 export function samplePoints(factors: readonly Factor[], { method, points }: SamplePlan): SweepSet[] {
-  const sets = cubePoints(factors.length, method, points).map((shares) => pointSettings(factors, shares));
+  const sets = cubePoints(factors.length, method, points).map((coordinates) =>
+    pointSettings(factors, coordinates),
+  );
   return Array.from(new Map(sets.map((set) => [JSON.stringify(set), set])).values());
 }
 
@@ -37,14 +39,14 @@ function cubePoints(dimensions: number, method: SampleMethod, points: number): r
 /** Returns points of the unit cube, one in each of `points` equal strata of every dimension. */
 export function latinHypercube(dimensions: number, points: number): number[][] {
   const random = new RandomStreams("1").get("sample:latin");
-  const columns = Array.from({ length: dimensions }, () => shuffled(points, random));
+  const columns = Array.from({ length: dimensions }, () => randomPermutation(points, random));
   return Array.from({ length: points }, (_, point) =>
     columns.map((column) => (column[point]! + random()) / points),
   );
 }
 
 /** Returns a random permutation of 0 to `count` - 1 (Fisher-Yates shuffle). */
-function shuffled(count: number, random: RandomStream): number[] {
+function randomPermutation(count: number, random: RandomStream): number[] {
   const row = Array.from({ length: count }, (_, index) => index);
   for (let index = count - 1; index > 0; index--) {
     const other = Math.floor(random() * (index + 1));

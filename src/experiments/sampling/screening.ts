@@ -8,7 +8,7 @@ import { factorValue, type Factor } from "./factor.ts";
 const RANGE_LEVELS = [0, 1 / 3, 2 / 3, 1];
 
 /** Fewer paired observations can all be equal by chance, which would look like an exact effect. */
-export const MIN_WALKS = 5;
+export const MIN_TRAJECTORIES = 5;
 
 /** The largest difference between the means at two levels of a factor, averaged over the other factors and the seeds. */
 export interface MainEffect {
@@ -34,7 +34,7 @@ export function screeningLevels(factor: Factor): readonly string[] {
  *
  * @param walks - The results by independent trajectory, then by level. NaN marks a missing result.
  * @param factors - Number of factors whose intervals must all hold with probability `confidence`.
- * @returns Undefined if no two levels both have results in `MIN_WALKS` trajectories.
+ * @returns Undefined if no two levels both have results in `MIN_TRAJECTORIES` trajectories.
  */
 export function mainEffect(
   walks: readonly (readonly number[])[],
@@ -50,7 +50,7 @@ export function mainEffect(
       const differences = walks
         .map((walk) => difference(walk[b]!, walk[a]!))
         .filter((one) => !Number.isNaN(one));
-      if (differences.length < MIN_WALKS) continue;
+      if (differences.length < MIN_TRAJECTORIES) continue;
       const mean = intervals.mean(differences);
       rises ||= mean.low > 0;
       falls ||= mean.high < 0;

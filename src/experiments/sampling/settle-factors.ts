@@ -1,13 +1,13 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { rangeValue } from "../threshold/range.ts";
-import { findVariedConflicts, readCombination, type SweepSource } from "../sweep/sweep.ts";
-import { factorValue, wholeFactor, type Factor } from "./factor.ts";
+import { findVariedConflicts, parseCombination, type SweepSource } from "../sweep/sweep.ts";
+import { factorValue, toIntegerFactor, type Factor } from "./factor.ts";
 
 /**
  * Validates both bounds of each factor against the scenario. A factor that rejects a fractional value is restricted to
  * integers.
  */
-export function settleFactors(
+export function resolveFactors(
   source: SweepSource,
   factors: readonly Factor[],
 ): Result<readonly Factor[], readonly InputError[]> {
@@ -16,18 +16,18 @@ export function settleFactors(
     factors.map(({ path }) => path),
   );
   if (conflicts.length > 0) return err(conflicts);
-  const settled: Factor[] = [];
+  const resolved: Factor[] = [];
   for (const factor of factors) {
-    const read = (value: string): ReturnType<typeof readCombination> =>
-      readCombination(source, [[factor.path, value]]);
+    const read = (value: string): ReturnType<typeof parseCombination> =>
+      parseCombination(source, [[factor.path, value]]);
     for (const end of [0, 1]) {
       const parsed = read(factorValue(factor, end));
       if (!parsed.ok) return err(parsed.error);
     }
-    const whole = wholeFactor(factor);
-    const refusesHalves =
+    const whole = toIntegerFactor(factor);
+    const requiresIntegers =
       whole.kind === "range" && whole.isWhole && !read(rangeValue(whole.range, whole.range.low + 0.5)).ok;
-    settled.push(refusesHalves ? whole : factor);
+    resolved.push(requiresIntegers ? whole : factor);
   }
-  return ok(settled);
+  return ok(resolved);
 }

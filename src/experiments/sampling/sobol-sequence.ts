@@ -46,7 +46,7 @@ const DIRECTIONS: readonly (readonly [polynomial: number, first: readonly number
   [301, [1, 3, 1, 11, 11, 11, 77, 249]],
 ];
 
-export const MOST_DIMENSIONS = DIRECTIONS.length + 1;
+export const MAX_SOBOL_DIMENSIONS = DIRECTIONS.length + 1;
 
 const BITS = 32;
 const TO_FRACTION = 1 / 4_294_967_296;
@@ -56,7 +56,10 @@ const TO_FRACTION = 1 / 4_294_967_296;
  * unit cube more evenly than random ones.
  */
 export function sobolPoints(dimensions: number, count: number, from = 1): number[][] {
-  assert(dimensions <= MOST_DIMENSIONS, `the Sobol sequence has ${MOST_DIMENSIONS} dimensions here`);
+  assert(
+    dimensions <= MAX_SOBOL_DIMENSIONS,
+    `the Sobol sequence has ${MAX_SOBOL_DIMENSIONS} dimensions here`,
+  );
   const directions = Array.from({ length: dimensions }, (_, index) => directionsOf(index));
   return Array.from({ length: count }, (_, index) => {
     const at = from + index;

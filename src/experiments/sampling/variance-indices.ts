@@ -1,7 +1,7 @@
 import { mean } from "../../base/index.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import { difference } from "../statistics/mean.ts";
-import { shareInterval } from "../statistics/share.ts";
+import { proportionInterval } from "../statistics/share.ts";
 import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 
 /** Sobol indices: fractions of the variance of a result's mean over seeds, from 0 to 1. */
@@ -81,7 +81,7 @@ export function varianceIndices(
   const isResolved = variances.every((variance) => byGroup.mean(variance).low > 0);
   const explained = groups.reduce((sum, i) => sum + (detected[i] ? Math.max(0, mean(totals[i]!)) : 0), 0);
   // An effect that is confined to this fraction of the space can be missed by every block.
-  const unseen = shareInterval(0, blocks.length, confidence)!.high;
+  const unseen = proportionInterval(0, blocks.length, confidence)!.high;
   const index = (terms: readonly number[], i: number, j = i): Estimate => {
     const ratio = isResolved ? (i === j ? byGroup : byPair).ratio(terms, variances[i]!) : undefined;
     if (ratio !== undefined)

@@ -9,8 +9,8 @@ import {
 } from "../sweep/cell.ts";
 import { pointSettings, type Factor } from "../sampling/factor.ts";
 import { latinHypercube } from "../sampling/sample.ts";
-import { mainEffect, meanSpread, MIN_WALKS, screeningLevels } from "../sampling/screening.ts";
-import { MOST_DIMENSIONS, sobolPoints } from "../sampling/sobol-sequence.ts";
+import { mainEffect, meanSpread, MIN_TRAJECTORIES, screeningLevels } from "../sampling/screening.ts";
+import { MAX_SOBOL_DIMENSIONS, sobolPoints } from "../sampling/sobol-sequence.ts";
 import {
   sampleBlock,
   varianceIndices,
@@ -81,7 +81,7 @@ export interface SensitivityResult {
 
 /** A factor is screened out if it changes every metric by less than this fraction of the largest effect. */
 const NEGLIGIBLE = 0.05;
-const MAX_EXAMINED = MOST_DIMENSIONS / 2;
+const MAX_EXAMINED = MAX_SOBOL_DIMENSIONS / 2;
 /** Sobol indices describe the whole space, so they need values almost everywhere. */
 const MAX_EXCLUDED_FRACTION = 0.1;
 const MIN_POINTS = 16;
@@ -180,7 +180,7 @@ export class Sensitivity implements Experiment {
   }
 
   /** Returns the part of each trajectory in which one factor changes. */
-  #walksOf(factor: number, walks: readonly (readonly number[])[]): number[][] {
+  #trajectoriesOf(factor: number, walks: readonly (readonly number[])[]): number[][] {
     const { values, offset } = this.#levels[factor]!;
     return walks.map((walk) => walk.slice(offset, offset + values.length));
   }
@@ -189,8 +189,8 @@ export class Sensitivity implements Experiment {
     const { factors, confidence, seeds } = this.#plan;
     const [means, excluded] = [this.#screening.meansOf(metric), this.#screening.excludedOf(metric)];
     return this.#levels.map(({ values }, factor) => {
-      const effect = mainEffect(this.#walksOf(factor, means), confidence, factors.length);
-      const gaps = this.#walksOf(factor, excluded);
+      const effect = mainEffect(this.#trajectoriesOf(factor, means), confidence, factors.length);
+      const gaps = this.#trajectoriesOf(factor, excluded);
       const levels = values.map((value, level) => ({
         value,
         runs: gaps.length * seeds,
@@ -206,7 +206,7 @@ export class Sensitivity implements Experiment {
         return { verdict: "detected", size, trend, levels, decidesExclusion };
       }
       const isSparse = levels.some(
-        (level) => level.runs - level.excluded < Math.max(MIN_WALKS, level.runs / 2),
+        (level) => level.runs - level.excluded < Math.max(MIN_TRAJECTORIES, level.runs / 2),
       );
       return {
         verdict: decidesExclusion || isSparse ? "inconclusive" : "not-detected",
@@ -233,7 +233,7 @@ export class Sensitivity implements Experiment {
       const means = this.#screening.meansOf(metric);
       const largest = Math.max(...this.#effectsOn(metric).map(({ size }) => size?.low ?? 0));
       for (const factor of factors.keys()) {
-        const spread = meanSpread(this.#walksOf(factor, means));
+        const spread = meanSpread(this.#trajectoriesOf(factor, means));
         if (spread > 0) weights[factor] = Math.max(weights[factor]!, spread / Math.max(largest, spread));
       }
     }
@@ -306,7 +306,7 @@ export class Sensitivity implements Experiment {
  * hypercube.
  */
 function basePoints(dimensions: number, points: number): readonly number[][] {
-  if (dimensions > MOST_DIMENSIONS) return latinHypercube(dimensions, points);
+  if (dimensions > MAX_SOBOL_DIMENSIONS) return latinHypercube(dimensions, points);
   // The first points lie in a corner, so the segment starts at a power of two beyond them.
   let first = 1;
   while (first < points) first *= 2;

@@ -1,9 +1,9 @@
 import { formatDuration, valuesOf } from "../../base/index.ts";
 import type { Run } from "../../scenario/index.ts";
-import { except, type DocumentData } from "../fuzz/subject.ts";
+import { omitKeys, type RawScenario } from "../fuzz/subject.ts";
 
 /** Workload settings that generate random operations. */
-const DRAWING = [
+const GENERATOR_KEYS = [
   "rate",
   "arrivals",
   "thinkTime",
@@ -20,23 +20,23 @@ const DRAWING = [
  * individually. Returns undefined if there is no random workload. The new run may differ, because values that were
  * drawn in response to a result are now fixed.
  */
-export function asScript(data: DocumentData, cluster: ScriptedRun): DocumentData | undefined {
-  const workload = data["workload"] as DocumentData | undefined;
+export function asScript(data: RawScenario, cluster: ScriptedRun): RawScenario | undefined {
+  const workload = data["workload"] as RawScenario | undefined;
   if (workload === undefined || !("rate" in workload || "thinkTime" in workload)) return undefined;
   const script = valuesOf(cluster.history)
     .filter(({ type }) => type === "invoke")
     .map(({ timeUs, node, f, key, value }) => ({
       at: formatDuration(timeUs),
       client: cluster.nameOf(node),
-      ...toForm(f, key ?? "", value),
+      ...toScriptEntry(f, key ?? "", value),
     }));
-  return { ...data, workload: { ...except(workload, DRAWING), script } };
+  return { ...data, workload: { ...omitKeys(workload, GENERATOR_KEYS), script } };
 }
 
 type ScriptedRun = Pick<Run["cluster"], "history" | "nameOf">;
 
 /** Converts an invocation into a script entry, such as `{ write: [x, 3] }`. */
-function toForm(f: string, key: string, value: unknown): DocumentData {
+function toScriptEntry(f: string, key: string, value: unknown): RawScenario {
   if (f === "txn")
     return { txn: (value as readonly (readonly unknown[])[]).map((step) => withoutNull(step)) };
   const rest = Array.isArray(value) ? (value as readonly unknown[]) : value === null ? [] : [value];

@@ -1,5 +1,5 @@
-import type { DocumentData } from "../fuzz/subject.ts";
-import { numbersIn, textsIn } from "./names.ts";
+import type { RawScenario } from "../fuzz/subject.ts";
+import { numbersIn, stringsIn } from "./names.ts";
 import { rankOfFault } from "./simpler-faults.ts";
 import type { Sketch } from "./sketch.ts";
 import { complexityOfTimes } from "./timeline.ts";
@@ -16,17 +16,17 @@ export function isSmaller(one: Sketch, other: Sketch): boolean {
 
 function sizesOf(sketch: Sketch): readonly number[] {
   const { rest, faults, script } = sketch;
-  const cluster = (rest["cluster"] ?? {}) as DocumentData;
-  const workload = (rest["workload"] ?? {}) as DocumentData;
+  const cluster = (rest["cluster"] ?? {}) as RawScenario;
+  const workload = (rest["workload"] ?? {}) as RawScenario;
   return [
     faults.length,
     script.length,
     countOf(cluster["nodes"] ?? 3),
     countOf(workload["clients"] ?? 1),
-    textsIn(rest).length,
+    stringsIn(rest).length,
     faults.reduce((sum, { what }) => sum + rankOfFault(what), 0),
-    textsIn(faults.map(({ what }) => what)).length,
-    textsIn(script.map(({ what }) => what)).length,
+    stringsIn(faults.map(({ what }) => what)).length,
+    stringsIn(script.map(({ what }) => what)).length,
     complexityOfTimes(sketch),
     numbersIn(script.map(({ what }) => what)).reduce((sum, number) => sum + number, 0),
   ];

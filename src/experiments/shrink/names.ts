@@ -1,34 +1,34 @@
-import type { DocumentData } from "../fuzz/subject.ts";
+import type { RawScenario } from "../fuzz/subject.ts";
 
 /**
  * Applies `nameOf` to every string and key in plain data. A name that maps to undefined is removed, along with any list
  * or map that becomes empty.
  */
-export function renamed(value: unknown, nameOf: (name: string) => string | undefined): unknown {
+export function mapNames(value: unknown, nameOf: (name: string) => string | undefined): unknown {
   if (typeof value === "string") return nameOf(value);
   if (Array.isArray(value)) {
-    const items = value.map((item) => renamed(item, nameOf)).filter((item) => item !== undefined);
+    const items = value.map((item) => mapNames(item, nameOf)).filter((item) => item !== undefined);
     return items.length === 0 && value.length > 0 ? undefined : items;
   }
   if (typeof value !== "object" || value === null) return value;
   const entries = Object.entries(value).flatMap(([key, part]): [string, unknown][] => {
-    const [name, inner] = [nameOf(key), renamed(part, nameOf)];
+    const [name, inner] = [nameOf(key), mapNames(part, nameOf)];
     return name === undefined || inner === undefined ? [] : [[name, inner]];
   });
   return entries.length === 0 && Object.keys(value).length > 0 ? undefined : Object.fromEntries(entries);
 }
 
 /** Returns a mapping that removes one numbered name and decrements the higher ones, so that `n1` to `nN` has no gap. */
-export function without(letter: string, gone: number): (name: string) => string | undefined {
+export function removeName(letter: string, removed: number): (name: string) => string | undefined {
   return (name) => {
     const number = numberIn(name, letter);
-    if (number === undefined || number < gone) return name;
-    return number === gone ? undefined : `${letter}${number - 1}`;
+    if (number === undefined || number < removed) return name;
+    return number === removed ? undefined : `${letter}${number - 1}`;
   };
 }
 
 /** Returns a mapping that swaps two names. */
-export function swapped(one: string, other: string): (name: string) => string {
+export function swapNames(one: string, other: string): (name: string) => string {
   return (name) => (name === one ? other : name === other ? one : name);
 }
 
@@ -39,11 +39,11 @@ export function numberIn(name: string, letter: string): number | undefined {
 }
 
 /** Returns all strings in plain data, including keys. */
-export function textsIn(value: unknown): string[] {
+export function stringsIn(value: unknown): string[] {
   if (typeof value === "string") return [value];
-  if (Array.isArray(value)) return value.flatMap(textsIn);
+  if (Array.isArray(value)) return value.flatMap(stringsIn);
   if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value as DocumentData).flatMap(([key, part]) => [key, ...textsIn(part)]);
+  return Object.entries(value as RawScenario).flatMap(([key, part]) => [key, ...stringsIn(part)]);
 }
 
 /** Returns all numbers in plain data. */

@@ -6,9 +6,11 @@ const ROUND_MS = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10
  * longer one.
  */
 export function rounderThan(us: number): readonly number[] {
-  const most = ROUND_MS.findIndex((ms) => ms * 1_000 >= us);
-  const isRound = ROUND_MS[most] === us / 1_000;
-  return ROUND_MS.slice(0, most < 0 ? undefined : most + (isRound ? 0 : 1)).map((ms) => ms * 1_000);
+  const ceilingIndex = ROUND_MS.findIndex((ms) => ms * 1_000 >= us);
+  const isRound = ROUND_MS[ceilingIndex] === us / 1_000;
+  return ROUND_MS.slice(0, ceilingIndex < 0 ? undefined : ceilingIndex + (isRound ? 0 : 1)).map(
+    (ms) => ms * 1_000,
+  );
 }
 
 /** Returns a complexity score that grows with the duration. Any round time is simpler than any other time. */

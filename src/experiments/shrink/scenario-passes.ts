@@ -1,17 +1,17 @@
-import { except, type DocumentData } from "../fuzz/subject.ts";
-import { withClientElsewhere, withClientsSwapped } from "./client-homes.ts";
-import { fewer } from "./fewer.ts";
+import { omitKeys, type RawScenario } from "../fuzz/subject.ts";
+import { withPinnedClient, withClientsSwapped } from "./client-homes.ts";
+import { shrinkList } from "./fewer.ts";
 import { isSmaller } from "./measure.ts";
-import { numberIn, numbersIn, renamed, swapped, textsIn, without } from "./names.ts";
+import { numberIn, numbersIn, mapNames, swapNames, stringsIn, removeName } from "./names.ts";
 import type { Pass } from "./shrink.ts";
 import { simplerFaults } from "./simpler-faults.ts";
 import { simplerOperations } from "./simpler-operations.ts";
 import type { Entry, Sketch } from "./sketch.ts";
-import { endingEarlier, withRounderGaps } from "./timeline.ts";
+import { withEarlierEnd, withRounderGaps } from "./timeline.ts";
 
 /** Changes that may shrink a scenario, most aggressive first. */
 const changes: readonly Pass<Sketch>[] = [
-  endingEarlier,
+  withEarlierEnd,
   withFewerEntries,
   withoutReplica,
   withoutClient,
@@ -30,53 +30,56 @@ const changes: readonly Pass<Sketch>[] = [
  */
 export const scenarioPasses: readonly Pass<Sketch>[] = [
   ...changes,
-  (sketch: Sketch) => withClientElsewhere(sketch, replicasOf(sketch)),
-  changedTwice,
+  (sketch: Sketch) => withPinnedClient(sketch, replicasOf(sketch)),
+  withTwoChanges,
 ].map((pass) => (sketch) => onlySmaller(sketch, pass(sketch)));
 
 function* onlySmaller(sketch: Sketch, candidates: Iterable<Sketch>): Iterable<Sketch> {
   for (const candidate of candidates) if (isSmaller(candidate, sketch)) yield candidate;
 }
 
-function* changedTwice(sketch: Sketch): Iterable<Sketch> {
+function* withTwoChanges(sketch: Sketch): Iterable<Sketch> {
   for (const first of changes)
     for (const once of first(sketch)) for (const second of changes) yield* second(once);
 }
 
 function* withFewerEntries(sketch: Sketch): Iterable<Sketch> {
-  for (const faults of fewer(sketch.faults)) yield { ...sketch, faults };
-  for (const script of fewer(sketch.script)) yield { ...sketch, script };
+  for (const faults of shrinkList(sketch.faults)) yield { ...sketch, faults };
+  for (const script of shrinkList(sketch.script)) yield { ...sketch, script };
 }
 
 function* withoutReplica(sketch: Sketch): Iterable<Sketch> {
-  const cluster = sketch.rest["cluster"] as DocumentData | undefined;
+  const cluster = sketch.rest["cluster"] as RawScenario | undefined;
   const nodes = cluster?.["nodes"] ?? 3;
   if (cluster === undefined || typeof nodes !== "number" || nodes === 1) return;
-  for (let gone = nodes; gone >= 1; gone--) {
-    const next = withNames(sketch, without("n", gone));
+  for (let removed = nodes; removed >= 1; removed--) {
+    const next = withNames(sketch, removeName("n", removed));
     yield withRest(next, "cluster", { nodes: nodes - 1 });
   }
 }
 
 /** Removes a client. Its operations are either removed or reassigned to another client. */
 function* withoutClient(sketch: Sketch): Iterable<Sketch> {
-  const workload = sketch.rest["workload"] as DocumentData | undefined;
+  const workload = sketch.rest["workload"] as RawScenario | undefined;
   const clients = workload?.["clients"];
   if (typeof clients !== "number" || clients === 1) return;
-  for (let gone = clients; gone >= 1; gone--) {
-    const rename = without("c", gone);
+  for (let removed = clients; removed >= 1; removed--) {
+    const rename = removeName("c", removed);
     yield withRest(withNames(sketch, rename), "workload", { clients: clients - 1 });
-    for (let heir = 1; heir <= clients; heir++) {
-      if (heir === gone) continue;
-      const inherited = { ...sketch, script: sketch.script.map((entry) => handOn(entry, gone, heir)) };
+    for (let recipient = 1; recipient <= clients; recipient++) {
+      if (recipient === removed) continue;
+      const inherited = {
+        ...sketch,
+        script: sketch.script.map((entry) => reassignClient(entry, removed, recipient)),
+      };
       yield withRest(withNames(inherited, rename), "workload", { clients: clients - 1 });
     }
   }
 }
 
-function handOn(entry: Entry, gone: number, heir: number): Entry {
+function reassignClient(entry: Entry, removed: number, recipient: number): Entry {
   const { client } = entry.what;
-  return client === `c${gone}` ? { ...entry, what: { ...entry.what, client: `c${heir}` } } : entry;
+  return client === `c${removed}` ? { ...entry, what: { ...entry.what, client: `c${recipient}` } } : entry;
 }
 
 /** Paths of the maps whose keys can be removed to restore their defaults. */
@@ -91,23 +94,23 @@ const OPTIONAL: readonly (readonly string[])[] = [
 
 function* withoutSetting(sketch: Sketch): Iterable<Sketch> {
   const { rest } = sketch;
-  if ("network" in rest) yield { ...sketch, rest: except(rest, ["network"]) };
-  if ("seed" in rest) yield { ...sketch, rest: except(rest, ["seed"]) };
+  if ("network" in rest) yield { ...sketch, rest: omitKeys(rest, ["network"]) };
+  if ("seed" in rest) yield { ...sketch, rest: omitKeys(rest, ["seed"]) };
   for (const path of OPTIONAL) for (const one of withoutKeyAt(rest, path)) yield { ...sketch, rest: one };
 }
 
 /** Yields copies of `data` without one key of the map at `path`. `*` matches any key. */
-function* withoutKeyAt(data: DocumentData, path: readonly string[]): Iterable<DocumentData> {
+function* withoutKeyAt(data: RawScenario, path: readonly string[]): Iterable<RawScenario> {
   const [key, ...further] = path;
   if (key === undefined) {
-    for (const name of Object.keys(data)) yield except(data, [name]);
+    for (const name of Object.keys(data)) yield omitKeys(data, [name]);
     return;
   }
   for (const name of key === "*" ? Object.keys(data) : [key]) {
     const inner = data[name];
     if (typeof inner !== "object" || inner === null || Array.isArray(inner)) continue;
-    for (const one of withoutKeyAt(inner as DocumentData, further))
-      yield Object.keys(one).length === 0 ? except(data, [name]) : { ...data, [name]: one };
+    for (const one of withoutKeyAt(inner as RawScenario, further))
+      yield Object.keys(one).length === 0 ? omitKeys(data, [name]) : { ...data, [name]: one };
   }
 }
 
@@ -136,19 +139,19 @@ function* withPairsSwapped(list: readonly Entry[]): Iterable<readonly Entry[]> {
 
 /** Swaps node, client and key names, and merges keys, so that earlier names are preferred. */
 function* withOtherNames(sketch: Sketch): Iterable<Sketch> {
-  const used = Array.from(new Set(textsIn([sketch.rest, sketch.faults, sketch.script])));
+  const used = Array.from(new Set(stringsIn([sketch.rest, sketch.faults, sketch.script])));
   for (const letter of ["n", "c"]) {
-    const most = used.reduce((top, name) => Math.max(top, numberIn(name, letter) ?? 0), 0);
-    for (let other = 2; other <= most; other++)
+    const highest = used.reduce((top, name) => Math.max(top, numberIn(name, letter) ?? 0), 0);
+    for (let other = 2; other <= highest; other++)
       for (let one = 1; one < other; one++)
-        yield withNames(sketch, swapped(`${letter}${one}`, `${letter}${other}`));
+        yield withNames(sketch, swapNames(`${letter}${one}`, `${letter}${other}`));
   }
   for (const [one, other] of [
     ["x", "y"],
     ["x", "z"],
     ["y", "z"],
   ] as const) {
-    yield withNames(sketch, swapped(one, other));
+    yield withNames(sketch, swapNames(one, other));
     yield withNames(sketch, (name) => (name === other ? one : name));
   }
 }
@@ -163,34 +166,34 @@ function* withLowerNumbers(sketch: Sketch): Iterable<Sketch> {
     if (value === index + 1) continue;
     const script = sketch.script.map((entry) => ({
       ...entry,
-      what: withNumber(entry.what, value, index + 1) as DocumentData,
+      what: swapNumbers(entry.what, value, index + 1) as RawScenario,
     }));
     yield { ...sketch, script };
   }
 }
 
 /** Swaps two numbers throughout a value. */
-function withNumber(value: unknown, one: number, other: number): unknown {
+function swapNumbers(value: unknown, one: number, other: number): unknown {
   if (typeof value === "number") return value === one ? other : value === other ? one : value;
-  if (Array.isArray(value)) return value.map((item) => withNumber(item, one, other));
+  if (Array.isArray(value)) return value.map((item) => swapNumbers(item, one, other));
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, withNumber(part, one, other)]));
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, swapNumbers(part, one, other)]));
 }
 
 function withNames(sketch: Sketch, nameOf: (name: string) => string | undefined): Sketch {
   const entries = (list: readonly Entry[]): Entry[] =>
     list.flatMap((entry) => {
-      const what = renamed(entry.what, nameOf) as DocumentData | undefined;
+      const what = mapNames(entry.what, nameOf) as RawScenario | undefined;
       return what === undefined || Object.keys(what).length < Object.keys(entry.what).length
         ? []
         : [{ ...entry, what }];
     });
-  const rest = (renamed(sketch.rest, nameOf) ?? {}) as DocumentData;
+  const rest = (mapNames(sketch.rest, nameOf) ?? {}) as RawScenario;
   return { ...sketch, rest, faults: entries(sketch.faults), script: entries(sketch.script) };
 }
 
-function withRest(sketch: Sketch, key: string, change: DocumentData): Sketch {
-  const section = { ...(sketch.rest[key] as DocumentData), ...change };
+function withRest(sketch: Sketch, key: string, change: RawScenario): Sketch {
+  const section = { ...(sketch.rest[key] as RawScenario), ...change };
   return { ...sketch, rest: { ...sketch.rest, [key]: section } };
 }
 

@@ -1,7 +1,7 @@
 import type { Trial, TrialRunner } from "../fuzz/run-trial.ts";
-import type { DocumentData } from "../fuzz/subject.ts";
+import type { RawScenario } from "../fuzz/subject.ts";
 import { scenarioPasses } from "./scenario-passes.ts";
-import { shrink, type ShrinkLimits, type Shrunk } from "./shrink.ts";
+import { shrink, type ShrinkLimits, type ShrinkResult } from "./shrink.ts";
 import { fromSketch, toSketch } from "./sketch.ts";
 
 /**
@@ -9,12 +9,12 @@ import { fromSketch, toSketch } from "./sketch.ts";
  * candidates that pass `accepts` are run.
  */
 export function shrinkScenario(
-  data: DocumentData,
+  data: RawScenario,
   runner: TrialRunner,
   limits: ShrinkLimits = {},
-  accepts: (candidate: DocumentData) => boolean = () => true,
-  onSmaller?: (smaller: DocumentData, trial: Trial) => void,
-): Shrunk<DocumentData> {
+  accepts: (candidate: RawScenario) => boolean = () => true,
+  onSmaller?: (smaller: RawScenario, trial: Trial) => void,
+): ShrinkResult<RawScenario> {
   const { value, ...rest } = shrink(
     toSketch(data),
     (candidate) => {

@@ -8,7 +8,7 @@ export interface ShrinkLimits {
   readonly tries?: number;
 }
 
-export interface Shrunk<T> {
+export interface ShrinkResult<T> {
   readonly value: T;
   readonly tries: number;
   /** Whether shrinking finished. If it hit the limit, a smaller value may also fail. */
@@ -23,14 +23,14 @@ export function shrink<T>(
   value: T,
   fails: (candidate: T) => boolean,
   passes: readonly Pass<T>[],
-  { tries: most = 20_000 }: ShrinkLimits = {},
-): Shrunk<T> {
+  { tries: maxTries = 20_000 }: ShrinkLimits = {},
+): ShrinkResult<T> {
   const tried = new Set([hashValue(value)]);
   const firstOf = (candidates: Iterable<T>): T | undefined => {
     for (const candidate of candidates) {
       const hash = hashValue(candidate);
       if (tried.has(hash)) continue;
-      if (tried.size > most) return undefined;
+      if (tried.size > maxTries) return undefined;
       tried.add(hash);
       if (fails(candidate)) return candidate;
     }
@@ -44,5 +44,5 @@ export function shrink<T>(
       smallest = next;
     unchanged = smallest === before ? unchanged + 1 : 0;
   }
-  return { value: smallest, tries: tried.size - 1, isDone: tried.size <= most };
+  return { value: smallest, tries: tried.size - 1, isDone: tried.size <= maxTries };
 }

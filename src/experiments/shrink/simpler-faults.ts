@@ -1,4 +1,4 @@
-import type { DocumentData } from "../fuzz/subject.ts";
+import type { RawScenario } from "../fuzz/subject.ts";
 
 /** Fault kinds, simplest first. */
 const KINDS = [
@@ -14,7 +14,7 @@ const KINDS = [
   "disk-slow",
 ];
 
-export function rankOfFault(what: DocumentData): number {
+export function rankOfFault(what: RawScenario): number {
   const rank = KINDS.findIndex((kind) => kind in what);
   return rank < 0 ? KINDS.length : rank;
 }
@@ -23,7 +23,7 @@ export function rankOfFault(what: DocumentData): number {
  * Yields replacements for a fault, simplest first: a simpler kind on one node or link, or the same kind with fewer
  * nodes or a lower probability.
  */
-export function* simplerFaults(what: DocumentData, replicas: readonly string[]): Iterable<DocumentData> {
+export function* simplerFaults(what: RawScenario, replicas: readonly string[]): Iterable<RawScenario> {
   const rank = rankOfFault(what);
   for (const kind of ["crash", "pause", "isolate"])
     if (rank >= KINDS.indexOf(kind)) for (const name of replicas) yield { [kind]: name };
@@ -35,7 +35,7 @@ export function* simplerFaults(what: DocumentData, replicas: readonly string[]):
 }
 
 /** Removes one node from a list. A single-item list is replaced by its item. */
-function* withFewerNodes(what: DocumentData): Iterable<DocumentData> {
+function* withFewerNodes(what: RawScenario): Iterable<RawScenario> {
   for (const [key, value] of Object.entries(what))
     for (const fewer of shorterSelectors(value)) yield { ...what, [key]: fewer };
 }
@@ -50,7 +50,7 @@ function* shorterSelectors(value: unknown): Iterable<unknown> {
     for (const fewer of shorterSelectors(item)) yield list.with(index, fewer);
 }
 
-function* withLowerProbability(what: DocumentData): Iterable<DocumentData> {
+function* withLowerProbability(what: RawScenario): Iterable<RawScenario> {
   const { probability } = what;
   if (typeof probability !== "number") return;
   for (let tenths = 1; tenths / 10 < probability; tenths++) yield { ...what, probability: tenths / 10 };

@@ -1,13 +1,13 @@
-import type { DocumentData } from "../fuzz/subject.ts";
-import { fewer } from "./fewer.ts";
+import type { RawScenario } from "../fuzz/subject.ts";
+import { shrinkList } from "./fewer.ts";
 import { numbersIn } from "./names.ts";
 
 /** Yields replacements for an operation: a simpler kind or a simpler transaction. */
-export function* simplerOperations({ client, ...what }: DocumentData): Iterable<DocumentData> {
+export function* simplerOperations({ client, ...what }: RawScenario): Iterable<RawScenario> {
   for (const one of simplerForms(what)) yield { client, ...one };
 }
 
-function* simplerForms(what: DocumentData): Iterable<DocumentData> {
+function* simplerForms(what: RawScenario): Iterable<RawScenario> {
   const [f, value] = Object.entries(what)[0] as [string, string | readonly unknown[]];
   if (f === "txn") {
     yield* simplerTransactions(value as readonly MicroOperation[]);
@@ -24,8 +24,8 @@ type MicroOperation = readonly [f: string, key: string, value?: unknown];
  * Yields transactions with fewer steps, with a read instead of a write, or with a step replaced by another write to a
  * written key, which may have the effect of several other steps.
  */
-function* simplerTransactions(steps: readonly MicroOperation[]): Iterable<DocumentData> {
-  for (const some of fewer(steps)) if (some.length > 0) yield { txn: some };
+function* simplerTransactions(steps: readonly MicroOperation[]): Iterable<RawScenario> {
+  for (const some of shrinkList(steps)) if (some.length > 0) yield { txn: some };
   for (const [index, [f, key]] of steps.entries())
     if (f !== "r") yield { txn: steps.with(index, ["r", key]) };
   const fresh = 1_000 + Math.max(0, ...numbersIn(steps));

@@ -1,12 +1,12 @@
 import { formatDuration, parseDuration } from "../../base/index.ts";
-import type { DocumentData } from "../fuzz/subject.ts";
+import type { RawScenario } from "../fuzz/subject.ts";
 
 /**
  * A scenario in a form that is convenient to shrink, with numeric times. Faults with random or repeating times stay in
  * `rest` as written.
  */
 export interface Sketch {
-  readonly rest: DocumentData;
+  readonly rest: RawScenario;
   readonly faults: readonly Entry[];
   readonly script: readonly Entry[];
   readonly untilUs: number;
@@ -14,18 +14,18 @@ export interface Sketch {
 
 /** A timed fault or operation. */
 export interface Entry {
-  readonly what: DocumentData;
+  readonly what: RawScenario;
   readonly atUs: number;
   /** The duration of a fault that ends automatically. */
   readonly forUs?: number;
 }
 
-export function toSketch(data: DocumentData): Sketch {
+export function toSketch(data: RawScenario): Sketch {
   const { faults: plan = [], workload, run, ...rest } = data;
-  const faults = (plan as readonly DocumentData[]).map(toEntry);
-  const { script: steps = [], ...clients } = (workload ?? {}) as DocumentData;
-  const { until, ...limits } = run as DocumentData;
-  const drawn = (plan as readonly DocumentData[]).filter((_, index) => faults[index] === undefined);
+  const faults = (plan as readonly RawScenario[]).map(toEntry);
+  const { script: steps = [], ...clients } = (workload ?? {}) as RawScenario;
+  const { until, ...limits } = run as RawScenario;
+  const drawn = (plan as readonly RawScenario[]).filter((_, index) => faults[index] === undefined);
   return {
     rest: {
       ...rest,
@@ -34,13 +34,13 @@ export function toSketch(data: DocumentData): Sketch {
       run: limits,
     },
     faults: faults.filter((entry) => entry !== undefined),
-    script: (steps as readonly DocumentData[]).map((step) => toEntry(step)!),
+    script: (steps as readonly RawScenario[]).map((step) => toEntry(step)!),
     untilUs: toUs(until)!,
   };
 }
 
 /** Converts a fault or operation. Returns undefined if its time is random or repeats. */
-function toEntry({ at, for: span, ...what }: DocumentData): Entry | undefined {
+function toEntry({ at, for: span, ...what }: RawScenario): Entry | undefined {
   const [atUs, forUs] = [toUs(at), toUs(span)];
   if (atUs === undefined || (span !== undefined && forUs === undefined) || "every" in what) return undefined;
   return { what, atUs, ...(forUs === undefined ? {} : { forUs }) };
@@ -51,33 +51,33 @@ function toUs(text: unknown): number | undefined {
   return read?.ok === true ? read.value : undefined;
 }
 
-export function fromSketch({ rest, faults, script, untilUs }: Sketch): DocumentData {
+export function fromSketch({ rest, faults, script, untilUs }: Sketch): RawScenario {
   const { workload, faults: drawn = [], run, ...others } = rest;
-  const plan = [...(drawn as readonly DocumentData[]), ...faults.map(fromEntry)];
+  const plan = [...(drawn as readonly RawScenario[]), ...faults.map(fromEntry)];
   return {
     ...others,
     ...(workload === undefined
       ? {}
       : {
           workload: {
-            ...(workload as DocumentData),
+            ...(workload as RawScenario),
             ...(script.length === 0 ? {} : { script: script.map(fromEntry) }),
           },
         }),
     ...(plan.length === 0 ? {} : { faults: plan }),
-    run: { until: toText(untilUs), ...(run as DocumentData) },
+    run: { until: formatTime(untilUs), ...(run as RawScenario) },
   };
 }
 
 /** Formats a time. Zero becomes `0s`, because a bare `0` would need quotes. */
-function toText(us: number): string {
+function formatTime(us: number): string {
   return us === 0 ? "0s" : formatDuration(us);
 }
 
-function fromEntry({ what, atUs, forUs }: Entry): DocumentData {
+function fromEntry({ what, atUs, forUs }: Entry): RawScenario {
   return {
-    at: toText(atUs),
+    at: formatTime(atUs),
     ...what,
-    ...(forUs === undefined ? {} : { for: toText(forUs) }),
+    ...(forUs === undefined ? {} : { for: formatTime(forUs) }),
   };
 }

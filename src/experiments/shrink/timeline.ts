@@ -19,14 +19,14 @@ export function* withRounderGaps(sketch: Sketch): Iterable<Sketch> {
   for (const [index, fromUs] of instants.slice(0, -1).entries()) {
     const gapUs = instants[index + 1]! - fromUs;
     for (const us of rounderThan(gapUs)) {
-      const rounder = moved(sketch, fromUs, us - gapUs);
+      const rounder = shiftTimes(sketch, fromUs, us - gapUs);
       if (rounder.faults.every(({ forUs }) => forUs !== 0)) yield rounder;
     }
   }
 }
 
 /** Shifts all times after `fromUs` by `byUs`. */
-function moved({ rest, faults, script, untilUs }: Sketch, fromUs: number, byUs: number): Sketch {
+function shiftTimes({ rest, faults, script, untilUs }: Sketch, fromUs: number, byUs: number): Sketch {
   const move = (atUs: number): number => (atUs > fromUs ? atUs + byUs : atUs);
   const moveEntry = ({ what, atUs, forUs }: Entry): Entry => ({
     what,
@@ -37,7 +37,7 @@ function moved({ rest, faults, script, untilUs }: Sketch, fromUs: number, byUs: 
 }
 
 /** Ends the run earlier and removes the entries after the new end. */
-export function* endingEarlier(sketch: Sketch): Iterable<Sketch> {
+export function* withEarlierEnd(sketch: Sketch): Iterable<Sketch> {
   const { rest, faults, script } = sketch;
   for (const untilUs of instantsOf(sketch).slice(1, -1)) {
     const isBefore = ({ atUs }: Entry): boolean => atUs < untilUs;

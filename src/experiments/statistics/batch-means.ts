@@ -42,18 +42,22 @@ function correctedInterval(means: readonly number[], confidence: number): Estima
     deviations.reduce((sum, deviation, index) => sum + term(deviation, index), 0);
   const squares = sumOf((deviation) => deviation * deviation);
   if (squares === 0) return { value, low: value, high: value };
-  const neighbours = sumOf((deviation, index) => (index === 0 ? 0 : deviation * deviations[index - 1]!));
-  const dependence = Math.max(0, neighbours / squares);
-  const error = Math.sqrt((((1 + dependence) / (1 - dependence)) * squares) / (count - 1) / count);
+  const lagOneProducts = sumOf((deviation, index) => (index === 0 ? 0 : deviation * deviations[index - 1]!));
+  const autocorrelation = Math.max(0, lagOneProducts / squares);
+  const error = Math.sqrt((((1 + autocorrelation) / (1 - autocorrelation)) * squares) / (count - 1) / count);
   const skewness = (skewnessOf(means) * Math.sqrt(count * (count - 1))) / (count - 2);
   const t = tQuantile((1 + confidence) / 2, count - 1);
-  const bend = skewness / (6 * Math.sqrt(count));
-  return { value, low: value - unskewed(t, bend) * error, high: value - unskewed(-t, bend) * error };
+  const skewTerm = skewness / (6 * Math.sqrt(count));
+  return {
+    value,
+    low: value - skewAdjustedT(t, skewTerm) * error,
+    high: value - skewAdjustedT(-t, skewTerm) * error,
+  };
 }
 
 /** Returns Johnson's (1978) t for a skewed distribution, in Hall's (1992) monotone form. */
-function unskewed(t: number, bend: number): number {
-  return Math.abs(bend) < 1e-9 ? t : (cubeRoot(1 + 6 * bend * (t - bend)) - 1) / (2 * bend);
+function skewAdjustedT(t: number, skewTerm: number): number {
+  return Math.abs(skewTerm) < 1e-9 ? t : (cubeRoot(1 + 6 * skewTerm * (t - skewTerm)) - 1) / (2 * skewTerm);
 }
 
 function cubeRoot(x: number): number {

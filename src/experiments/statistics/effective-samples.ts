@@ -2,7 +2,7 @@
  * Maximum number of bins that a long series is averaged into. This bounds the work and still reveals correlations
  * longer than one bin.
  */
-const MOST_BINS = 2_000;
+const MAX_BINS = 2_000;
 /**
  * The summation window, as a multiple of the autocorrelation time found in it (Sokal, "Monte Carlo methods in
  * statistical mechanics", 1997).
@@ -13,7 +13,7 @@ const MIN_LAGS = 25;
 
 /**
  * Returns the effective sample size of an autocorrelated series: its length divided by its integrated autocorrelation
- * time. A long series is binned first, so the result errs low and is at most `MOST_BINS`. Returns Infinity if all
+ * time. A long series is binned first, so the result errs low and is at most `MAX_BINS`. Returns Infinity if all
  * values are equal.
  */
 export function effectiveSamples(values: readonly number[]): number {
@@ -36,7 +36,7 @@ export function effectiveSamples(values: readonly number[]): number {
 
 /** Averages a series into at most 2,000 bins. */
 export function binsOf(values: readonly number[]): readonly number[] {
-  return binMeans(values, Math.ceil(values.length / MOST_BINS));
+  return binMeans(values, Math.ceil(values.length / MAX_BINS));
 }
 
 /** Returns the means of consecutive groups of `size` values. An incomplete last group is dropped. */

@@ -1,6 +1,6 @@
 import { addValue, type Moments } from "../../base/index.ts";
 import { difference, meanInterval } from "./mean.ts";
-import { shareInterval } from "./share.ts";
+import { proportionInterval } from "./share.ts";
 
 /** Moments of a stream of values, plus its extremes and how often each occurred. */
 export interface Tally extends Moments {
@@ -59,7 +59,7 @@ export function sampleMean(tally: Tally, confidence: number): SampleMean | undef
   if (interval === undefined) return count === 0 ? undefined : { value };
   const mode = dominantValue(tally);
   if (mode === undefined) return interval;
-  const others = shareInterval(count - mode.count, count, confidence)!;
+  const others = proportionInterval(count - mode.count, count, confidence)!;
   if (mode.count === count) return { value, maxDifferingFraction: others.high };
   const limits = [others.low, others.high].map(
     (fraction) => mode.value + ((value - mode.value) * fraction) / others.value,
@@ -95,7 +95,8 @@ export function differenceInterval(
 export function relativeError(tally: Tally, confidence: number): number {
   if (tally.count < 2 || tally.mean === 0) return Infinity;
   const { value, low = value, high = value } = sampleMean(tally, confidence)!;
-  const unseen = dominantValue(tally) === undefined ? 0 : shareInterval(0, tally.count, confidence)!.high;
+  const unseen =
+    dominantValue(tally) === undefined ? 0 : proportionInterval(0, tally.count, confidence)!.high;
   return Math.max(unseen, Math.max(high - value, value - low) / Math.abs(value));
 }
 

@@ -5,7 +5,7 @@ import type { Estimate } from "./estimate.ts";
  * Returns a proportion with its exact binomial interval (Clopper & Pearson 1934). The coverage is at least
  * `confidence`, even for few runs that all agree. Returns undefined if there are no runs.
  */
-export function shareInterval(passed: number, runs: number, confidence: number): Estimate | undefined {
+export function proportionInterval(passed: number, runs: number, confidence: number): Estimate | undefined {
   if (runs === 0) return undefined;
   const tail = (1 - confidence) / 2;
   return {
@@ -20,15 +20,15 @@ export function shareInterval(passed: number, runs: number, confidence: number):
  * `other` is 1, minus the fraction in which only `one` is. Each fraction gets half of the error probability
  * (Bonferroni), so the coverage is at least `confidence` and the interval has a nonzero width even if no pair differs.
  */
-export function shareDifferenceInterval(
+export function proportionDifferenceInterval(
   pairs: readonly (readonly [one: number, other: number])[],
   confidence: number,
 ): Estimate | undefined {
-  const shareOf = (winner: 0 | 1): Estimate | undefined => {
+  const proportionOf = (winner: 0 | 1): Estimate | undefined => {
     const won = pairs.filter((pair) => pair[winner] === 1 && pair[1 - winner] === 0).length;
-    return shareInterval(won, pairs.length, (1 + confidence) / 2);
+    return proportionInterval(won, pairs.length, (1 + confidence) / 2);
   };
-  const [one, other] = [shareOf(0), shareOf(1)];
+  const [one, other] = [proportionOf(0), proportionOf(1)];
   if (one === undefined || other === undefined) return undefined;
   return { value: other.value - one.value, low: other.low - one.high, high: other.high - one.low };
 }

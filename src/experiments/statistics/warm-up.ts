@@ -5,9 +5,9 @@ export type WarmUp =
   | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
 
 /** Number of values per batch. Individual values are too noisy. */
-const BATCH = 5;
+const BATCH_SIZE = 5;
 /** Minimum number of batches needed to detect a trend. */
-const FEWEST_BATCHES = 10;
+const MIN_BATCHES = 10;
 
 /**
  * Finds the warm-up with MSER-5 (White, Cobb & Spratt, "A comparison of five steady-state truncation heuristics for
@@ -15,31 +15,31 @@ const FEWEST_BATCHES = 10;
  * standard error Σ(x − x̄)² / (n − d)². If that point is in the second half, the series is too short.
  */
 export function findWarmUp(values: readonly number[]): WarmUp {
-  const batches = Math.floor(values.length / BATCH);
+  const batches = Math.floor(values.length / BATCH_SIZE);
   const tooShort = {
     kind: "too-short",
     values: values.length,
-    atLeast: Math.max(FEWEST_BATCHES * BATCH, 2 * values.length),
+    atLeast: Math.max(MIN_BATCHES * BATCH_SIZE, 2 * values.length),
   } as const;
-  if (batches < FEWEST_BATCHES) return tooShort;
+  if (batches < MIN_BATCHES) return tooShort;
   let count = 0;
   let mean = 0;
   let squares = 0;
-  let least = Infinity;
+  let minError = Infinity;
   let cut = 0;
   let meanAfter = 0;
   for (let batch = batches - 1; batch >= 0; batch--) {
-    const value = meanOf(values, batch * BATCH);
+    const value = meanOf(values, batch * BATCH_SIZE);
     const before = value - mean;
     count++;
     mean += before / count;
     squares += before * (value - mean);
     // Skip the last few batches, whose error can be small by chance.
-    if (count <= BATCH) continue;
+    if (count <= BATCH_SIZE) continue;
     const error = squares / (count * count);
-    if (error > least) continue;
-    least = error;
-    cut = batch * BATCH;
+    if (error > minError) continue;
+    minError = error;
+    cut = batch * BATCH_SIZE;
     meanAfter = mean;
   }
   return cut > values.length / 2 ? tooShort : { kind: "found", cut, mean: meanAfter };
@@ -47,6 +47,6 @@ export function findWarmUp(values: readonly number[]): WarmUp {
 
 function meanOf(values: readonly number[], from: number): number {
   let sum = 0;
-  for (let index = from; index < from + BATCH; index++) sum += values[index]!;
-  return sum / BATCH;
+  for (let index = from; index < from + BATCH_SIZE; index++) sum += values[index]!;
+  return sum / BATCH_SIZE;
 }

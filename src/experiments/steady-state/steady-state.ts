@@ -7,12 +7,12 @@ import {
   toPercent,
   valuesOf,
 } from "../../base/index.ts";
-import { isAnswer, toOperations } from "../../history/index.ts";
+import { hasDefiniteResult, toOperations } from "../../history/index.ts";
 import {
   clientGroupsOf,
   createRun,
   extendRun,
-  RAISE_BUDGET,
+  RAISE_LIMITS_ADVICE,
   describeShortRun,
   drainingBurst,
   findClosedLoopBeat,
@@ -143,7 +143,7 @@ export async function steadyLatencies(
     if (change !== undefined) return inconclusive(`the current state will not last: ${change}`);
     if (!isDone(longer!.cluster))
       return inconclusive(
-        `the estimate is unconfirmed because a run ${LOOKAHEAD_FACTOR} times as long stopped early. ${RAISE_BUDGET}, or allow more time`,
+        `the estimate is unconfirmed because a run ${LOOKAHEAD_FACTOR} times as long stopped early. ${RAISE_LIMITS_ADVICE}, or allow more time`,
       );
     const rare =
       findRareReaction(longer!) ??
@@ -169,7 +169,7 @@ function findCollapse(
 ): string | undefined {
   const stalls = `a run in which the servers repeatedly stall for ${formatTime(stallUs)}`;
   if (!isDone(cluster))
-    return `the estimate is unconfirmed because ${stalls} stopped early. ${RAISE_BUDGET}, or allow more time`;
+    return `the estimate is unconfirmed because ${stalls} stopped early. ${RAISE_LIMITS_ADVICE}, or allow more time`;
   const change = findLaterChange(mean, group, laterRequests(cluster, settledUs));
   return (
     change &&
@@ -257,7 +257,8 @@ function measureGroups(run: Run, groups: ClientGroups): readonly (Latencies | In
   for (const operation of toOperations(entries)) {
     const { invokeEntry, invokeUs = 0, completeUs } = operation;
     if (invokeUs < startUs) continue;
-    const latencyUs = completeUs !== undefined && isAnswer(operation) ? completeUs - invokeUs : undefined;
+    const latencyUs =
+      completeUs !== undefined && hasDefiniteResult(operation) ? completeUs - invokeUs : undefined;
     const group = cluster.spec.nodes[entries[invokeEntry]!.node]!.group ?? "clients";
     requests.get(group)?.push({ invokeUs, latencyUs });
   }

@@ -36,7 +36,7 @@ interface SweptCell {
 }
 
 /** Maximum number of runs per batch. Their rows are held in memory. */
-const MOST_AT_ONCE = 50_000;
+const MAX_BATCH = 50_000;
 
 /**
  * Replicates every combination of values until its metrics are precise enough, or as often as the plan specifies. All
@@ -48,7 +48,7 @@ export class CellSweep implements Experiment {
   /** The cells that may need more runs. */
   #open: readonly SweptCell[];
   /** The cell for each job of the current batch. */
-  #placed: readonly SweptCell[] = [];
+  #batch: readonly SweptCell[] = [];
   #runs = 0;
 
   constructor(results: SweepColumns["results"], plan: CellSweepPlan) {
@@ -69,26 +69,26 @@ export class CellSweep implements Experiment {
 
   next(): SweepJob[] {
     const jobs: SweepJob[] = [];
-    const placed: SweptCell[] = [];
+    const batch: SweptCell[] = [];
     const ended = new Set<SweptCell>();
     for (const cell of this.#open) {
-      if (jobs.length === MOST_AT_ONCE) break;
-      const more = cell.replication.next(MOST_AT_ONCE - jobs.length);
+      if (jobs.length === MAX_BATCH) break;
+      const more = cell.replication.next(MAX_BATCH - jobs.length);
       if (more.length === 0) ended.add(cell);
       for (const { seed } of more) {
         jobs.push({ index: this.#runs + jobs.length, seed, set: cell.set });
-        placed.push(cell);
+        batch.push(cell);
       }
     }
     this.#open = this.#open.filter((cell) => !ended.has(cell));
-    this.#placed = placed;
+    this.#batch = batch;
     return jobs;
   }
 
   take(rows: readonly SweepRow[]): void {
     this.#runs += rows.length;
     for (const [index, row] of rows.entries()) {
-      const { replication, values } = this.#placed[index]!;
+      const { replication, values } = this.#batch[index]!;
       replication.take([row]);
       if (values !== undefined) recordBySeed(values, row);
     }
@@ -101,11 +101,11 @@ export class CellSweep implements Experiment {
       const other = comparedWith[index];
       if (other === undefined || other === index) return result;
       const [one, base] = [this.#cells[index]!.values!, this.#cells[other]!.values!];
-      const told = Object.keys(result.metrics).filter((name) =>
+      const comparable = Object.keys(result.metrics).filter((name) =>
         [result, results[other]!].every(({ metrics }) => metrics[name]!.tooFew === undefined),
       );
-      const difference = differencesBySeed(base, one, told, result.confidence);
-      for (const name of told)
+      const difference = differencesBySeed(base, one, comparable, result.confidence);
+      for (const name of comparable)
         if ([result, results[other]!].some(({ metrics }) => metrics[name]!.isCensored))
           difference[name] = { pairs: difference[name]!.pairs, isCensored: true };
       return { ...result, difference };

@@ -1,4 +1,10 @@
-import { isCensored, isSelfCheck, isYesOrNo, maxOfMetric, type Coverage } from "../../scenario/index.ts";
+import {
+  isCensored,
+  isSelfCheck,
+  isBooleanMetric,
+  maxOfMetric,
+  type Coverage,
+} from "../../scenario/index.ts";
 import { tooFewFor, type TooFew } from "./quantile-sample.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
 import type { SweepRow } from "./sweep.ts";
@@ -12,7 +18,7 @@ import {
   type SampleMean,
   type Tally,
 } from "../statistics/sample-mean.ts";
-import { shareInterval } from "../statistics/share.ts";
+import { proportionInterval } from "../statistics/share.ts";
 
 /** The aggregated results of runs that differ only in their seeds. */
 export interface Cell {
@@ -28,12 +34,12 @@ export interface Cell {
   /** By metric, the number of runs that only bound its value, and the total width of their bounds. */
   readonly bounded: Map<string, { readonly runs: number; readonly width: number }>;
   /** Pass counts by check and by claim. */
-  readonly checks: ReadonlyMap<string, Held>;
-  readonly claims: ReadonlyMap<string, Held>;
+  readonly checks: ReadonlyMap<string, PassCount>;
+  readonly claims: ReadonlyMap<string, PassCount>;
 }
 
 /** The number of runs in which a check or claim was `valid`, out of those that decided it. */
-interface Held {
+interface PassCount {
   passed: number;
   runs: number;
 }
@@ -58,7 +64,7 @@ export interface MeanOfRuns extends Partial<SampleMean> {
 }
 
 /** The fraction of runs in which a check or claim was valid. */
-export interface ShareOfRuns extends Partial<Estimate> {
+export interface ProportionOfRuns extends Partial<Estimate> {
   readonly passed: number;
   /** Number of runs whose verdict was neither `unknown` nor `inapplicable`. */
   readonly runs: number;
@@ -75,14 +81,14 @@ export interface CellSummary {
    */
   readonly vacuous?: number;
   readonly metrics: Readonly<Record<string, MeanOfRuns>>;
-  readonly checks: Readonly<Record<string, ShareOfRuns>>;
-  readonly claims: Readonly<Record<string, ShareOfRuns>>;
+  readonly checks: Readonly<Record<string, ProportionOfRuns>>;
+  readonly claims: Readonly<Record<string, ProportionOfRuns>>;
 }
 
 export function createCell(results: SweepColumns["results"]): Cell {
   const namesOf = (kind: string): string[] =>
     results.filter((column) => column.kind === kind).map(({ name }) => name);
-  const passed = (kind: string): ReadonlyMap<string, Held> =>
+  const passed = (kind: string): ReadonlyMap<string, PassCount> =>
     new Map(namesOf(kind).map((name) => [name, { passed: 0, runs: 0 }]));
   const metrics = namesOf("metric");
   return {
@@ -146,8 +152,8 @@ export function observedBounds(
 }
 
 /** Returns whether a check is a simulator self-check that always passed. Self-checks are reported only if they fail. */
-export function isPassingSelfCheck(name: string, shares: readonly ShareOfRuns[]): boolean {
-  return isSelfCheck(name) && shares.every(({ passed, runs }) => passed === runs);
+export function isPassingSelfCheck(name: string, proportions: readonly ProportionOfRuns[]): boolean {
+  return isSelfCheck(name) && proportions.every(({ passed, runs }) => passed === runs);
 }
 
 /** Adds the coverage of a run to that of earlier runs, if there are any. */
@@ -162,7 +168,7 @@ export function sumCoverage(a: Coverage, b: Coverage | undefined): Coverage {
       };
 }
 
-function addVerdict(passed: Held, value: number | null): void {
+function addVerdict(passed: PassCount, value: number | null): void {
   if (value === null) return;
   passed.passed += value;
   passed.runs++;
@@ -185,11 +191,11 @@ export function tooFewIn(
 
 export function summarizeCell(cell: Cell, confidence: number): CellSummary {
   const { runs, stoppedEarly, vacuous, metrics, checks, claims } = cell;
-  const shares = (all: ReadonlyMap<string, Held>): Record<string, ShareOfRuns> =>
+  const proportions = (all: ReadonlyMap<string, PassCount>): Record<string, ProportionOfRuns> =>
     Object.fromEntries(
       Array.from(all, ([name, { passed, runs: of }]) => [
         name,
-        { passed, runs: of, ...shareInterval(passed, of, confidence) },
+        { passed, runs: of, ...proportionInterval(passed, of, confidence) },
       ]),
     );
   return {
@@ -199,8 +205,8 @@ export function summarizeCell(cell: Cell, confidence: number): CellSummary {
     metrics: Object.fromEntries(
       Array.from(metrics.keys(), (name) => [name, meanOfRuns(cell, name, confidence)]),
     ),
-    checks: shares(checks),
-    claims: shares(claims),
+    checks: proportions(checks),
+    claims: proportions(claims),
   };
 }
 
@@ -219,7 +225,7 @@ function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns 
   if (tooFew !== undefined) return { ...counts, tooFew };
   return {
     ...counts,
-    ...(isYesOrNo(metric)
+    ...(isBooleanMetric(metric)
       ? proportion(tally, confidence)
       : clampInterval(sampleMean(tally, confidence), 0, maxOfMetric(metric))),
   };
@@ -227,7 +233,7 @@ function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns 
 
 /** Returns the mean of a boolean metric, with an interval that has a nonzero width even if all runs agree. */
 function proportion({ count, mean }: Tally, confidence: number): Estimate | undefined {
-  return shareInterval(Math.round(mean * count), count, confidence);
+  return proportionInterval(Math.round(mean * count), count, confidence);
 }
 
 /** Returns the largest relative bias of a metric's mean that the runs with only a bound can cause. More runs do not reduce it. */
@@ -240,6 +246,6 @@ export function biasOfMean({ metrics, bounded }: Cell, metric: string): number {
 /** Returns the sampling error of a metric's mean: relative to the mean, or absolute for a boolean metric. Infinity if it is unknown. */
 export function errorOfMean({ metrics }: Cell, metric: string, confidence: number): number {
   const tally = metrics.get(metric)!;
-  if (!isYesOrNo(metric)) return relativeError(tally, confidence);
+  if (!isBooleanMetric(metric)) return relativeError(tally, confidence);
   return tally.count === 0 ? Infinity : halfWidth(proportion(tally, confidence)!);
 }

@@ -1,7 +1,7 @@
-import { isYesOrNo, maxOfMetric } from "../../scenario/index.ts";
+import { isBooleanMetric, maxOfMetric } from "../../scenario/index.ts";
 import { observedBounds } from "./cell.ts";
 import { clampInterval, differenceInterval, type SampleMean } from "../statistics/sample-mean.ts";
-import { shareDifferenceInterval } from "../statistics/share.ts";
+import { proportionDifferenceInterval } from "../statistics/share.ts";
 import type { SweepRow } from "./sweep.ts";
 
 /** Run results, by metric and seed. */
@@ -65,7 +65,7 @@ function differenceOf(
   pairs: readonly (readonly [RunValue, RunValue])[],
   confidence: number,
 ): MeanDifference {
-  const intervalOf = isYesOrNo(metric) ? shareDifferenceInterval : differenceInterval;
+  const intervalOf = isBooleanMetric(metric) ? proportionDifferenceInterval : differenceInterval;
   const max = maxOfMetric(metric);
   const between = (values: readonly (readonly [number, number])[]) =>
     clampInterval(intervalOf(values, confidence), -max, max);
@@ -76,7 +76,12 @@ function differenceOf(
   const end = ({ value, bounds }: RunValue, index: 0 | 1): number => bounds?.[index] ?? value;
   if (pairs.some((pair) => pair.some((one) => end(one, 1) === Infinity))) return counts;
   if (pairs.length < 2) return { ...counts, ...reported };
-  const least = between(pairs.map(([one, other]) => [end(one, 1), end(other, 0)]))!;
-  const most = between(pairs.map(([one, other]) => [end(one, 0), end(other, 1)]))!;
-  return { ...counts, value: reported!.value, low: least.low ?? least.value, high: most.high ?? most.value };
+  const lowerInterval = between(pairs.map(([one, other]) => [end(one, 1), end(other, 0)]))!;
+  const upperInterval = between(pairs.map(([one, other]) => [end(one, 0), end(other, 1)]))!;
+  return {
+    ...counts,
+    value: reported!.value,
+    low: lowerInterval.low ?? lowerInterval.value,
+    high: upperInterval.high ?? upperInterval.value,
+  };
 }

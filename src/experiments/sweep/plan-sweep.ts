@@ -3,13 +3,13 @@ import type { ParseOptions } from "../../scenario/index.ts";
 import { CONFIDENCE, MOST_RUNS } from "../experiment.ts";
 import { CellSweep, type CellSweepPlan } from "./cell-sweep.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
-import { prepareSweep, type RefusedSweep } from "./sweep-question.ts";
+import { prepareSweep, type InvalidSweep } from "./sweep-question.ts";
 import {
   combinationAt,
   combinationsOf,
   countCombinations,
   fixedDurationUs,
-  readCombination,
+  parseCombination,
   type SweepSet,
   type SweepSource,
   type Variations,
@@ -57,7 +57,7 @@ export function readySweep(
   const asked = withAsked.ok ? withAsked.value : source;
   const prepared = prepareSweep(asked, vary, MOST_CHECKED);
   if (!prepared.ok) return err(asMetricErrors(describeRefusal(prepared.error, question), metric));
-  const first = readCombination(
+  const first = parseCombination(
     asked,
     combinationAt(vary, 0),
     readLesson === undefined ? {} : { readLesson },
@@ -75,7 +75,7 @@ export function readySweep(
 
 /** The errors of the first combination that cannot be run, and how many there are. */
 function describeRefusal(
-  { errors, refused, tried, accepted }: RefusedSweep,
+  { errors, refused, tried, accepted }: InvalidSweep,
   question: SweepQuestion,
 ): readonly InputError[] {
   const told = errors.map((error) => ({ ...error, file: placeOf(error.file, question) }));

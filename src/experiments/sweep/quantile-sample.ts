@@ -1,4 +1,4 @@
-import { leastValuesFor } from "../statistics/quantile.ts";
+import { minSampleSize } from "../statistics/quantile.ts";
 
 const PERCENTILE = /^(?:(?:read|write|cas)-)?latency p([\d.]+)(?= |$)/;
 
@@ -17,6 +17,6 @@ export interface TooFew {
 export function tooFewFor(metric: string, confidence: number, operations: number): TooFew | undefined {
   const percent = PERCENTILE.exec(metric)?.[1];
   if (percent === undefined) return undefined;
-  const atLeast = leastValuesFor(Number(percent) / 100, confidence);
+  const atLeast = minSampleSize(Number(percent) / 100, confidence);
   return operations < atLeast ? { operations, atLeast } : undefined;
 }

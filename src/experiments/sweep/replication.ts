@@ -41,19 +41,19 @@ export interface ReplicationResult extends CellSummary {
  * Number of runs before the first precision check. A smaller sample could stop early because its values are equal by
  * chance.
  */
-const FIRST_LOOK = 30;
+const INITIAL_RUNS = 30;
 /**
  * Number of runs after which a metric that is still 0 or has no values no longer prolongs the experiment. Its event is
  * then rarer than about 1%.
  */
 const MAX_RUNS_WITHOUT_EVIDENCE = 300;
 /** Minimum number of runs between precision checks, as a fraction of the completed runs. */
-const BETWEEN_LOOKS = 0.1;
+const MIN_GROWTH = 0.1;
 /**
  * Maximum number of runs between precision checks, as a multiple of the completed runs. Early estimates of the required
  * count are rough.
  */
-const FARTHEST_LOOK = 3;
+const MAX_GROWTH = 3;
 
 /**
  * Replicates a scenario with the seeds 1, 2, 3, … until every metric's interval is narrow enough or the run limit is
@@ -68,7 +68,7 @@ export class Replication implements Experiment {
   readonly #plan: ReplicationPlan;
   readonly #cell: Cell;
   /** The run count at the next precision check. */
-  #look = 0;
+  #nextCheckAt = 0;
 
   constructor(results: SweepColumns["results"], plan: ReplicationPlan) {
     this.#plan = plan;
@@ -81,10 +81,10 @@ export class Replication implements Experiment {
   }
 
   /** Returns the runs up to the next precision check, at most `maxJobs` at a time. */
-  next(most = Infinity): SweepJob[] {
+  next(maxJobs = Infinity): SweepJob[] {
     const { runs } = this.#cell;
-    if (runs >= this.#look) this.#look = this.#nextLook();
-    const until = Math.min(this.#look, runs + most);
+    if (runs >= this.#nextCheckAt) this.#nextCheckAt = this.#planNextCheck();
+    const until = Math.min(this.#nextCheckAt, runs + maxJobs);
     return Array.from({ length: until - runs }, (_, index) => ({
       index,
       seed: String(runs + index + 1),
@@ -112,15 +112,15 @@ export class Replication implements Experiment {
     };
   }
 
-  #nextLook(): number {
+  #planNextCheck(): number {
     const { precision, mostRuns } = this.#plan;
     const { runs } = this.#cell;
     if (precision === undefined) return mostRuns;
-    if (runs === 0) return Math.min(FIRST_LOOK, mostRuns);
+    if (runs === 0) return Math.min(INITIAL_RUNS, mostRuns);
     if (this.#isDone()) return runs;
-    const least = Math.ceil(runs * (1 + BETWEEN_LOOKS));
-    const most = runs * (1 + FARTHEST_LOOK);
-    return Math.min(mostRuns, Math.max(least, Math.min(most, this.#expected())));
+    const minJobs = Math.ceil(runs * (1 + MIN_GROWTH));
+    const maxJobs = runs * (1 + MAX_GROWTH);
+    return Math.min(mostRuns, Math.max(minJobs, Math.min(maxJobs, this.#expected())));
   }
 
   /**
@@ -131,19 +131,21 @@ export class Replication implements Experiment {
     const { precision, mostRuns } = this.#plan;
     if (precision === undefined) return mostRuns;
     const { runs } = this.#cell;
-    if (runs === 0) return Math.min(FIRST_LOOK, mostRuns);
-    const ratio = (this.#slowest()?.relative ?? precision) / boundOf(precision);
+    if (runs === 0) return Math.min(INITIAL_RUNS, mostRuns);
+    const ratio = (this.#slowest()?.relative ?? precision) / adjustedPrecision(precision);
     if (ratio === Infinity)
       return Math.min(mostRuns, runs < MAX_RUNS_WITHOUT_EVIDENCE ? MAX_RUNS_WITHOUT_EVIDENCE : 2 * runs);
-    return Math.min(mostRuns, Math.max(FIRST_LOOK, Math.ceil(runs * ratio * ratio)));
+    return Math.min(mostRuns, Math.max(INITIAL_RUNS, Math.ceil(runs * ratio * ratio)));
   }
 
   /** Returns whether more runs are unnecessary or would not help. */
   #isDone(): boolean {
     const { precision } = this.#plan;
     const slowest = this.#slowest();
-    const isMeasured = this.#cell.runs >= Math.min(FIRST_LOOK, this.#plan.mostRuns);
-    return isMeasured && (slowest === undefined || slowest.relative <= boundOf(precision ?? Infinity));
+    const isMeasured = this.#cell.runs >= Math.min(INITIAL_RUNS, this.#plan.mostRuns);
+    return (
+      isMeasured && (slowest === undefined || slowest.relative <= adjustedPrecision(precision ?? Infinity))
+    );
   }
 
   #metrics(): readonly string[] {
@@ -153,9 +155,9 @@ export class Replication implements Experiment {
   #isUnattainable(metric: string): boolean {
     const cell = this.#cell;
     if (tooFewIn(cell, metric, this.#plan.confidence) !== undefined) return true;
-    if (cell.runs >= FIRST_LOOK && cell.stoppedEarly === cell.runs) return true;
+    if (cell.runs >= INITIAL_RUNS && cell.stoppedEarly === cell.runs) return true;
     // The required number of runs grows without limit as the bias approaches the precision.
-    if (cell.runs >= FIRST_LOOK && biasOfMean(cell, metric) > (this.#plan.precision ?? Infinity) / 2)
+    if (cell.runs >= INITIAL_RUNS && biasOfMean(cell, metric) > (this.#plan.precision ?? Infinity) / 2)
       return true;
     if (cell.runs < MAX_RUNS_WITHOUT_EVIDENCE) return false;
     const { count, min, max } = cell.metrics.get(metric)!;
@@ -165,7 +167,7 @@ export class Replication implements Experiment {
   /** Returns a metric's error, or Infinity until it has enough values for the first precision check. */
   #errorOf(metric: string): number {
     const { confidence, mostRuns } = this.#plan;
-    const isMeasured = this.#cell.metrics.get(metric)!.count >= Math.min(FIRST_LOOK, mostRuns);
+    const isMeasured = this.#cell.metrics.get(metric)!.count >= Math.min(INITIAL_RUNS, mostRuns);
     return isMeasured
       ? errorOfMean(this.#cell, metric, confidence) + biasOfMean(this.#cell, metric)
       : Infinity;
@@ -184,6 +186,6 @@ export class Replication implements Experiment {
 }
 
 /** Returns Law's adjusted relative error, γ/(1+γ). */
-function boundOf(precision: number): number {
+function adjustedPrecision(precision: number): number {
   return precision === Infinity ? Infinity : precision / (1 + precision);
 }

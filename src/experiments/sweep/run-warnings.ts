@@ -1,4 +1,4 @@
-import { counted, groupDigits } from "../../base/index.ts";
+import { pluralize, groupDigits } from "../../base/index.ts";
 import { unitOfMetric } from "../../scenario/index.ts";
 import { observedBounds } from "./cell.ts";
 import { IdenticalRuns } from "./identical-runs.ts";
@@ -69,12 +69,12 @@ function isBetterExample(row: SweepRow, other: SweepRow): boolean {
 function formatMissed({ some, all, total }: MissedFaultRuns, example: SweepRow): string {
   const subject = all === some ? "no fault had an effect" : "a fault had no effect";
   const ofAll = all === some || all === 0 ? "" : ` (all faults in ${groupDigits(all)})`;
-  return `${subject} in ${groupDigits(some)} of ${counted(total, "run")}${ofAll}, such as "${example.missedFault!.text}" with ${formatRun(example)}.`;
+  return `${subject} in ${groupDigits(some)} of ${pluralize(total, "run")}${ofAll}, such as "${example.missedFault!.text}" with ${formatRun(example)}.`;
 }
 
 function formatBounded(metric: string, runs: number, total: number, example: SweepRow): string {
   const range = `${formatBounds(...observedBounds(example, metric)!)} ${unitOfMetric(metric)}`.trimEnd();
-  return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${counted(total, "run")}, such as ${range} with ${formatRun(example)}. Its means can be biased, and their differences may not be real.`;
+  return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${pluralize(total, "run")}, such as ${range} with ${formatRun(example)}. Its means can be biased, and their differences may not be real.`;
 }
 
 /** Formats the range of a value that a run only bounds, such as `0 to 1000` or `at least 5`. */

@@ -8,7 +8,7 @@ export interface Shard {
 }
 
 /** Number of runs of the whole sweep that are planned per batch. The shard's rows for them are held in memory. */
-const PLANNED_AT_ONCE = 50_000;
+const PLAN_BATCH_SIZE = 50_000;
 
 /**
  * The runs of one shard. Runs are assigned round-robin in sweep order, so that each combination of values is spread
@@ -37,7 +37,7 @@ export class ShardRuns implements Experiment {
     const { number, of } = this.#shard;
     let jobs: SweepJob[] = [];
     while (jobs.length === 0 && this.#planned < this.#all) {
-      const until = Math.min(this.#all, this.#planned + PLANNED_AT_ONCE);
+      const until = Math.min(this.#all, this.#planned + PLAN_BATCH_SIZE);
       const planned = planSweep(this.#vary, this.#seeds, this.#planned, until);
       jobs = planned.filter(({ index }) => index % of === number - 1);
       this.#planned = until;

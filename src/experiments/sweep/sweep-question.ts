@@ -1,7 +1,7 @@
-import { err, faultWords, ok, type InputError, type Result } from "../../base/index.ts";
+import { err, formatFaultLabel, ok, type InputError, type Result } from "../../base/index.ts";
 import {
   ENGINE,
-  isYesOrNo,
+  isBooleanMetric,
   metricNames,
   metricWarningsOf,
   plannedFaults,
@@ -17,14 +17,14 @@ import {
   combinationsOf,
   countCombinations,
   findVariedConflicts,
-  readCombination,
+  parseCombination,
   type SweepSet,
   type SweepSource,
   type Variations,
 } from "./sweep.ts";
 
 /** The scenario information that the sweep form needs. */
-export interface Sweepable {
+export interface SweepFormInfo {
   readonly title: string;
   readonly engine: string;
   readonly params: readonly Param[];
@@ -37,8 +37,8 @@ export interface Sweepable {
   readonly untilUs: number;
 }
 
-export function readSweepable(source: SweepSource): Result<Sweepable, readonly InputError[]> {
-  const read = readCombination(source, []);
+export function readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, readonly InputError[]> {
+  const read = parseCombination(source, []);
   if (!read.ok) return read;
   const { title, params, document, untilUs, seed } = read.value;
   const faults = plannedFaults(read.value, seed).filter(({ disabled }) => !disabled);
@@ -48,7 +48,7 @@ export function readSweepable(source: SweepSource): Result<Sweepable, readonly I
     params,
     paths: settablePaths(document).filter((path) => !path.startsWith("params")),
     metrics: metricNames,
-    faults: faults.map(({ text }) => faultWords(text)),
+    faults: faults.map(({ text }) => formatFaultLabel(text)),
     untilUs,
   });
 }
@@ -64,7 +64,7 @@ export interface PreparedSweep {
 }
 
 /** The result of validating a sweep that has invalid combinations. */
-export interface RefusedSweep {
+export interface InvalidSweep {
   /** The errors of the first invalid combination. */
   readonly errors: readonly InputError[];
   readonly refused: number;
@@ -73,8 +73,8 @@ export interface RefusedSweep {
   readonly accepted: readonly SweepSet[];
 }
 
-const MOST_READ = 100;
-const MOST_ACCEPTED = 3;
+const MAX_VALIDATED = 100;
+const MAX_VALID_EXAMPLES = 3;
 
 /**
  * Validates combinations of values before any is run. If there are at most `maxCombinations`, it validates all of them.
@@ -83,8 +83,8 @@ const MOST_ACCEPTED = 3;
 export function prepareSweep(
   source: SweepSource,
   vary: Variations,
-  most = MOST_READ,
-): Result<PreparedSweep, RefusedSweep> {
+  maxCombinations = MAX_VALIDATED,
+): Result<PreparedSweep, InvalidSweep> {
   const conflicts = findVariedConflicts(
     source,
     vary.map(([path]) => path),
@@ -92,23 +92,23 @@ export function prepareSweep(
   if (conflicts.length > 0) return err({ errors: conflicts, refused: 1, tried: 1, accepted: [] });
   const scenarios: Scenario[] = [];
   const accepted: SweepSet[] = [];
-  const refusals: (readonly InputError[])[] = [];
-  for (const set of combinationsToRead(vary, most)) {
-    const read = readCombination(source, set);
+  const failures: (readonly InputError[])[] = [];
+  for (const set of combinationsToValidate(vary, maxCombinations)) {
+    const read = parseCombination(source, set);
     if (read.ok) scenarios.push(read.value);
-    else refusals.push(read.error);
-    if (read.ok && accepted.length < MOST_ACCEPTED) accepted.push(set);
+    else failures.push(read.error);
+    if (read.ok && accepted.length < MAX_VALID_EXAMPLES) accepted.push(set);
   }
-  const [errors] = refusals;
-  const tried = scenarios.length + refusals.length;
-  if (errors !== undefined) return err({ errors, refused: refusals.length, tried, accepted });
+  const [errors] = failures;
+  const tried = scenarios.length + failures.length;
+  if (errors !== undefined) return err({ errors, refused: failures.length, tried, accepted });
   const columns = sweepColumns(
     vary.map(([path]) => path),
     scenarios,
   );
   const units = columns.results
     .filter(({ kind }) => kind === "metric")
-    .map(({ name }) => [name, isYesOrNo(name) ? "1 or 0" : unitOfMetric(name)] as const);
+    .map(({ name }) => [name, isBooleanMetric(name) ? "1 or 0" : unitOfMetric(name)] as const);
   const warnings = Array.from(new Set(scenarios.flatMap(metricWarningsOf)));
   return ok({ source, columns, units: Object.fromEntries(units), warnings });
 }
@@ -116,14 +116,16 @@ export function prepareSweep(
 /** The fractional part of the golden ratio. Its multiples spread evenly and do not align with any number of values. */
 const GOLDEN = 0.6180339887498949;
 
-function combinationsToRead(vary: Variations, most: number): SweepSet[] {
+function combinationsToValidate(vary: Variations, maxCombinations: number): SweepSet[] {
   const count = countCombinations(vary);
-  if (count <= most) return combinationsOf(vary);
+  if (count <= maxCombinations) return combinationsOf(vary);
   const first = combinationAt(vary, 0);
   const each = vary.flatMap(([path, values, together], index) =>
-    together === undefined ? values.slice(0, most).map((value) => first.with(index, [path, value])) : [],
+    together === undefined
+      ? values.slice(0, maxCombinations).map((value) => first.with(index, [path, value]))
+      : [],
   );
-  const spread = Array.from({ length: most }, (_, index) =>
+  const spread = Array.from({ length: maxCombinations }, (_, index) =>
     combinationAt(vary, Math.floor((((index + 1) * GOLDEN) % 1) * count)),
   );
   return [...each, ...spread];

@@ -5,14 +5,14 @@ import {
   createRun,
   delayClaim,
   findSettingConflicts,
-  firstMissedEntry,
+  firstSkippedEntry,
   hasLoadEnded,
   isOpenEnded,
   knownMetric,
   limitsCount,
   parseScenario,
   withoutOverridden,
-  type MissedEntry,
+  type SkippedFaultEntry,
   type Param,
   type ParseOptions,
   type Run,
@@ -54,12 +54,12 @@ export interface SweepJob {
   readonly set: SweepSet;
   /**
    * Set by searches, whose scenario has the condition as its only claim or first metric. The claim and metrics are
-   * evaluated as objectives (`JudgeOptions.isObjective`), and a run that ends during a recovery or another transient is
+   * evaluated as objectives (`EvaluateOptions.isObjective`), and a run that ends during a recovery or another transient is
    * repeated with a later end.
    */
   readonly isSearch?: true;
   /**
-   * Set for a search's long runs, which last `LONG_RUN` times as long. The row has `longRun` if the condition can be
+   * Set for a search's long runs, which last `LONG_RUN_FACTOR` times as long. The row has `longRun` if the condition can be
    * evaluated in such a run.
    */
   readonly isLong?: true;
@@ -102,7 +102,7 @@ export interface SweepRow {
   /** The limit that stopped the run. */
   readonly budget?: string;
   /** Absent if every entry of `faults` had an effect, or if the run stopped early. */
-  readonly missedFault?: MissedEntry;
+  readonly missedFault?: SkippedFaultEntry;
   /** In a search, the values that the condition was evaluated on, or the reason that the run does not decide it. */
   readonly evidence?: string;
   /** In a search whose condition holds, a description of a growing backlog that the condition does not measure. */
@@ -123,12 +123,12 @@ export interface LongRun {
   readonly last: ClaimVerdict;
 }
 
-type JobResult = RunResult & { readonly missedFault: MissedEntry | undefined };
+type JobResult = RunResult & { readonly missedFault: SkippedFaultEntry | undefined };
 
 type ClaimVerdict = RunResult["claims"][number]["verdict"];
 
 /** The multiple of a scenario's duration with which a search checks its conclusion. */
-const LONG_RUN = 10;
+const LONG_RUN_FACTOR = 10;
 
 /** Multiples of a scenario's duration with which a search repeats a run that ends during a recovery or another transient. */
 const EXTENSIONS = [2, 8];
@@ -139,7 +139,11 @@ export function findVariedConflicts(source: SweepSource, varied: readonly string
 }
 
 /** Returns the settings in `set` that remain in effect when an experiment varies `varied`. */
-export function heldSettings(set: SweepSet, params: readonly Param[], varied: readonly string[]): SweepSet {
+export function constantSettings(
+  set: SweepSet,
+  params: readonly Param[],
+  varied: readonly string[],
+): SweepSet {
   return withoutOverridden(set, params, [...varied, "seed"]);
 }
 
@@ -210,7 +214,7 @@ export function planSweep(
  * Parses the scenario with one combination of values. If the combination has several settings, errors mention it as a
  * possible cause.
  */
-export function readCombination(
+export function parseCombination(
   { text, file, set: common }: SweepSource,
   set: SweepSet,
   options: Pick<ParseOptions, "readLesson"> = {},
@@ -266,7 +270,7 @@ export class JobRunner {
     if (untilUs === undefined) return this.#decide(source, scenario, job, []);
     const { claims } = scenario;
     const isLong = job.isLong === true && claims.length > 0 && isOpenEnded(claims[0]!);
-    const long = isLong ? this.#runLonger(source, scenario, job, LONG_RUN) : undefined;
+    const long = isLong ? this.#runLonger(source, scenario, job, LONG_RUN_FACTOR) : undefined;
     if (long === undefined) return { ...this.#decide(source, scenario, job, EXTENSIONS), untilUs };
     const skip = (longRunSkipped: string): SweepRow => ({
       ...this.#decide(source, scenario, job, []),
@@ -279,7 +283,7 @@ export class JobRunner {
     const [whole, last] = [result.claims[0]!, result.claims[1]!];
     if (whole.verdict === "invalid" && last.verdict === "valid" && limitsCount(claims[0]!.expression))
       return skip("the condition limits a count, which grows with the length of the run");
-    const longRun = { untilUs: LONG_RUN * untilUs, whole: whole.verdict, last: last.verdict };
+    const longRun = { untilUs: LONG_RUN_FACTOR * untilUs, whole: whole.verdict, last: last.verdict };
     return { ...this.#toRow(job, { ...result, claims: [whole] }), evidence, extendedTo, untilUs, longRun };
   }
 
@@ -332,7 +336,7 @@ export class JobRunner {
    */
   #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number) {
     const extendedTo = formatDuration(factor * untilUs);
-    const longer = readCombination(source, [...job.set, ["run.until", extendedTo]]);
+    const longer = parseCombination(source, [...job.set, ["run.until", extendedTo]]);
     if (!longer.ok) return undefined;
     const claims = longer.value.claims.flatMap((claim) => [claim, delayClaim(claim, (factor - 1) * untilUs)]);
     const result = this.#execute({ ...longer.value, claims }, job);
@@ -358,7 +362,7 @@ export class JobRunner {
     while (run.advance({ maxEvents: Infinity }) === "running");
     const result = run.result({ isObjective: job.isSearch === true });
     const missedFault =
-      result.budget === undefined ? firstMissedEntry(run.cluster, result.missedFaults) : undefined;
+      result.budget === undefined ? firstSkippedEntry(run.cluster, result.missedFaults) : undefined;
     return { ...result, missedFault };
   }
 
@@ -390,7 +394,7 @@ export class JobRunner {
   #read(source: SweepSource, set: SweepSet): Result<Scenario, readonly InputError[]> {
     if (this.#scenario !== undefined && isSameSource(this.#source!, source) && isSameSet(this.#set, set))
       return ok(this.#scenario);
-    const parsed = readCombination(source, set);
+    const parsed = parseCombination(source, set);
     if (!parsed.ok) return parsed;
     this.#source = source;
     this.#set = set;

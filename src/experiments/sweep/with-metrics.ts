@@ -1,6 +1,6 @@
 import type { InputError, Result } from "../../base/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
-import { combinationAt, readCombination, type SweepSource, type Variations } from "./sweep.ts";
+import { combinationAt, parseCombination, type SweepSource, type Variations } from "./sweep.ts";
 
 /** Returns a setting that appends metrics to the scenario's own. Metrics that it already has keep their position. */
 export function metricsSetting({ metrics }: Scenario, more: readonly string[]): readonly [string, string] {
@@ -15,7 +15,7 @@ export function withMetrics(
   vary: Variations = [],
 ): Result<SweepSource, readonly InputError[]> {
   if (!source.ok || metrics.length === 0) return source;
-  const first = readCombination(source.value, combinationAt(vary, 0));
+  const first = parseCombination(source.value, combinationAt(vary, 0));
   if (!first.ok) return first;
   const set = [...source.value.set, metricsSetting(first.value, metrics)];
   return { ok: true, value: { ...source.value, set } };

@@ -1,8 +1,8 @@
-import { shellWord, toPercent } from "../../base/index.ts";
+import { shellQuote, toPercent } from "../../base/index.ts";
 import { rangeValue, type ValueRange } from "./range.ts";
 
 /** What `lightcone threshold` is asked for, apart from the document. */
-export interface BoundaryQuestion {
+export interface ThresholdArguments {
   readonly vary: readonly [parameter: string, range: ValueRange];
   readonly condition: string;
   readonly set: readonly (readonly [path: string, value: string])[];
@@ -15,36 +15,36 @@ export interface BoundaryQuestion {
   readonly maxRuns: number;
 }
 
-export const USUAL_SHARE = 0.5;
-export const USUAL_PRECISION = 0.02;
-export const USUAL_RUNS = 2_000;
+export const DEFAULT_THRESHOLD_PROBABILITY = 0.5;
+export const DEFAULT_THRESHOLD_PRECISION = 0.02;
+export const DEFAULT_THRESHOLD_RUNS = 2_000;
 
 /**
  * Returns the command that reproduces a search, omitting default arguments. `file` is a scenario file, a run file or a
  * gallery name.
  */
-export function boundaryCommand(
+export function formatThresholdCommand(
   file: string,
   {
     vary: [parameter, range],
     condition,
     set,
-    probability = USUAL_SHARE,
+    probability = DEFAULT_THRESHOLD_PROBABILITY,
     precision,
     confidence,
     maxRuns,
-  }: BoundaryQuestion,
+  }: ThresholdArguments,
 ): string {
   const ends = `${rangeValue(range, range.low)}..${rangeValue(range, range.high)}`;
   return [
     "npx lightcone threshold",
-    shellWord(file),
-    `--vary ${shellWord(`${parameter}=${ends}`)}`,
-    `--condition ${shellWord(condition)}`,
-    ...set.map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
-    ...(probability === USUAL_SHARE ? [] : [`--probability ${toPercent(probability)}%`]),
-    ...(precision === USUAL_PRECISION ? [] : [`--precision ${toPercent(precision)}%`]),
+    shellQuote(file),
+    `--vary ${shellQuote(`${parameter}=${ends}`)}`,
+    `--condition ${shellQuote(condition)}`,
+    ...set.map(([path, value]) => `--set ${shellQuote(`${path}=${value}`)}`),
+    ...(probability === DEFAULT_THRESHOLD_PROBABILITY ? [] : [`--probability ${toPercent(probability)}%`]),
+    ...(precision === DEFAULT_THRESHOLD_PRECISION ? [] : [`--precision ${toPercent(precision)}%`]),
     ...(confidence === undefined ? [] : [`--confidence ${toPercent(confidence)}%`]),
-    ...(maxRuns === USUAL_RUNS ? [] : [`--max-runs ${maxRuns}`]),
+    ...(maxRuns === DEFAULT_THRESHOLD_RUNS ? [] : [`--max-runs ${maxRuns}`]),
   ].join(" ");
 }

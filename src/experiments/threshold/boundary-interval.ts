@@ -3,7 +3,7 @@ import { fallingBlocks, logLikelihood } from "./isotonic.ts";
 import type { Trials } from "./trials.ts";
 
 /** The confidence interval of a threshold. An end is undefined if the threshold may lie beyond all tried values. */
-export interface BoundaryInterval {
+export interface ThresholdInterval {
   readonly low: number | undefined;
   readonly high: number | undefined;
 }
@@ -20,12 +20,13 @@ export interface BoundaryInterval {
  * Undecided runs widen both ends: `low` is valid even if all of them failed, and `high` even if all of them passed.
  * `trials` must be in ascending order.
  */
-export function boundaryInterval(
+export function thresholdInterval(
   trials: readonly Trials[],
   confidence: number,
-  share = 0.5,
-): BoundaryInterval {
-  if (trials.every(({ undecided }) => undecided === 0)) return decidedInterval(trials, confidence, share);
+  probability = 0.5,
+): ThresholdInterval {
+  if (trials.every(({ undecided }) => undecided === 0))
+    return decidedInterval(trials, confidence, probability);
   const asIfHeld = (all: 0 | 1): readonly Trials[] =>
     trials.map(({ at, passed, runs, undecided }) => ({
       at,
@@ -33,8 +34,8 @@ export function boundaryInterval(
       runs: runs + undecided,
       undecided: 0,
     }));
-  const { low } = decidedInterval(asIfHeld(0), confidence, share);
-  const { high } = decidedInterval(asIfHeld(1), confidence, share);
+  const { low } = decidedInterval(asIfHeld(0), confidence, probability);
+  const { high } = decidedInterval(asIfHeld(1), confidence, probability);
   return { low, high };
 }
 
@@ -42,23 +43,27 @@ export function boundaryInterval(
 export function decidedInterval(
   trials: readonly Trials[],
   confidence: number,
-  share: number,
-): BoundaryInterval {
+  probability: number,
+): ThresholdInterval {
   const z = normalQuantile(1 - (1 - confidence) / 4, 0, 1);
-  return likelihoodInterval(trials, share, z);
+  return likelihoodInterval(trials, probability, z);
 }
 
 /**
  * Returns the thresholds whose likelihood ratio is within `z` standard errors of the best one. Ignores undecided runs.
  */
-export function likelihoodInterval(trials: readonly Trials[], share: number, z: number): BoundaryInterval {
+export function likelihoodInterval(
+  trials: readonly Trials[],
+  probability: number,
+  z: number,
+): ThresholdInterval {
   const best = logLikelihood(fallingBlocks(trials));
   const possible: number[] = [];
   // Test the hypothesis that the threshold lies after the first `below` values.
   for (let below = 0; below <= trials.length; below++) {
     const likelihood =
-      logLikelihood(fallingBlocks(trials.slice(0, below)), share, 1) +
-      logLikelihood(fallingBlocks(trials.slice(below)), 0, share);
+      logLikelihood(fallingBlocks(trials.slice(0, below)), probability, 1) +
+      logLikelihood(fallingBlocks(trials.slice(below)), 0, probability);
     if (2 * (best - likelihood) <= z * z) possible.push(below);
   }
   return { low: trials[possible[0]! - 1]?.at, high: trials[possible.at(-1)!]?.at };

@@ -2,7 +2,7 @@ import type { Condition } from "./condition.ts";
 import type { ValueRange } from "./range.ts";
 
 /** The parameters of a threshold search. */
-export interface BoundaryPlan {
+export interface ThresholdPlan {
   /** The parameter name or scenario path to vary. */
   readonly parameter: string;
   readonly range: ValueRange;

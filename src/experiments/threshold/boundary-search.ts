@@ -3,9 +3,15 @@ import type { Experiment } from "../experiment.ts";
 import { addRequests, type RequestCounts } from "../failed-requests.ts";
 import { LongRunCheck, widenScope, type LongRunResult, type Scope } from "../long-runs.ts";
 import type { SweepJob, SweepRow } from "../sweep/sweep.ts";
-import type { BoundaryPlan } from "./boundary-plan.ts";
-import { hasHeld } from "./condition.ts";
-import { locateBoundary, oriented, reconcile, toleranceAt, type Known } from "./locate-boundary.ts";
+import type { ThresholdPlan } from "./boundary-plan.ts";
+import { isSatisfied } from "./condition.ts";
+import {
+  locateThreshold,
+  toDecreasing,
+  reconcile,
+  toleranceAt,
+  type ThresholdEstimate,
+} from "./locate-boundary.ts";
 import { rangeValue, roundStep } from "./range.ts";
 import { findReversal, type Reversal } from "./reversal.ts";
 import { safeProbability, SafeValueSearch, type SafeValue } from "./safe-value.ts";
@@ -15,7 +21,7 @@ import { addTrial, pool, type Trials } from "./trials.ts";
 const BASELINE_ADVICE =
   /\. (Remove [^.]* to get a healthy baseline|If that is normal behavior.*?remove its cause)/;
 
-export interface BoundaryResult extends Scope {
+export interface ThresholdResult extends Scope {
   /**
    * The outcome of the search.
    *
@@ -83,27 +89,27 @@ interface Probe {
 }
 
 /** Number of values in the initial scan of the range. `FIRST_RUNS` is the number of runs at each. */
-const FIRST_VALUES = 9;
-const FIRST_RUNS = 4;
+const SCAN_VALUES = 9;
+const SCAN_RUNS = 4;
 /**
  * Number of additional runs at each value where the initial scan suggests a reversal, to distinguish chance from a
  * second threshold.
  */
-const SECOND_RUNS = 12;
+const RESCAN_RUNS = 12;
 /** The likelihood ratio statistic above which an apparent reversal gets additional runs. */
-const SUSPICIOUS = 5;
+const SUSPECTED_REVERSAL_STATISTIC = 5;
 /**
  * Number of runs per batch while the interval is wide. After that, a batch has at least `NARROW_RUNS` runs and at least
- * the fraction `MORE_RUNS` of the completed runs.
+ * the fraction `BATCH_GROWTH` of the completed runs.
  */
 const WIDE_RUNS = 8;
 const NARROW_RUNS = 16;
-const MORE_RUNS = 0.1;
+const BATCH_GROWTH = 0.1;
 /**
  * Minimum distance of new runs from the threshold for a logistic response, in curve widths. Runs at this distance
  * reveal the slope.
  */
-const AWAY = 0.5;
+const MIN_OFFSET_WIDTHS = 0.5;
 /** Runs reserved for verifying a safe value, in units of 1 / (1 - safe probability). Enough for about three candidates. */
 const SAFE_RESERVE = 15;
 /** Number of runs at a value that should be safer than the safe value, but at which a run failed. */
@@ -122,34 +128,34 @@ const CLEAR_MAJORITY = 0.75;
  * It then looks for a safe value (`SafeValueSearch`), and repeats any failure beyond that value to test whether the
  * response is monotonic. Long runs check the safe value and both sides of the threshold.
  */
-export class BoundarySearch implements Experiment {
-  readonly #plan: BoundaryPlan;
+export class ThresholdSearch implements Experiment {
+  readonly #plan: ThresholdPlan;
   readonly #trials = new Map<number, Trials>();
   readonly #requests = new Map<number, RequestCounts>();
-  #placed: readonly number[] = [];
+  #batch: readonly number[] = [];
   #runs = 0;
   #undecided = 0;
   /** Whether most runs of the last batch were undecided, so that more runs would not help. */
   #isStuck = false;
   /** Whether an apparent second threshold has been sampled again. */
-  #isSecondLook = false;
-  #hasSkirted = false;
+  #hasRescanned = false;
+  #hasSampledAroundUndecided = false;
   /** The current estimate. */
-  #known: Known | undefined;
+  #estimate: ThresholdEstimate | undefined;
   /** Defined once the threshold is located. The estimate no longer changes after that. */
   #safe: SafeValueSearch | undefined;
   #undecidedReason: string | undefined;
   #longRunsSkipped: string | undefined;
-  #growingBacklog: BoundaryResult["growingBacklog"];
+  #growingBacklog: ThresholdResult["growingBacklog"];
   #extended = 0;
   #scope: Scope = {};
   /** The check that the current batch belongs to, if it consists of long runs. */
   #probe: Probe | undefined;
   /** Long-run checks that confirm the result on each side of the threshold. Undefined until all other runs are done. */
   #probes: readonly Probe[] | undefined;
-  readonly #contradictions: BoundaryResult["contradictions"][number][] = [];
+  readonly #contradictions: ThresholdResult["contradictions"][number][] = [];
 
-  constructor(plan: BoundaryPlan) {
+  constructor(plan: ThresholdPlan) {
     this.#plan = plan;
   }
 
@@ -159,14 +165,14 @@ export class BoundarySearch implements Experiment {
 
   next(): SweepJob[] {
     const { parameter, range, mostRuns } = this.#plan;
-    const values = this.#probes === undefined ? this.#place() : [];
+    const values = this.#probes === undefined ? this.#nextValues() : [];
     const probe = values.length === 0 ? this.#nextProbe() : undefined;
     this.#probe = probe;
-    this.#placed = (probe ? repeated(probe.at, probe.check.wantedRuns) : values).slice(
+    this.#batch = (probe ? repeatValue(probe.at, probe.check.wantedRuns) : values).slice(
       0,
       mostRuns - this.#runs,
     );
-    return this.#placed.map((value, index) => ({
+    return this.#batch.map((value, index) => ({
       index,
       seed: String(this.#runs + index + 1),
       set: [[parameter, rangeValue(range, value)]],
@@ -181,8 +187,8 @@ export class BoundarySearch implements Experiment {
     const undecidedBefore = this.#undecided;
     for (const [index, row] of rows.entries()) {
       this.#scope = widenScope(this.#scope, row);
-      const at = this.#placed[index]!;
-      const didHold = hasHeld(this.#plan.condition, row);
+      const at = this.#batch[index]!;
+      const didHold = isSatisfied(this.#plan.condition, row);
       if (didHold === undefined) {
         this.#undecided++;
         this.#undecidedReason =
@@ -195,9 +201,12 @@ export class BoundarySearch implements Experiment {
     }
     if (this.#safe === undefined) {
       this.#isStuck = (this.#undecided - undecidedBefore) * 2 > rows.length;
-      this.#known = this.#locate(this.#sorted());
+      this.#estimate = this.#locate(this.#sorted());
     } else if (this.#safe.remainingRuns > 0) {
-      this.#safe.take(rows.filter((row) => hasHeld(this.#plan.condition, row) === true).length, rows.length);
+      this.#safe.take(
+        rows.filter((row) => isSatisfied(this.#plan.condition, row) === true).length,
+        rows.length,
+      );
     }
   }
 
@@ -207,17 +216,17 @@ export class BoundarySearch implements Experiment {
    * @param pending - Finished runs of the current batch, which `take` has not received yet. They do not affect later
    *   runs.
    */
-  result(pending: readonly Outcome[] = []): BoundaryResult {
+  result(pending: readonly Outcome[] = []): ThresholdResult {
     const { confidence, precision } = this.#plan;
     const trials = this.#sorted(this.#probe === undefined ? pending : []);
-    const located = this.#safe === undefined ? this.#locate(trials) : this.#known;
-    const known = located && reconcile(located, trials, this.#plan);
+    const located = this.#safe === undefined ? this.#locate(trials) : this.#estimate;
+    const estimate = located && reconcile(located, trials, this.#plan);
     // If other values pass, the varied parameter is what makes the baseline unhealthy, and the scenario needs no repair.
     const undecidedReason = trials.some(({ passed }) => passed > 0)
       ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
       : this.#undecidedReason;
     const common = {
-      holds: known?.isFalling === false ? "from" : "up-to",
+      holds: estimate?.isFalling === false ? "from" : "up-to",
       confidence,
       precision,
       runs: this.#runs + pending.length,
@@ -230,14 +239,14 @@ export class BoundarySearch implements Experiment {
       contradictions: this.#contradictions.toSorted((one, other) => one.at - other.at),
       trials,
     } as const;
-    if (known === undefined) return { kind: "undecided", ...common, isPrecise: false };
-    const reversal = this.#reversal(known, trials);
+    if (estimate === undefined) return { kind: "undecided", ...common, isPrecise: false };
+    const reversal = this.#reversal(estimate, trials);
     if (reversal !== undefined)
       return { kind: "not-monotone", ...common, isPrecise: false, reversal: asMeasured(reversal, trials) };
-    const kind = this.#kindOf(known);
-    const safe = this.#hasSafeSide(known) ? this.#safeResult() : {};
+    const kind = this.#kindOf(estimate);
+    const safe = this.#hasSafeSide(estimate) ? this.#safeResult() : {};
     if (kind !== "found") return { kind, ...common, ...safe, isPrecise: kind !== "undecided" };
-    const { low, high, point, assumes, isPrecise } = known;
+    const { low, high, point, assumes, isPrecise } = estimate;
     const ends = { ...(low === undefined ? {} : { low }), ...(high === undefined ? {} : { high }) };
     return { kind, ...common, ...safe, point, ...ends, assumes, isPrecise };
   }
@@ -253,19 +262,19 @@ export class BoundarySearch implements Experiment {
 
   /** Returns the check that needs runs next: that of the safe value, then those on each side of the threshold. */
   #nextProbe(): Probe | undefined {
-    const known = this.#known;
+    const estimate = this.#estimate;
     // A boolean metric has no time span to extend.
-    if (this.#plan.condition.kind === "metric" || known === undefined) return undefined;
-    if (this.#reversal(known) !== undefined) return undefined;
+    if (this.#plan.condition.kind === "metric" || estimate === undefined) return undefined;
+    if (this.#reversal(estimate) !== undefined) return undefined;
     const check = this.#safe?.longRuns;
     if (check !== undefined && check.wantedRuns > 0) return { at: this.#safe!.result!.value, check };
-    this.#probes ??= this.#thresholdProbes(known);
+    this.#probes ??= this.#thresholdProbes(estimate);
     return this.#probes.find((probe) => probe.check.wantedRuns > 0);
   }
 
   /** Returns checks of the nearest values with a clear outcome on each side of the threshold, or of both ends if nothing holds. */
-  #thresholdProbes(known: Known): readonly Probe[] {
-    const { trials, isFalling, low = -Infinity, high = Infinity } = known;
+  #thresholdProbes(estimate: ThresholdEstimate): readonly Probe[] {
+    const { trials, isFalling, low = -Infinity, high = Infinity } = estimate;
     const probe = (side: readonly Trials[], kind: "holds" | "fails"): Probe[] => {
       const clear = side.find(
         ({ passed, runs, undecided }) =>
@@ -273,7 +282,7 @@ export class BoundarySearch implements Experiment {
       );
       return clear === undefined ? [] : [{ at: clear.at, check: new LongRunCheck({ kind }) }];
     };
-    const kind = this.#kindOf(known);
+    const kind = this.#kindOf(estimate);
     if (kind === "nowhere") return [...probe(trials, "fails"), ...probe(trials.toReversed(), "fails")];
     // The check of the safe value covers only one end, and if all runs held, the other can be the worse one.
     if (kind === "everywhere" && this.#contradictions.length === 0)
@@ -286,7 +295,12 @@ export class BoundarySearch implements Experiment {
     return [...probe(holding, "holds"), ...probe(isFalling ? above : below, "fails")];
   }
 
-  #kindOf({ trials, isFalling, low, high }: Known): Exclude<BoundaryResult["kind"], "not-monotone"> {
+  #kindOf({
+    trials,
+    isFalling,
+    low,
+    high,
+  }: ThresholdEstimate): Exclude<ThresholdResult["kind"], "not-monotone"> {
     const { range } = this.#plan;
     const { passed, runs } = pool(trials);
     const undecided = trials.reduce((sum, one) => sum + one.undecided, 0);
@@ -297,18 +311,18 @@ export class BoundarySearch implements Experiment {
     return passed === 0 || passed === runs ? "undecided" : "found";
   }
 
-  #hasSafeSide(known: Known): boolean {
-    return pool(known.trials).passed > 0 && this.#kindOf(known) !== "nowhere";
+  #hasSafeSide(estimate: ThresholdEstimate): boolean {
+    return pool(estimate.trials).passed > 0 && this.#kindOf(estimate) !== "nowhere";
   }
 
-  #safeResult(): Pick<BoundaryResult, "safe" | "requestsAtSafe" | "noSafeValue"> {
+  #safeResult(): Pick<ThresholdResult, "safe" | "requestsAtSafe" | "noSafeValue"> {
     const safe = this.#safe?.result;
     if (safe !== undefined) return { safe, requestsAtSafe: this.#requests.get(safe.value)! };
     return { noSafeValue: this.#safe?.isExhausted === true ? "unreliable" : "too-few-runs" };
   }
 
-  #locate(trials: readonly Trials[]): Known | undefined {
-    return trials.length < 2 ? undefined : locateBoundary(trials, this.#plan);
+  #locate(trials: readonly Trials[]): ThresholdEstimate | undefined {
+    return trials.length < 2 ? undefined : locateThreshold(trials, this.#plan);
   }
 
   #sorted(pending: readonly Outcome[] = []): Trials[] {
@@ -317,62 +331,65 @@ export class BoundarySearch implements Experiment {
     return Array.from(trials.values()).sort((one, other) => one.at - other.at);
   }
 
-  #reversal({ isFalling }: Known, trials = this.#sorted()): Reversal | undefined {
-    return findReversal(oriented(trials, isFalling));
+  #reversal({ isFalling }: ThresholdEstimate, trials = this.#sorted()): Reversal | undefined {
+    return findReversal(toDecreasing(trials, isFalling));
   }
 
   /** Returns the parameter values for the next runs, or an empty list when sampling is finished. */
-  #place(): readonly number[] {
-    if (this.#runs === 0) return firstValues(this.#plan).flatMap((value) => repeated(value, FIRST_RUNS));
-    const known = this.#known;
-    if (known === undefined) return [];
+  #nextValues(): readonly number[] {
+    if (this.#runs === 0) return scanValues(this.#plan).flatMap((value) => repeatValue(value, SCAN_RUNS));
+    const estimate = this.#estimate;
+    if (estimate === undefined) return [];
     if (this.#safe === undefined) {
-      const values = this.#placeForBoundary(known).slice(0, Math.max(0, this.#boundaryBudget() - this.#runs));
-      if (values.length > 0 || !this.#hasSafeSide(known) || this.#reversal(known) !== undefined)
+      const values = this.#nextThresholdValues(estimate).slice(
+        0,
+        Math.max(0, this.#thresholdBudget() - this.#runs),
+      );
+      if (values.length > 0 || !this.#hasSafeSide(estimate) || this.#reversal(estimate) !== undefined)
         return values;
-      this.#safe = new SafeValueSearch(this.#plan, known);
+      this.#safe = new SafeValueSearch(this.#plan, estimate);
     }
     const safe = this.#safe.result;
     if (safe === undefined) return this.#safe.next();
     const doubtful = this.#sorted().filter(
-      ({ at, passed, runs }) => passed < runs && (known.isFalling ? at < safe.value : at > safe.value),
+      ({ at, passed, runs }) => passed < runs && (estimate.isFalling ? at < safe.value : at > safe.value),
     );
     return doubtful.flatMap(({ at, runs, undecided }) =>
-      repeated(at, Math.max(0, RECHECK_RUNS - runs - undecided)),
+      repeatValue(at, Math.max(0, RECHECK_RUNS - runs - undecided)),
     );
   }
 
-  #placeForBoundary(known: Known): readonly number[] {
-    if (this.#isStuck || this.#hasSkirted) return this.#skirtUndecided(known);
-    if (this.#runs <= FIRST_VALUES * FIRST_RUNS && !this.#isSecondLook) {
-      const rise = findReversal(known.falling, SUSPICIOUS);
-      this.#isSecondLook = rise !== undefined;
+  #nextThresholdValues(estimate: ThresholdEstimate): readonly number[] {
+    if (this.#isStuck || this.#hasSampledAroundUndecided) return this.#sampleAroundUndecided(estimate);
+    if (this.#runs <= SCAN_VALUES * SCAN_RUNS && !this.#hasRescanned) {
+      const rise = findReversal(estimate.falling, SUSPECTED_REVERSAL_STATISTIC);
+      this.#hasRescanned = rise !== undefined;
       if (rise !== undefined)
-        return [...rise.lower, ...rise.higher].flatMap(({ at }) => repeated(at, SECOND_RUNS));
+        return [...rise.lower, ...rise.higher].flatMap(({ at }) => repeatValue(at, RESCAN_RUNS));
     }
-    if (this.#isSecondLook && findReversal(known.falling) !== undefined) return [];
-    if (!known.isSettled) return this.#pairs(known);
-    return [...this.#skirtUndecided(known), ...this.#balanceEnds(known)];
+    if (this.#hasRescanned && findReversal(estimate.falling) !== undefined) return [];
+    if (!estimate.isSettled) return this.#pairs(estimate);
+    return [...this.#sampleAroundUndecided(estimate), ...this.#balanceEnds(estimate)];
   }
 
   /**
    * While all runs agree, the direction of the response is unknown, so either end of the range can be the worse one. Returns runs at the
    * end that the other stages leave out: as many as at the opposite end, and if the condition holds, enough to show that it is safe.
    */
-  #balanceEnds({ trials }: Known): readonly number[] {
+  #balanceEnds({ trials }: ThresholdEstimate): readonly number[] {
     const { passed, runs } = pool(trials);
     if (passed > 0 && passed < runs) return [];
     const { share, confidence } = this.#plan;
     const [first, last] = [trials[0]!, trials.at(-1)!];
     const [end, opposite] = passed === 0 ? [last, first] : [first, last];
     const safeRuns = passed === 0 ? 0 : Math.ceil(ln(1 - confidence) / ln(safeProbability(share)));
-    return repeated(end.at, Math.max(0, Math.max(opposite.runs, safeRuns) - end.runs - end.undecided));
+    return repeatValue(end.at, Math.max(0, Math.max(opposite.runs, safeRuns) - end.runs - end.undecided));
   }
 
   /** If undecided runs keep the interval wide, samples once more halfway between them and each end of the interval. */
-  #skirtUndecided({ trials, low, high, point, isPrecise }: Known): readonly number[] {
-    if (isPrecise || this.#hasSkirted) return [];
-    this.#hasSkirted = true;
+  #sampleAroundUndecided({ trials, low, high, point, isPrecise }: ThresholdEstimate): readonly number[] {
+    if (isPrecise || this.#hasSampledAroundUndecided) return [];
+    this.#hasSampledAroundUndecided = true;
     const inside = trials.filter(
       ({ at, undecided }) => undecided > 0 && at > (low ?? -Infinity) && at < (high ?? Infinity),
     );
@@ -384,7 +401,7 @@ export class BoundarySearch implements Experiment {
     ].flatMap(([from, to]) =>
       from === undefined || to === undefined || to - from <= Math.max(tolerance, step)
         ? []
-        : repeated(Number((Math.round((from + to) / 2 / step) * step).toPrecision(12)), WIDE_RUNS),
+        : repeatValue(Number((Math.round((from + to) / 2 / step) * step).toPrecision(12)), WIDE_RUNS),
     );
   }
 
@@ -392,37 +409,37 @@ export class BoundarySearch implements Experiment {
    * Returns the number of runs available for locating the threshold. It gets all of them if half would be too few to
    * confirm a safe value.
    */
-  #boundaryBudget(): number {
+  #thresholdBudget(): number {
     const { mostRuns, share } = this.#plan;
     const reserve = Math.round(SAFE_RESERVE / (1 - safeProbability(share)));
     return mostRuns / 2 < reserve / 3 ? mostRuns : mostRuns - Math.min(reserve, Math.floor(mostRuns / 2));
   }
 
   /** Returns values for a batch with half of its runs below the threshold and half above it. */
-  #pairs({ point, width, low, high, assumes }: Known): readonly number[] {
+  #pairs({ point, width, low, high, assumes }: ThresholdEstimate): readonly number[] {
     const { range, isWhole } = this.#plan;
     const tolerance = toleranceAt(point, this.#plan);
     const half = ((high ?? range.high) - (low ?? range.low)) / 2;
     const isWide = half > 4 * tolerance;
-    const away = isWide
+    const offset = isWide
       ? Math.max(tolerance, Math.min(half / 2, 1.5 * width))
-      : Math.max(0.95 * tolerance, assumes === "logistic" ? AWAY * width : 0);
+      : Math.max(0.95 * tolerance, assumes === "logistic" ? MIN_OFFSET_WIDTHS * width : 0);
     const step = isWhole ? Math.max(1, roundStep(tolerance / 2)) : roundStep(tolerance / 2);
-    const below = Math.min(Math.ceil((point - away) / step), Math.floor(point / step)) * step;
-    const above = Math.max(Math.floor((point + away) / step) * step, below + step);
-    const each = isWide ? WIDE_RUNS / 2 : Math.ceil(Math.max(NARROW_RUNS, this.#runs * MORE_RUNS) / 2);
+    const below = Math.min(Math.ceil((point - offset) / step), Math.floor(point / step)) * step;
+    const above = Math.max(Math.floor((point + offset) / step) * step, below + step);
+    const each = isWide ? WIDE_RUNS / 2 : Math.ceil(Math.max(NARROW_RUNS, this.#runs * BATCH_GROWTH) / 2);
     return [below, above].flatMap((value) => {
       const exact = Number(value.toPrecision(12));
-      return repeated(Math.min(range.high, Math.max(range.low, exact)), each);
+      return repeatValue(Math.min(range.high, Math.max(range.low, exact)), each);
     });
   }
 
   /** Estimates the total number of runs. The interval narrows at least with the square root of that number. */
   #expected(): number {
     const { range, mostRuns } = this.#plan;
-    if (this.#known === undefined) return mostRuns;
+    if (this.#estimate === undefined) return mostRuns;
     if (this.#safe !== undefined) return Math.min(mostRuns, this.#runs + this.#safe.remainingRuns);
-    const { low = range.low, high = range.high, point, isPrecise } = this.#known;
+    const { low = range.low, high = range.high, point, isPrecise } = this.#estimate;
     if (isPrecise) return this.#runs;
     const ratio = (high - low) / 2 / toleranceAt(point, this.#plan);
     return Math.min(mostRuns, Math.ceil(this.#runs * Math.max(1, Math.min(8, ratio * ratio))));
@@ -430,9 +447,9 @@ export class BoundarySearch implements Experiment {
 }
 
 /** Returns evenly spaced values over the range, including both ends. */
-function firstValues({ range, isWhole }: BoundaryPlan): readonly number[] {
-  const step = (range.high - range.low) / (FIRST_VALUES - 1);
-  const values = Array.from({ length: FIRST_VALUES }, (_, index) => range.low + index * step);
+function scanValues({ range, isWhole }: ThresholdPlan): readonly number[] {
+  const step = (range.high - range.low) / (SCAN_VALUES - 1);
+  const values = Array.from({ length: SCAN_VALUES }, (_, index) => range.low + index * step);
   const exact = values.map((value) => (isWhole ? Math.round(value) : Number(value.toPrecision(12))));
   return Array.from(new Set(exact));
 }
@@ -441,7 +458,7 @@ function record(trials: Map<number, Trials>, { at, didHold }: Outcome): void {
   trials.set(at, addTrial(trials.get(at) ?? { at, passed: 0, runs: 0, undecided: 0 }, didHold));
 }
 
-function repeated(value: number, times: number): number[] {
+function repeatValue(value: number, times: number): number[] {
   return Array.from({ length: times }, () => value);
 }
 

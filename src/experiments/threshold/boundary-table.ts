@@ -1,11 +1,11 @@
 import { csvLine } from "../../base/index.ts";
-import type { BoundaryResult } from "./boundary-search.ts";
+import type { ThresholdResult } from "./boundary-search.ts";
 import { rangeValue, type ValueRange } from "./range.ts";
 
 /** Formats the trials as CSV, with the decided, passing and undecided runs for each value. */
-export function boundaryTable(
+export function formatThresholdCsv(
   [parameter, range]: readonly [parameter: string, range: ValueRange],
-  { trials }: Pick<BoundaryResult, "trials">,
+  { trials }: Pick<ThresholdResult, "trials">,
 ): string {
   const rows = trials.map(({ at, passed, runs, undecided }) => [
     rangeValue(range, at),

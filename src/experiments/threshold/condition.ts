@@ -7,13 +7,13 @@ export type Condition =
   | { readonly kind: "metric"; readonly text: string };
 
 /** Classifies a condition. Every expression contains parentheses or a comparison operator, and no metric name does. */
-export function readCondition(text: string): Condition {
+export function parseSearchCondition(text: string): Condition {
   const trimmed = text.trim();
   return { kind: /[()<>=!]/.test(trimmed) ? "expression" : "metric", text: trimmed };
 }
 
 /** The description, and therefore the column name, of the claim that represents the condition. */
-const SAY = "holds";
+const CLAIM_NAME = "holds";
 
 /**
  * Returns settings with which a run measures only the condition. Runs that record no history are several times faster.
@@ -23,7 +23,7 @@ export function conditionSettings({ kind, text }: Condition): (readonly [path: s
   return [
     ["checks", "[]"],
     ["metrics", isClaim ? "[]" : JSON.stringify([text])],
-    ["claims", isClaim ? JSON.stringify([{ description: SAY, expect: text }]) : "[]"],
+    ["claims", isClaim ? JSON.stringify([{ description: CLAIM_NAME, expect: text }]) : "[]"],
   ];
 }
 
@@ -36,10 +36,10 @@ export const RESERVED_BY_CONDITION = Object.fromEntries(
  * Returns whether the condition held, or undefined if the run stopped early, the claim is unknown, or the metric is
  * neither 1 nor 0.
  */
-export function hasHeld({ kind, text }: Condition, row: SweepRow): boolean | undefined {
+export function isSatisfied({ kind, text }: Condition, row: SweepRow): boolean | undefined {
   const value = observedValue(
     row,
-    kind === "expression" ? { kind: "claim", name: SAY } : { kind: "metric", name: text },
+    kind === "expression" ? { kind: "claim", name: CLAIM_NAME } : { kind: "metric", name: text },
   );
   return value === 1 ? true : value === 0 ? false : undefined;
 }

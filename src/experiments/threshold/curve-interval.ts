@@ -1,6 +1,6 @@
 import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
 import { exp } from "../../base/index.ts";
-import type { BoundaryInterval } from "./boundary-interval.ts";
+import type { ThresholdInterval } from "./boundary-interval.ts";
 import { fallingBlocks, logLikelihood } from "./isotonic.ts";
 import { pool, type Trials } from "./trials.ts";
 import { logitOf, softPlus } from "./working-curve.ts";
@@ -9,26 +9,26 @@ import { logitOf, softPlus } from "./working-curve.ts";
  * Maximum distance of a trial from the threshold, in curve widths. Farther away, real responses do not have logistic
  * tails.
  */
-const NEAR = 2;
+const MAX_DISTANCE_WIDTHS = 2;
 /** The deviance from the isotonic fit above which the logistic model is rejected. */
-const MISFIT = 12;
+const MAX_DEVIANCE = 12;
 /**
  * Trials within this many curve widths are pooled for the isotonic fit. With one probability per value, chance alone
  * would reject the true curve at about thirty values.
  */
-const GROUP = 0.5;
+const POOL_WIDTHS = 0.5;
 /**
  * Number of search iterations. With bisection, this resolves 1/4096 of the trials' range, which is finer than any
  * requested precision.
  */
-const HALVINGS = 12;
+const SEARCH_ITERATIONS = 12;
 /** Maximum slope, relative to that of the initial fit. */
-const STEEPEST = 20;
+const MAX_SLOPE = 20;
 
 /**
  * Returns the profile likelihood interval of the value at which a logistic curve reaches the given probability
  * (Williams, "Interval estimation of the median lethal dose", Biometrics 1986). It needs fewer runs than
- * `boundaryInterval`, and also reserves half of the allowed error for repeated testing.
+ * `thresholdInterval`, and also reserves half of the allowed error for repeated testing.
  *
  * `trials` must be in ascending order. `point` and `width` come from an initial fit. Returns undefined if the nearby
  * trials do not fit a logistic curve or do not enclose the threshold.
@@ -37,15 +37,16 @@ export function curveInterval(
   trials: readonly Trials[],
   { point, width }: { readonly point: number; readonly width: number },
   confidence: number,
-  share = 0.5,
-): BoundaryInterval | undefined {
-  const near = trials.filter(({ at }) => Math.abs(at - point) <= NEAR * width);
+  probability = 0.5,
+): ThresholdInterval | undefined {
+  const near = trials.filter(({ at }) => Math.abs(at - point) <= MAX_DISTANCE_WIDTHS * width);
   if (near.length < 3 || near.some(({ undecided }) => undecided > 0)) return undefined;
-  const likelihoodAt = (at: number): number => bestThrough(near, at, width, logitOf(share));
+  const likelihoodAt = (at: number): number => profileLogLikelihood(near, at, width, logitOf(probability));
   const [first, last] = [near[0]!.at, near.at(-1)!.at];
-  const top = highest(first, last, likelihoodAt);
+  const top = argMax(first, last, likelihoodAt);
   const best = likelihoodAt(top);
-  if (2 * (logLikelihood(fallingBlocks(grouped(near, GROUP * width))) - best) > MISFIT) return undefined;
+  if (2 * (logLikelihood(fallingBlocks(poolNeighbors(near, POOL_WIDTHS * width))) - best) > MAX_DEVIANCE)
+    return undefined;
   const z = normalQuantile(1 - (1 - confidence) / 4, 0, 1);
   const isOutside = (at: number): boolean => 2 * (best - likelihoodAt(at)) > z * z;
   if (!isOutside(first) || !isOutside(last)) return undefined;
@@ -56,10 +57,10 @@ export function curveInterval(
  * Returns the log-likelihood of the best decreasing logistic curve that has the given logit at `at`. Finds the slope by
  * bisection on the derivative.
  */
-function bestThrough(trials: readonly Trials[], at: number, width: number, logit: number): number {
+function profileLogLikelihood(trials: readonly Trials[], at: number, width: number, logit: number): number {
   const points = trials.map((one) => ({ x: (at - one.at) / width, passed: one.passed, runs: one.runs }));
-  let [flat, steep] = [0, STEEPEST];
-  for (let step = 0; step < HALVINGS; step++) {
+  let [flat, steep] = [0, MAX_SLOPE];
+  for (let step = 0; step < SEARCH_ITERATIONS; step++) {
     const slope = (flat + steep) / 2;
     const gain = points.reduce(
       (sum, { x, passed, runs }) => sum + (passed - runs / (1 + exp(-logit - slope * x))) * x,
@@ -75,7 +76,7 @@ function bestThrough(trials: readonly Trials[], at: number, width: number, logit
 }
 
 /** Pools neighboring trials that are less than `span` apart. */
-function grouped(trials: readonly Trials[], span: number): readonly Trials[] {
+function poolNeighbors(trials: readonly Trials[], span: number): readonly Trials[] {
   const groups: Trials[] = [];
   for (const one of trials) {
     const last = groups.at(-1);
@@ -86,9 +87,9 @@ function grouped(trials: readonly Trials[], span: number): readonly Trials[] {
 }
 
 /** Returns the position of the maximum of a unimodal function, by ternary search. */
-function highest(from: number, to: number, valueAt: (at: number) => number): number {
+function argMax(from: number, to: number, valueAt: (at: number) => number): number {
   let [low, high] = [from, to];
-  for (let step = 0; step < HALVINGS; step++) {
+  for (let step = 0; step < SEARCH_ITERATIONS; step++) {
     const third = (high - low) / 3;
     if (valueAt(low + third) > valueAt(high - third)) high -= third;
     else low += third;
@@ -99,7 +100,7 @@ function highest(from: number, to: number, valueAt: (at: number) => number): num
 /** Returns the value closest to `inside` that is still outside, by bisection. */
 function lastOutside(outside: number, inside: number, isOutside: (at: number) => boolean): number {
   let [out, within] = [outside, inside];
-  for (let step = 0; step < HALVINGS; step++) {
+  for (let step = 0; step < SEARCH_ITERATIONS; step++) {
     const middle = (out + within) / 2;
     if (isOutside(middle)) out = middle;
     else within = middle;

@@ -30,12 +30,12 @@ export function fallingBlocks(trials: readonly Trials[]): readonly Block[] {
  * Returns the log-likelihood of the blocks, with each proportion clamped to the given bounds. Clamping gives the best
  * nonincreasing fit within those bounds.
  */
-export function logLikelihood(blocks: readonly Block[], least = 0, most = 1): number {
+export function logLikelihood(blocks: readonly Block[], lowerBound = 0, upperBound = 1): number {
   let sum = 0;
   for (const { passed, runs } of blocks) {
-    const share = Math.min(most, Math.max(least, passed / runs));
-    if (passed > 0) sum += passed * ln(share);
-    if (passed < runs) sum += (runs - passed) * ln(1 - share);
+    const proportion = Math.min(upperBound, Math.max(lowerBound, passed / runs));
+    if (passed > 0) sum += passed * ln(proportion);
+    if (passed < runs) sum += (runs - passed) * ln(1 - proportion);
   }
   return sum;
 }

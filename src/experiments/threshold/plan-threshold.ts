@@ -1,9 +1,9 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { isYesOrNo, type Scenario } from "../../scenario/index.ts";
+import { isBooleanMetric, type Scenario } from "../../scenario/index.ts";
 import { CONFIDENCE } from "../experiment.ts";
-import { readCombination, type SweepSource } from "../sweep/sweep.ts";
-import { USUAL_SHARE, type BoundaryQuestion } from "./boundary-command.ts";
-import type { BoundaryPlan } from "./boundary-plan.ts";
+import { parseCombination, type SweepSource } from "../sweep/sweep.ts";
+import { DEFAULT_THRESHOLD_PROBABILITY, type ThresholdArguments } from "./boundary-command.ts";
+import type { ThresholdPlan } from "./boundary-plan.ts";
 import type { Condition } from "./condition.ts";
 import { rangeValue } from "./range.ts";
 
@@ -14,18 +14,19 @@ export function planThreshold(
   {
     vary: [parameter, range],
     confidence = CONFIDENCE,
-    probability = USUAL_SHARE,
+    probability = DEFAULT_THRESHOLD_PROBABILITY,
     precision,
     maxRuns,
-  }: BoundaryQuestion,
-): Result<{ readonly plan: BoundaryPlan; readonly scenario: Scenario }, readonly InputError[]> {
+  }: ThresholdArguments,
+): Result<{ readonly plan: ThresholdPlan; readonly scenario: Scenario }, readonly InputError[]> {
   const at = (value: number): Result<Scenario, readonly InputError[]> =>
-    readCombination(source, [[parameter, rangeValue(range, value)]]);
+    parseCombination(source, [[parameter, rangeValue(range, value)]]);
   const scenario = at(range.low);
   if (!scenario.ok) return scenario;
   const last = at(range.high);
   if (!last.ok) return last;
-  if (condition.kind === "metric" && !isYesOrNo(condition.text)) return err([noCondition(condition.text)]);
+  if (condition.kind === "metric" && !isBooleanMetric(condition.text))
+    return err([noCondition(condition.text)]);
   const isWhole = Number.isInteger(range.low) && Number.isInteger(range.high) && !at(range.low + 0.5).ok;
   const plan = {
     parameter,
@@ -49,7 +50,7 @@ function noCondition(metric: string): InputError {
 /** Errors in the settings that stand for the varied parameter and the condition, under the names of their options. */
 export function asThresholdErrors(
   errors: readonly InputError[],
-  { vary: [parameter] }: BoundaryQuestion,
+  { vary: [parameter] }: ThresholdArguments,
   { kind }: Condition,
 ): readonly InputError[] {
   const condition = `--set ${kind === "metric" ? "metrics" : "claims"}=`;

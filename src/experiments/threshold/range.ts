@@ -38,21 +38,21 @@ function scaleOf(one: string, other: string): number | undefined {
 
 /** Formats a value of the range in scenario syntax. */
 export function rangeValue({ unit }: Pick<ValueRange, "unit">, value: number): string {
-  return `${plain(value)}${unit}`;
+  return `${formatDecimal(value)}${unit}`;
 }
 
 /** Formats a number without floating-point noise or an exponent. */
-function plain(value: number): string {
+function formatDecimal(value: number): string {
   const rounded = Number(value.toPrecision(12));
   const text = String(rounded);
   return text.includes("e") ? rounded.toFixed(12).replace(/\.?0+$/, "") : text;
 }
 
 /** Returns the largest round number (1, 2 or 5 times a power of ten) that does not exceed `limit`. */
-export function roundStep(most: number): number {
+export function roundStep(limit: number): number {
   let step = 1;
-  while (step > most) step /= 10;
-  while (step * 10 <= most) step *= 10;
-  const factor = most >= step * 5 ? 5 : most >= step * 2 ? 2 : 1;
+  while (step > limit) step /= 10;
+  while (step * 10 <= limit) step *= 10;
+  const factor = limit >= step * 5 ? 5 : limit >= step * 2 ? 2 : 1;
   return Number((step * factor).toPrecision(12));
 }

@@ -8,14 +8,14 @@ export interface Reversal {
 }
 
 /** The critical value of the likelihood ratio statistic. It gives a false positive rate of about 1 in 10,000. */
-const CLEARLY = 16;
+const CRITICAL_VALUE = 16;
 
 /**
  * Finds the most significant increase in a response that should only decrease. Compares adjacent groups of values with
  * a likelihood ratio test of two proportions against one (Wilks 1938). Returns undefined if no increase is significant.
  */
-export function findReversal(trials: readonly Trials[], atLeast = CLEARLY): Reversal | undefined {
-  let clearest = atLeast;
+export function findReversal(trials: readonly Trials[], atLeast = CRITICAL_VALUE): Reversal | undefined {
+  let maxStatistic = atLeast;
   let found: Reversal | undefined;
   for (let from = 0; from < trials.length - 1; from++)
     for (let middle = from + 1; middle < trials.length; middle++)
@@ -24,16 +24,20 @@ export function findReversal(trials: readonly Trials[], atLeast = CLEARLY): Reve
         const higher = trials.slice(middle, to);
         const [a, b] = [pool(lower), pool(higher)];
         if (a.passed * b.runs >= b.passed * a.runs) continue;
-        const ratio = 2 * (ofShare(a) + ofShare(b) - ofShare(pool(trials.slice(from, to))));
-        if (ratio <= clearest) continue;
-        clearest = ratio;
+        const ratio =
+          2 *
+          (binomialLogLikelihood(a) +
+            binomialLogLikelihood(b) -
+            binomialLogLikelihood(pool(trials.slice(from, to))));
+        if (ratio <= maxStatistic) continue;
+        maxStatistic = ratio;
         found = { lower, higher };
       }
   return found;
 }
 
 /** Returns the log-likelihood of trials at their observed proportion. */
-function ofShare({ passed, runs }: Pick<Trials, "passed" | "runs">): number {
-  const lost = runs - passed;
-  return (passed === 0 ? 0 : passed * ln(passed / runs)) + (lost === 0 ? 0 : lost * ln(lost / runs));
+function binomialLogLikelihood({ passed, runs }: Pick<Trials, "passed" | "runs">): number {
+  const failed = runs - passed;
+  return (passed === 0 ? 0 : passed * ln(passed / runs)) + (failed === 0 ? 0 : failed * ln(failed / runs));
 }

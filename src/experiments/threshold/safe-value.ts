@@ -1,7 +1,7 @@
 import { ln } from "../../base/index.ts";
 import { LongRunCheck, type LongRunResult } from "../long-runs.ts";
-import type { BoundaryPlan } from "./boundary-plan.ts";
-import { toleranceAt, type Known } from "./locate-boundary.ts";
+import type { ThresholdPlan } from "./boundary-plan.ts";
+import { toleranceAt, type ThresholdEstimate } from "./locate-boundary.ts";
 import { roundStep } from "./range.ts";
 import { logitOf } from "./working-curve.ts";
 
@@ -18,7 +18,7 @@ export interface SafeValue {
 
 const MIN_PROBABILITY = 0.95;
 /** Number of runs per batch. An unsafe candidate is usually rejected within the first few runs. */
-const BATCH = 16;
+const BATCH_SIZE = 16;
 /** The log-likelihood ratio at which a candidate is rejected. */
 const REJECT_BELOW = -1;
 
@@ -34,7 +34,7 @@ export function safeProbability(share: number): number {
  * the allowed error. A candidate that passes is still rejected if long runs contradict it.
  */
 export class SafeValueSearch {
-  readonly #plan: BoundaryPlan;
+  readonly #plan: ThresholdPlan;
   readonly #probability: number;
   /** −1 if lower values are safer, 1 if higher ones are. */
   readonly #direction: number;
@@ -45,7 +45,7 @@ export class SafeValueSearch {
   #runs = 0;
   #longRuns: LongRunCheck | undefined;
 
-  constructor(plan: BoundaryPlan, { isFalling, point, width, low, high }: Known) {
+  constructor(plan: ThresholdPlan, { isFalling, point, width, low, high }: ThresholdEstimate) {
     const { range, share, confidence } = plan;
     this.#plan = plan;
     this.#probability = safeProbability(share);
@@ -87,7 +87,7 @@ export class SafeValueSearch {
 
   /** Returns the values of the next runs, or an empty list when the search is finished. */
   next(): readonly number[] {
-    return Array.from({ length: Math.min(BATCH, this.remainingRuns) }, () => this.#candidate!);
+    return Array.from({ length: Math.min(BATCH_SIZE, this.remainingRuns) }, () => this.#candidate!);
   }
 
   take(passed: number, runs: number): void {

@@ -2,19 +2,19 @@ import { exp, ln } from "../../base/index.ts";
 import type { Trials } from "./trials.ts";
 
 /** A logistic curve that falls from 1 to 0 around `middle`. A smaller `width` makes it steeper. */
-export interface WorkingCurve {
+export interface LogisticCurve {
   readonly middle: number;
   readonly width: number;
 }
 
 /** Maximum number of Newton iterations. The logistic likelihood is concave, so a few are enough. */
-const STEPS = 40;
+const MAX_ITERATIONS = 40;
 
 /**
  * Fits a logistic curve to the trials by maximum likelihood. The fit provides the point estimate and guides further
  * sampling. A pseudo-observation of a pass at `low` and a failure at `high` keeps it finite. Requires `low` < `high`.
  */
-export function fitCurve(trials: readonly Trials[], low: number, high: number): WorkingCurve {
+export function fitCurve(trials: readonly Trials[], low: number, high: number): LogisticCurve {
   const points = [{ at: low, passed: 1, runs: 1 }, ...trials, { at: high, passed: 0, runs: 1 }].map(
     ({ at, passed, runs }) => ({ x: (at - low) / (high - low), passed, runs }),
   );
@@ -25,7 +25,7 @@ export function fitCurve(trials: readonly Trials[], low: number, high: number): 
     }, 0);
   let [a, b] = [2, -4];
   let best = likelihoodOf(a, b);
-  for (let step = 0; step < STEPS; step++) {
+  for (let step = 0; step < MAX_ITERATIONS; step++) {
     const [byA, byB] = newtonStep(points, a, b);
     let length = 1;
     let next = likelihoodOf(a + byA, b + byB);
@@ -50,9 +50,9 @@ interface Point {
 function newtonStep(points: readonly Point[], a: number, b: number): readonly [number, number] {
   let [byA, byB, aa, ab, bb] = [0, 0, 1e-9, 0, 1e-9];
   for (const { x, passed, runs } of points) {
-    const share = 1 / (1 + exp(-(a + b * x)));
-    const error = passed - runs * share;
-    const weight = runs * share * (1 - share);
+    const probability = 1 / (1 + exp(-(a + b * x)));
+    const error = passed - runs * probability;
+    const weight = runs * probability * (1 - probability);
     byA += error;
     byB += error * x;
     aa += weight;
@@ -64,8 +64,8 @@ function newtonStep(points: readonly Point[], a: number, b: number): readonly [n
 }
 
 /** Returns the logit of a probability. The curve reaches that probability at `middle - logit * width`. */
-export function logitOf(share: number): number {
-  return ln(share / (1 - share));
+export function logitOf(probability: number): number {
+  return ln(probability / (1 - probability));
 }
 
 /** Computes ln(1 + eˣ) without overflow. */

@@ -1,5 +1,5 @@
 import { decodeUtf8 } from "../../base/index.ts";
-import { SyntaxProblem } from "./source.ts";
+import { HistorySyntaxError } from "./source.ts";
 
 /**
  * Reads numbers and text sequentially from a byte array. Reading past the end throws an error located at the start of
@@ -39,7 +39,10 @@ export class ByteReader {
     const start = this.offset;
     const count = this.integer(what);
     if (typeof count === "number" && count * size <= this.#view.byteLength - this.offset) return count;
-    throw new SyntaxProblem(start, `the file ends inside ${what}, of which it says that there are ${count}`);
+    throw new HistorySyntaxError(
+      start,
+      `the file ends inside ${what}, of which it says that there are ${count}`,
+    );
   }
 
   /** Reads a length-prefixed UTF-8 string. */
@@ -48,7 +51,7 @@ export class ByteReader {
     const start = this.#take(length, what);
     const text = decodeUtf8(new Uint8Array(this.#view.buffer, this.#view.byteOffset + start, length));
     if (text.ok) return text.value;
-    throw new SyntaxProblem(start + text.error.offset, `${what} is not UTF-8`);
+    throw new HistorySyntaxError(start + text.error.offset, `${what} is not UTF-8`);
   }
 
   #word(offset: number): number {
@@ -57,7 +60,8 @@ export class ByteReader {
 
   #take(size: number, what: string): number {
     const start = this.offset;
-    if (start + size > this.#view.byteLength) throw new SyntaxProblem(start, `the file ends inside ${what}`);
+    if (start + size > this.#view.byteLength)
+      throw new HistorySyntaxError(start, `the file ends inside ${what}`);
     this.offset += size;
     return start;
   }

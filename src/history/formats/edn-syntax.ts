@@ -1,10 +1,10 @@
-import { trimmed } from "../../base/index.ts";
+import { shrinkToFit } from "../../base/index.ts";
 import { MAX_DEPTH, type Cursor } from "./json-syntax.ts";
-import { decimalValue, readShortInteger, sortedElements } from "./number-text.ts";
+import { decimalValue, parseShortInteger, sortedElements } from "./number-text.ts";
 import { readField, type RawEntry } from "../normalize/raw-entry.ts";
-import { excerpt, SyntaxProblem } from "./source.ts";
+import { excerpt, HistorySyntaxError } from "./source.ts";
 import type { StepSyntax } from "./step-reader.ts";
-import { keyText, type Value } from "../value.ts";
+import { toKeyString, type Value } from "../value.ts";
 
 /**
  * Parses EDN (github.com/edn-format/edn), as printed by Clojure, into plain values:
@@ -16,7 +16,7 @@ import { keyText, type Value } from "../value.ts";
  * - Lists, vectors and sets become arrays, with set elements sorted. Map keys become strings.
  * - Tags (`#inst "…"`, `#jepsen.history.Op{…}`) are ignored and the tagged form is parsed as is.
  */
-export function readEdnValue(cursor: Cursor, depth = 0): Value {
+export function parseEdnValue(cursor: Cursor, depth = 0): Value {
   skipEdnSpace(cursor, depth);
   return readForm(cursor, depth);
 }
@@ -25,7 +25,7 @@ function readForm(cursor: Cursor, depth: number): Value {
   const { text, offset } = cursor;
   switch (text[offset]) {
     case undefined:
-      throw new SyntaxProblem(offset, "the file ends where a value should stand");
+      throw new HistorySyntaxError(offset, "the file ends where a value should stand");
     case '"':
       return readString(cursor);
     case "[":
@@ -41,14 +41,14 @@ function readForm(cursor: Cursor, depth: number): Value {
     case "]":
     case ")":
     case "}":
-      throw new SyntaxProblem(offset, `${text[offset]} closes nothing`, { found: text[offset] });
+      throw new HistorySyntaxError(offset, `${text[offset]} closes nothing`, { found: text[offset] });
     default:
       return readAtom(cursor);
   }
 }
 
 /** Parses a map into the fields of `entry`. The cursor must be at its `{`. */
-export function readEdnEntry(cursor: Cursor, entry: RawEntry): void {
+export function parseEdnEntry(cursor: Cursor, entry: RawEntry): void {
   readFields(cursor, 0, (name) => readField(entry, name, cursor, readForm));
 }
 
@@ -60,7 +60,7 @@ export const EDN_STEPS: StepSyntax = {
     skipEdnSpace(cursor);
     return cursor.offset > before;
   },
-  readValue: readEdnValue,
+  readValue: parseEdnValue,
 };
 
 /** Skips whitespace, commas, comments and discarded forms (`#_ form`). */
@@ -120,12 +120,12 @@ function readFields(cursor: Cursor, depth: number, onField: (name: string) => vo
     const name = readForm(cursor, depth + 1);
     skipEdnSpace(cursor, depth);
     if (cursor.text[cursor.offset] === "}") {
-      throw new SyntaxProblem(nameOffset, `${keyText(name)} has no value in this map`, {
-        found: keyText(name),
+      throw new HistorySyntaxError(nameOffset, `${toKeyString(name)} has no value in this map`, {
+        found: toKeyString(name),
       });
     }
     if (isClosed(cursor, depth, start, "}", "map")) return;
-    onField(keyText(name));
+    onField(toKeyString(name));
   }
 }
 
@@ -133,12 +133,12 @@ function readSequence(cursor: Cursor, depth: number, close: string, what: string
   const start = enter(cursor, depth);
   const values: Value[] = [];
   while (!isClosed(cursor, depth, start, close, what)) values.push(readForm(cursor, depth + 1));
-  return trimmed(values);
+  return shrinkToFit(values);
 }
 
 function enter(cursor: Cursor, depth: number): number {
   if (depth >= MAX_DEPTH)
-    throw new SyntaxProblem(cursor.offset, `values are nested more than ${MAX_DEPTH} deep`);
+    throw new HistorySyntaxError(cursor.offset, `values are nested more than ${MAX_DEPTH} deep`);
   return cursor.offset++;
 }
 
@@ -150,7 +150,7 @@ function isClosed(cursor: Cursor, depth: number, start: number, close: string, w
   skipEdnSpace(cursor, depth);
   const next = cursor.text[cursor.offset];
   if (next === undefined) {
-    throw new SyntaxProblem(start, `the file ends inside the ${what} that begins here`, {
+    throw new HistorySyntaxError(start, `the file ends inside the ${what} that begins here`, {
       accepted: [close],
     });
   }
@@ -159,7 +159,7 @@ function isClosed(cursor: Cursor, depth: number, start: number, close: string, w
     return true;
   }
   if (next === "]" || next === ")" || next === "}") {
-    throw new SyntaxProblem(cursor.offset, `${next} cannot close this ${what}`, {
+    throw new HistorySyntaxError(cursor.offset, `${next} cannot close this ${what}`, {
       found: next,
       accepted: [close],
     });
@@ -189,16 +189,17 @@ function readDispatch(cursor: Cursor, depth: number): Value {
   }
   if (next === "<") return readUnreadable(cursor);
   const before = cursor.offset;
-  if (depth >= MAX_DEPTH) throw new SyntaxProblem(before, `values are nested more than ${MAX_DEPTH} deep`);
+  if (depth >= MAX_DEPTH)
+    throw new HistorySyntaxError(before, `values are nested more than ${MAX_DEPTH} deep`);
   skipTag(cursor, depth);
   if (cursor.offset === before) {
     const found = excerpt(cursor.text, before);
-    throw new SyntaxProblem(before, `${found} is nothing that EDN has`, {
+    throw new HistorySyntaxError(before, `${found} is nothing that EDN has`, {
       found,
       accepted: ["#{…}", "#tag form", "#_ form"],
     });
   }
-  return readEdnValue(cursor, depth + 1);
+  return parseEdnValue(cursor, depth + 1);
 }
 
 /**
@@ -208,7 +209,7 @@ function readDispatch(cursor: Cursor, depth: number): Value {
 function readUnreadable(cursor: Cursor): string {
   const printed = matchAt(/#<(?:[^<>\n]|<[^<>\n]*>)*>/y, cursor);
   if (printed === undefined)
-    throw new SyntaxProblem(cursor.offset, "the line ends inside the object that is printed here", {
+    throw new HistorySyntaxError(cursor.offset, "the line ends inside the object that is printed here", {
       accepted: [">"],
     });
   cursor.offset += printed.length;
@@ -237,7 +238,9 @@ function readString(cursor: Cursor): string {
     const code = text.charCodeAt(offset);
     if (code === 0x22) break;
     if (Number.isNaN(code))
-      throw new SyntaxProblem(start, "the file ends inside the string that begins here", { accepted: ['"'] });
+      throw new HistorySyntaxError(start, "the file ends inside the string that begins here", {
+        accepted: ['"'],
+      });
     if (code !== 0x5c) {
       offset++;
       continue;
@@ -259,7 +262,7 @@ function readEscape(text: string, offset: number): { character: string; length: 
   const octal = /^\\([0-3]?[0-7]{1,2})/.exec(text.slice(offset, offset + 4));
   if (octal !== null)
     return { character: String.fromCharCode(parseInt(octal[1]!, 8)), length: octal[0].length };
-  throw new SyntaxProblem(offset, "an escape that EDN does not have", {
+  throw new HistorySyntaxError(offset, "an escape that EDN does not have", {
     found: text.slice(offset, offset + 2),
     accepted: ['\\" \\\\ \\b \\f \\n \\r \\t \\uXXXX'],
   });
@@ -276,20 +279,20 @@ const CHARACTERS: Readonly<Record<string, string>> = {
 
 function readCharacter(cursor: Cursor): string {
   const match = matchAt(/\\(?:u[0-9a-fA-F]{4}|[A-Za-z]+|.)/suy, cursor);
-  if (match === undefined) throw new SyntaxProblem(cursor.offset, "the file ends inside a character");
+  if (match === undefined) throw new HistorySyntaxError(cursor.offset, "the file ends inside a character");
   const name = match.slice(1);
   cursor.offset += match.length;
   if (Object.hasOwn(CHARACTERS, name)) return CHARACTERS[name]!;
   if (/^u[0-9a-fA-F]{4}$/.test(name)) return String.fromCharCode(parseInt(name.slice(1), 16));
   if (Array.from(name).length === 1) return name;
-  throw new SyntaxProblem(cursor.offset - match.length, `${match} is no character`, {
+  throw new HistorySyntaxError(cursor.offset - match.length, `${match} is no character`, {
     found: match,
     accepted: ["\\a", "\\newline", "\\u0041"],
   });
 }
 
 function readAtom(cursor: Cursor): Value {
-  const short = readShortInteger(cursor);
+  const short = parseShortInteger(cursor);
   if (short !== undefined) return short;
   const start = cursor.offset;
   cursor.offset = atomEnd(cursor.text, start);
@@ -301,7 +304,7 @@ function readAtom(cursor: Cursor): Value {
   if (atom === "true") return true;
   if (atom === "false") return false;
   if (/^[^\p{Cc}:@`~^\\]+$/u.test(atom)) return atom;
-  throw new SyntaxProblem(start, `${excerpt(atom, 0)} is nothing that EDN has`, {
+  throw new HistorySyntaxError(start, `${excerpt(atom, 0)} is nothing that EDN has`, {
     found: excerpt(atom, 0),
     accepted: ["nil", "true", "false", "a number", ":keyword", '"text"', "[…]", "{…}"],
   });
@@ -329,7 +332,7 @@ function readNumber(atom: string, start: number): Value {
   if (radix !== null) return bigValue(radix[1]!, radix[2] === undefined ? `0o${radix[3]!}` : `0x${radix[2]}`);
   if (/^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?M?$/.test(atom)) return decimalValue(atom.replace(/M$/, ""));
   if (/^[+-]?\d+\/\d+$/.test(atom)) return atom;
-  throw new SyntaxProblem(start, `${excerpt(atom, 0)} is no number`, {
+  throw new HistorySyntaxError(start, `${excerpt(atom, 0)} is no number`, {
     found: excerpt(atom, 0),
     accepted: ["12", "-3", "1.5e3", "7N", "2.5M"],
   });

@@ -1,9 +1,9 @@
 import { nearestName } from "../../base/index.ts";
-import { readLeadingForm } from "./edn.ts";
+import { parseLeadingForm } from "./edn.ts";
 import { ENTRY_TYPES } from "../entry.ts";
 import { createRawEntry, FIELD_NAMES, nemesisOf, setField, type RawEntry } from "../normalize/raw-entry.ts";
-import { SyntaxProblem } from "./source.ts";
-import { valueText, type Value } from "../value.ts";
+import { HistorySyntaxError } from "./source.ts";
+import { toCanonicalJson, type Value } from "../value.ts";
 
 /**
  * Parses a Jepsen text log, with lines such as `INFO  jepsen.util - 0⇥:invoke⇥:read⇥nil`. The columns are process,
@@ -15,7 +15,7 @@ import { valueText, type Value } from "../value.ts";
  *
  * @param isContinued - Whether the text continues an earlier log, possibly in the middle of a message.
  */
-export function readJepsenLog(text: string, onEntry: (entry: RawEntry) => void, isContinued = false): void {
+export function parseJepsenLog(text: string, onEntry: (entry: RawEntry) => void, isContinued = false): void {
   let isInMessage = isContinued;
   for (let start = 0; start < text.length;) {
     const feed = text.indexOf("\n", start);
@@ -53,7 +53,7 @@ function readLine(
     return readOperation(line, bodyAt, start, onEntry) ? "operation" : "message";
   }
   if (!OPERATION.test(line) && (isInMessage || isMessage(line, logger !== null))) return "message";
-  throw new SyntaxProblem(start, "this line is neither an operation nor a message of a log", {
+  throw new HistorySyntaxError(start, "this line is neither an operation nor a message of a log", {
     found: line.length > 60 ? `${line.slice(0, 57)}…` : line,
     accepted: ["INFO  jepsen.util - 0\t:invoke\t:read\tnil"],
   });
@@ -108,7 +108,7 @@ function readFault(entry: RawEntry, columns: RegExpExecArray, line: string): Raw
 /**
  * Parses the columns of one operation embedded in another log format. All fields and errors are located at `offset`.
  */
-export function readColumns(text: string, offset: number, onEntry: (entry: RawEntry) => void): void {
+export function parseLogColumns(text: string, offset: number, onEntry: (entry: RawEntry) => void): void {
   const [line] = text.split("\n", 1);
   try {
     readOperation(line!, 0, 0, (entry) => {
@@ -116,13 +116,13 @@ export function readColumns(text: string, offset: number, onEntry: (entry: RawEn
       onEntry({ ...entry, offset });
     });
   } catch (problem) {
-    if (!(problem instanceof SyntaxProblem)) throw problem;
-    throw new SyntaxProblem(offset, problem.message, problem.details);
+    if (!(problem instanceof HistorySyntaxError)) throw problem;
+    throw new HistorySyntaxError(offset, problem.message, problem.details);
   }
 }
 
 /** Returns whether the text is an operation in column format. */
-export function isInColumns(text: string): boolean {
+export function isColumnOperation(text: string): boolean {
   return looksLikeOperation(text, false) && OPERATION.test(text);
 }
 
@@ -131,7 +131,7 @@ function requireType(type: string | undefined, offset: number): void {
   if (type === undefined) throw missingColumn(offset, "entry's type", ":invoke");
   if (accepted.includes(type)) return;
   const nearest = nearestName(type, accepted);
-  throw new SyntaxProblem(offset, `unknown entry type "${type}"`, {
+  throw new HistorySyntaxError(offset, `unknown entry type "${type}"`, {
     found: type,
     accepted,
     ...(nearest === undefined ? {} : { nearest }),
@@ -168,20 +168,20 @@ function readValue(line: string, at: number, start: number, entry: RawEntry): bo
 /** Parses the rest of a line as a single form, or returns undefined if it is not one. */
 function readWholeForm(line: string, at: number): Value | undefined {
   try {
-    const { value, end } = readLeadingForm(line, at);
+    const { value, end } = parseLeadingForm(line, at);
     return line.slice(end).trim() === "" ? value : undefined;
   } catch (problem) {
-    if (!(problem instanceof SyntaxProblem)) throw problem;
+    if (!(problem instanceof HistorySyntaxError)) throw problem;
     return undefined;
   }
 }
 
 function readForm(line: string, at: number, start: number): { value: Value; end: number } {
   try {
-    return readLeadingForm(line, at);
+    return parseLeadingForm(line, at);
   } catch (problem) {
-    if (!(problem instanceof SyntaxProblem)) throw problem;
-    throw new SyntaxProblem(
+    if (!(problem instanceof HistorySyntaxError)) throw problem;
+    throw new HistorySyntaxError(
       start + problem.offset,
       problem.message.replace("the file ends", "the line ends"),
       problem.details,
@@ -190,11 +190,11 @@ function readForm(line: string, at: number, start: number): { value: Value; end:
 }
 
 function errorText(value: Value): string {
-  return typeof value === "string" ? value : valueText(value);
+  return typeof value === "string" ? value : toCanonicalJson(value);
 }
 
-function missingColumn(offset: number, what: string, example: string): SyntaxProblem {
-  return new SyntaxProblem(offset, `this line ends before the ${what}`, {
+function missingColumn(offset: number, what: string, example: string): HistorySyntaxError {
+  return new HistorySyntaxError(offset, `this line ends before the ${what}`, {
     accepted: [`0\t:invoke\t:read\tnil`, example],
   });
 }

@@ -1,7 +1,7 @@
-import { JSON_STEPS, readJsonEntry, skipJsonSpace, type Cursor } from "./json-syntax.ts";
-import { isInColumns, readColumns } from "./jepsen-log.ts";
+import { JSON_STEPS, parseJsonEntry, skipJsonSpace, type Cursor } from "./json-syntax.ts";
+import { isColumnOperation, parseLogColumns } from "./jepsen-log.ts";
 import { createRawEntry, type RawEntry } from "../normalize/raw-entry.ts";
-import { excerpt, SyntaxProblem } from "./source.ts";
+import { excerpt, HistorySyntaxError } from "./source.ts";
 import type { StepColumns } from "./step-columns.ts";
 import { StepReader } from "./step-reader.ts";
 import type { HistoryEntry } from "../entry.ts";
@@ -11,7 +11,11 @@ import type { HistoryEntry } from "../entry.ts";
  * `{"type":"invoke","process":0,"f":"read","key":"x","value":null,"timeUs":12}`. Also accepts an array of entries, and
  * entries that span several lines. If `columns` is given, transaction steps are stored there.
  */
-export function readJsonLines(text: string, onEntry: (entry: RawEntry) => void, columns?: StepColumns): void {
+export function parseJsonLines(
+  text: string,
+  onEntry: (entry: RawEntry) => void,
+  columns?: StepColumns,
+): void {
   const steps = columns === undefined ? {} : { steps: new StepReader(columns, JSON_STEPS) };
   const cursor: Cursor = { text, offset: 0, ...steps };
   skipJsonSpace(cursor);
@@ -25,14 +29,14 @@ export function isJsonLog(head: string): boolean {
 }
 
 /** Parses a Jepsen JSON log, extracting the messages that are operations in column format. */
-export function readJsonLog(text: string, onEntry: (entry: RawEntry) => void): void {
-  readJsonLines(text, ({ offset, others }) => {
+export function parseJsonLog(text: string, onEntry: (entry: RawEntry) => void): void {
+  parseJsonLines(text, ({ offset, others }) => {
     const message = others.find(({ name }) => name === "message")?.value;
-    if (typeof message === "string" && isInColumns(message)) readColumns(message, offset, onEntry);
+    if (typeof message === "string" && isColumnOperation(message)) parseLogColumns(message, offset, onEntry);
   });
 }
 
-/** Formats a history as newline-terminated JSON Lines. This is the inverse of {@link readJsonLines}. */
+/** Formats a history as newline-terminated JSON Lines. This is the inverse of {@link parseJsonLines}. */
 export function writeJsonLines(entries: readonly HistoryEntry[]): string {
   return entries.map((entry) => `${JSON.stringify(toJson(entry))}\n`).join("");
 }
@@ -49,7 +53,7 @@ function readArrayOfEntries(cursor: Cursor, onEntry: (entry: RawEntry) => void):
   let isFirst = true;
   while (cursor.text[cursor.offset] !== "]") {
     if (!isFirst) skipComma(cursor, start);
-    if (cursor.offset >= cursor.text.length) throw endsInside(start);
+    if (cursor.offset >= cursor.text.length) throw unterminatedArray(start);
     readEntry(cursor, onEntry);
     skipJsonSpace(cursor);
     isFirst = false;
@@ -57,15 +61,15 @@ function readArrayOfEntries(cursor: Cursor, onEntry: (entry: RawEntry) => void):
   cursor.offset++;
   skipJsonSpace(cursor);
   if (cursor.offset < cursor.text.length) {
-    throw new SyntaxProblem(cursor.offset, "something follows the array that holds the history");
+    throw new HistorySyntaxError(cursor.offset, "something follows the array that holds the history");
   }
 }
 
 function skipComma(cursor: Cursor, start: number): void {
-  if (cursor.offset >= cursor.text.length) throw endsInside(start);
+  if (cursor.offset >= cursor.text.length) throw unterminatedArray(start);
   if (cursor.text[cursor.offset] !== ",") {
     const found = excerpt(cursor.text, cursor.offset);
-    throw new SyntaxProblem(cursor.offset, `${found} does not belong between two entries`, {
+    throw new HistorySyntaxError(cursor.offset, `${found} does not belong between two entries`, {
       found,
       accepted: [", or ]"],
     });
@@ -74,8 +78,8 @@ function skipComma(cursor: Cursor, start: number): void {
   skipJsonSpace(cursor);
 }
 
-function endsInside(start: number): SyntaxProblem {
-  return new SyntaxProblem(start, "the file ends inside the array that begins here", {
+function unterminatedArray(start: number): HistorySyntaxError {
+  return new HistorySyntaxError(start, "the file ends inside the array that begins here", {
     accepted: [", or ]"],
   });
 }
@@ -83,13 +87,13 @@ function endsInside(start: number): SyntaxProblem {
 function readEntry(cursor: Cursor, onEntry: (entry: RawEntry) => void): void {
   if (cursor.text[cursor.offset] !== "{") {
     const found = excerpt(cursor.text, cursor.offset);
-    throw new SyntaxProblem(cursor.offset, "an entry is an object in braces", {
+    throw new HistorySyntaxError(cursor.offset, "an entry is an object in braces", {
       found,
       accepted: ['{"type":"invoke","process":0,"f":"read","value":null}'],
     });
   }
   const entry = createRawEntry(cursor.offset);
-  readJsonEntry(cursor, entry);
+  parseJsonEntry(cursor, entry);
   onEntry(entry);
 }
 

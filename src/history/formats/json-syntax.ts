@@ -1,10 +1,10 @@
-import { excerpt, SyntaxProblem } from "./source.ts";
-import { trimmed } from "../../base/index.ts";
-import { decimalValue, readShortInteger } from "./number-text.ts";
+import { excerpt, HistorySyntaxError } from "./source.ts";
+import { shrinkToFit } from "../../base/index.ts";
+import { decimalValue, parseShortInteger } from "./number-text.ts";
 import { readField, type RawEntry } from "../normalize/raw-entry.ts";
 import type { Value } from "../value.ts";
 import type { StepReader, StepSyntax } from "./step-reader.ts";
-import { shared } from "../words.ts";
+import { internWord } from "../words.ts";
 
 /** The maximum nesting depth of arrays and objects. */
 export const MAX_DEPTH = 64;
@@ -21,7 +21,7 @@ export interface Cursor {
  * Parses a JSON value (RFC 8259) and reports the exact location of errors, which `JSON.parse` does not do consistently
  * across engines. Numbers that a double cannot represent remain strings; see `decimalValue`.
  */
-export function readJsonValue(cursor: Cursor, depth = 0): Value {
+export function parseJsonValue(cursor: Cursor, depth = 0): Value {
   skipJsonSpace(cursor);
   const { text, offset } = cursor;
   switch (text.charCodeAt(offset)) {
@@ -43,8 +43,8 @@ export function readJsonValue(cursor: Cursor, depth = 0): Value {
 }
 
 /** Parses an object into the fields of `entry`. The cursor must be at its `{`. */
-export function readJsonEntry(cursor: Cursor, entry: RawEntry): void {
-  readJsonFields(cursor, 0, (name) => readField(entry, name, cursor, readJsonValue));
+export function parseJsonEntry(cursor: Cursor, entry: RawEntry): void {
+  parseJsonFields(cursor, 0, (name) => readField(entry, name, cursor, parseJsonValue));
 }
 
 /** The syntax of micro-operations as `JSON.stringify` writes them. */
@@ -56,7 +56,7 @@ export const JSON_STEPS: StepSyntax = {
     skipJsonSpace(cursor);
     return true;
   },
-  readValue: readJsonValue,
+  readValue: parseJsonValue,
 };
 
 export function skipJsonSpace(cursor: Cursor): void {
@@ -72,14 +72,14 @@ export function skipJsonSpace(cursor: Cursor): void {
 
 function readObject(cursor: Cursor, depth: number): Value {
   const object = Object.create(null) as { [key: string]: Value };
-  readJsonFields(cursor, depth, (name) => {
-    object[name] = readJsonValue(cursor, depth + 1);
+  parseJsonFields(cursor, depth, (name) => {
+    object[name] = parseJsonValue(cursor, depth + 1);
   });
   return object;
 }
 
 /** Parses an object. `onField` must advance the cursor past the field's value. */
-export function readJsonFields(cursor: Cursor, depth: number, onField: (name: string) => void): void {
+export function parseJsonFields(cursor: Cursor, depth: number, onField: (name: string) => void): void {
   const start = cursor.offset;
   checkDepth(cursor, depth);
   cursor.offset++;
@@ -111,9 +111,9 @@ function readArray(cursor: Cursor, depth: number): Value {
   for (;;) {
     skipJsonSpace(cursor);
     if (cursor.offset >= cursor.text.length) throw unexpected(cursor, start, "array", ["a value"]);
-    values.push(readJsonValue(cursor, depth + 1));
+    values.push(parseJsonValue(cursor, depth + 1));
     skipJsonSpace(cursor);
-    if (skipIf(cursor, "]")) return trimmed(values);
+    if (skipIf(cursor, "]")) return shrinkToFit(values);
     if (!skipIf(cursor, ",")) throw unexpected(cursor, start, "array", [", or ]"]);
   }
 }
@@ -129,9 +129,9 @@ function readString(cursor: Cursor): string {
     const code = text.charCodeAt(offset);
     if (code === 0x22) break;
     if (Number.isNaN(code) || code === 0x0a)
-      throw new SyntaxProblem(start, "this string is not closed before the end of its line");
+      throw new HistorySyntaxError(start, "this string is not closed before the end of its line");
     if (code < 0x20)
-      throw new SyntaxProblem(offset, "a control character inside a string", {
+      throw new HistorySyntaxError(offset, "a control character inside a string", {
         accepted: ["\\t, \\n or \\u00XX"],
       });
     if (code === 0x5c) {
@@ -143,7 +143,7 @@ function readString(cursor: Cursor): string {
     }
   }
   cursor.offset = offset + 1;
-  return from === start + 1 ? shared(text.slice(from, offset)) : result + text.slice(from, offset);
+  return from === start + 1 ? internWord(text.slice(from, offset)) : result + text.slice(from, offset);
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -165,14 +165,14 @@ function readEscape(text: string, offset: number): string {
   } else if (Object.hasOwn(ESCAPES, letter)) {
     return ESCAPES[letter]!;
   }
-  throw new SyntaxProblem(offset, "an escape that JSON does not have", {
+  throw new HistorySyntaxError(offset, "an escape that JSON does not have", {
     found: text.slice(offset, offset + 2),
     accepted: ['\\" \\\\ \\/ \\b \\f \\n \\r \\t \\uXXXX'],
   });
 }
 
 function readWord<T extends Value>(cursor: Cursor, word: string, value: T): T {
-  if (!cursor.text.startsWith(word, cursor.offset)) throw notValue(cursor);
+  if (!cursor.text.startsWith(word, cursor.offset)) throw expectedValueError(cursor);
   cursor.offset += word.length;
   return value;
 }
@@ -180,36 +180,44 @@ function readWord<T extends Value>(cursor: Cursor, word: string, value: T): T {
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
 function readNumber(cursor: Cursor): Value {
-  const short = readShortInteger(cursor);
+  const short = parseShortInteger(cursor);
   if (short !== undefined) return short;
   NUMBER.lastIndex = cursor.offset;
   const match = NUMBER.exec(cursor.text);
-  if (match === null) throw notValue(cursor);
+  if (match === null) throw expectedValueError(cursor);
   cursor.offset += match[0].length;
   return decimalValue(match[0]);
 }
 
-function notValue(cursor: Cursor): SyntaxProblem {
+function expectedValueError(cursor: Cursor): HistorySyntaxError {
   if (cursor.offset >= cursor.text.length)
-    return new SyntaxProblem(cursor.offset, "the file ends where a value should stand");
+    return new HistorySyntaxError(cursor.offset, "the file ends where a value should stand");
   const found = excerpt(cursor.text, cursor.offset);
-  return new SyntaxProblem(cursor.offset, `${found} is no JSON value`, {
+  return new HistorySyntaxError(cursor.offset, `${found} is no JSON value`, {
     found,
     accepted: ['"text"', "a number", "true", "false", "null", "[…]", "{…}"],
   });
 }
 
-function unexpected(cursor: Cursor, start: number, what: string, accepted: readonly string[]): SyntaxProblem {
+function unexpected(
+  cursor: Cursor,
+  start: number,
+  what: string,
+  accepted: readonly string[],
+): HistorySyntaxError {
   if (cursor.offset >= cursor.text.length) {
-    return new SyntaxProblem(start, `the file ends inside the ${what} that begins here`, { accepted });
+    return new HistorySyntaxError(start, `the file ends inside the ${what} that begins here`, { accepted });
   }
   const found = excerpt(cursor.text, cursor.offset);
-  return new SyntaxProblem(cursor.offset, `${found} does not belong in this ${what}`, { found, accepted });
+  return new HistorySyntaxError(cursor.offset, `${found} does not belong in this ${what}`, {
+    found,
+    accepted,
+  });
 }
 
 function checkDepth(cursor: Cursor, depth: number): void {
   if (depth >= MAX_DEPTH) {
-    throw new SyntaxProblem(cursor.offset, `values are nested more than ${MAX_DEPTH} deep`);
+    throw new HistorySyntaxError(cursor.offset, `values are nested more than ${MAX_DEPTH} deep`);
   }
 }
 

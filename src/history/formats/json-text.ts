@@ -1,22 +1,22 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { readJsonFields, readJsonValue, skipJsonSpace, type Cursor } from "./json-syntax.ts";
-import { createPlaces, errorAt, SyntaxProblem } from "./source.ts";
+import { parseJsonFields, parseJsonValue, skipJsonSpace, type Cursor } from "./json-syntax.ts";
+import { createSourceLocator, errorAt, HistorySyntaxError } from "./source.ts";
 import type { Value } from "../value.ts";
 
 /**
  * Parses a single JSON value or returns an error with its location, which `JSON.parse` does not report consistently
  * across engines.
  */
-export function readJson(text: string, file: string): Result<Value, InputError> {
+export function parseJsonText(text: string, file: string): Result<Value, InputError> {
   const cursor: Cursor = { text, offset: 0 };
   try {
-    const value = readJsonValue(cursor);
+    const value = parseJsonValue(cursor);
     skipJsonSpace(cursor);
     if (cursor.offset === text.length) return ok(value);
-    throw new SyntaxProblem(cursor.offset, "something stands behind the end of the JSON value");
+    throw new HistorySyntaxError(cursor.offset, "something stands behind the end of the JSON value");
   } catch (problem) {
-    if (!(problem instanceof SyntaxProblem)) throw problem;
-    return err(errorAt(createPlaces(file, text), problem.offset, problem.message, problem.details));
+    if (!(problem instanceof HistorySyntaxError)) throw problem;
+    return err(errorAt(createSourceLocator(file, text), problem.offset, problem.message, problem.details));
   }
 }
 
@@ -24,7 +24,7 @@ export function readJson(text: string, file: string): Result<Value, InputError> 
  * Returns the location of the value at `path` in valid JSON text. If the value is missing, returns that of its nearest
  * ancestor.
  */
-export function jsonPlace(
+export function findJsonLocation(
   text: string,
   path: readonly PropertyKey[],
 ): { readonly line: number; readonly column: number } {
@@ -35,7 +35,7 @@ export function jsonPlace(
     if (offset === undefined) break;
     cursor.offset = offset;
   }
-  return createPlaces("", text).at(cursor.offset);
+  return createSourceLocator("", text).at(cursor.offset);
 }
 
 /** Returns the offset of a child of the object or array at the cursor, without moving the cursor. */
@@ -44,9 +44,9 @@ function childOffset({ text, offset }: Cursor, key: string): number | undefined 
   if (text[offset] === "[") return elementOffset(cursor, Number(key));
   if (text[offset] !== "{") return undefined;
   let found: number | undefined;
-  readJsonFields(cursor, 0, (name) => {
+  parseJsonFields(cursor, 0, (name) => {
     if (name === key) found = cursor.offset;
-    readJsonValue(cursor, 1);
+    parseJsonValue(cursor, 1);
   });
   return found;
 }
@@ -57,7 +57,7 @@ function elementOffset(cursor: Cursor, index: number): number | undefined {
     skipJsonSpace(cursor);
     if (cursor.text[cursor.offset] === "]") return undefined;
     if (at === index) return cursor.offset;
-    readJsonValue(cursor);
+    parseJsonValue(cursor);
     skipJsonSpace(cursor);
     if (cursor.text[cursor.offset] !== ",") return undefined;
   }

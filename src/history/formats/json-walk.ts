@@ -1,5 +1,5 @@
-import { readJsonValue, skipJsonSpace, type Cursor } from "./json-syntax.ts";
-import { excerpt, SyntaxProblem } from "./source.ts";
+import { parseJsonValue, skipJsonSpace, type Cursor } from "./json-syntax.ts";
+import { excerpt, HistorySyntaxError } from "./source.ts";
 
 /**
  * Streams the elements of the array at the cursor, so that a large array need not be held in memory. `onElement` must
@@ -13,10 +13,10 @@ export function walkArray(cursor: Cursor, what: string, onElement: () => void): 
 export function walkObject(cursor: Cursor, what: string, onField: (name: string) => void): void {
   walk(cursor, { open: "{", close: "}", what }, () => {
     const offset = cursor.offset;
-    const name = readJsonValue(cursor);
+    const name = parseJsonValue(cursor);
     skipJsonSpace(cursor);
     if (typeof name !== "string" || cursor.text[cursor.offset] !== ":")
-      throw new SyntaxProblem(offset, "a field is a name in double quotes, a colon and a value");
+      throw new HistorySyntaxError(offset, "a field is a name in double quotes, a colon and a value");
     cursor.offset++;
     skipJsonSpace(cursor);
     onField(name);
@@ -34,13 +34,16 @@ function walk(cursor: Cursor, { open, close, what }: Brackets, onEach: () => voi
   const start = cursor.offset;
   if (cursor.text[start] !== open) {
     const found = excerpt(cursor.text, start);
-    throw new SyntaxProblem(start, `${what} begins with ${open}, not ${found}`, { found, accepted: [open] });
+    throw new HistorySyntaxError(start, `${what} begins with ${open}, not ${found}`, {
+      found,
+      accepted: [open],
+    });
   }
   cursor.offset++;
   skipJsonSpace(cursor);
   for (let isFirst = true; cursor.text[cursor.offset] !== close; isFirst = false) {
     if (!isFirst) skipComma(cursor, start, what, close);
-    if (cursor.offset >= cursor.text.length) throw endsInside(start, what, close);
+    if (cursor.offset >= cursor.text.length) throw unterminated(start, what, close);
     onEach();
     skipJsonSpace(cursor);
   }
@@ -48,10 +51,10 @@ function walk(cursor: Cursor, { open, close, what }: Brackets, onEach: () => voi
 }
 
 function skipComma(cursor: Cursor, start: number, what: string, close: string): void {
-  if (cursor.offset >= cursor.text.length) throw endsInside(start, what, close);
+  if (cursor.offset >= cursor.text.length) throw unterminated(start, what, close);
   if (cursor.text[cursor.offset] !== ",") {
     const found = excerpt(cursor.text, cursor.offset);
-    throw new SyntaxProblem(cursor.offset, `${found} does not belong in ${what}`, {
+    throw new HistorySyntaxError(cursor.offset, `${found} does not belong in ${what}`, {
       found,
       accepted: [",", close],
     });
@@ -60,6 +63,8 @@ function skipComma(cursor: Cursor, start: number, what: string, close: string): 
   skipJsonSpace(cursor);
 }
 
-function endsInside(start: number, what: string, close: string): SyntaxProblem {
-  return new SyntaxProblem(start, `the file ends inside ${what} that begins here`, { accepted: [close] });
+function unterminated(start: number, what: string, close: string): HistorySyntaxError {
+  return new HistorySyntaxError(start, `the file ends inside ${what} that begins here`, {
+    accepted: [close],
+  });
 }

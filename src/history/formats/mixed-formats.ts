@@ -1,7 +1,7 @@
-import type { ProblemDetails } from "./source.ts";
+import type { InputErrorDetails } from "./source.ts";
 
 /** Patterns that identify a format from a single line. */
-const LINES: readonly (readonly [title: string, pattern: RegExp])[] = [
+const LINE_PATTERNS: readonly (readonly [title: string, pattern: RegExp])[] = [
   ["JSON", /^\s*[[,]?\s*\{\s*"/],
   ["Jepsen EDN", /^\s*[[(]?\s*(?:#[\w.]+\s*)?\{\s*:/],
   ["a Jepsen text log", /(?:^|[^e]\s):(?:invoke|ok|fail|info)\s+:/],
@@ -12,10 +12,10 @@ const LINES: readonly (readonly [title: string, pattern: RegExp])[] = [
  * Returns an error if the format changes at the line where parsing failed, or else undefined. This typically happens
  * when two files are concatenated or the recorder changes between runs.
  */
-export function findMixture(
+export function findFormatChange(
   text: string,
   offset: number,
-): { problem: string; start: number; details: ProblemDetails } | undefined {
+): { problem: string; start: number; details: InputErrorDetails } | undefined {
   const start = text.lastIndexOf("\n", offset - 1) + 1;
   const before = titleOf(lineAt(text, text.search(/\S/)));
   const here = titleOf(lineAt(text, start));
@@ -25,7 +25,7 @@ export function findMixture(
 }
 
 function titleOf(line: string): string | undefined {
-  return LINES.find(([, pattern]) => pattern.test(line))?.[0];
+  return LINE_PATTERNS.find(([, pattern]) => pattern.test(line))?.[0];
 }
 
 function lineAt(text: string, start: number): string {

@@ -1,14 +1,14 @@
 import type { Cursor } from "./json-syntax.ts";
-import { valueText, type Value } from "../value.ts";
+import { toCanonicalJson, type Value } from "../value.ts";
 
 /** A double may not represent longer integers exactly. */
-const MOST_DIGITS = 15;
+const MAX_DIGITS = 15;
 
 /**
  * Parses a short integer that is followed by a comma, bracket or whitespace. This is the fast path for most numbers.
  * For anything else, returns undefined without moving the cursor.
  */
-export function readShortInteger(cursor: Cursor): number | undefined {
+export function parseShortInteger(cursor: Cursor): number | undefined {
   const { text, offset: start } = cursor;
   let offset = start;
   let code = text.charCodeAt(offset);
@@ -18,7 +18,7 @@ export function readShortInteger(cursor: Cursor): number | undefined {
   if (code === 0x30) code = text.charCodeAt(++offset);
   let value = 0;
   for (; offset > first ? value > 0 : true; code = text.charCodeAt(++offset)) {
-    if (code < 0x30 || code > 0x39 || offset - first >= MOST_DIGITS) break;
+    if (code < 0x30 || code > 0x39 || offset - first >= MAX_DIGITS) break;
     value = value * 10 + code - 0x30;
   }
   const isEnd = code === 0x2c || code === 0x5d || code === 0x7d || code === 0x20 || code === 0x0a;
@@ -49,6 +49,6 @@ function digitsOf(text: string): string {
 /** Sorts the elements of a set canonically, so that equal sets compare as equal values. */
 export function sortedElements(elements: Value[]): Value[] {
   if (elements.every((element) => typeof element === "number")) return elements.sort((a, b) => a - b);
-  const texts = new Map(elements.map((element) => [element, valueText(element)]));
+  const texts = new Map(elements.map((element) => [element, toCanonicalJson(element)]));
   return elements.sort((a, b) => (texts.get(a)! < texts.get(b)! ? -1 : 1));
 }

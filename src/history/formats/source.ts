@@ -1,14 +1,14 @@
 import { shorten, type InputError } from "../../base/index.ts";
-import { findMixture } from "./mixed-formats.ts";
+import { findFormatChange } from "./mixed-formats.ts";
 
 /**
  * A parse error. The history parsers throw it at the first invalid input and convert it to a `Result` before returning.
  */
-export class SyntaxProblem extends Error {
+export class HistorySyntaxError extends Error {
   readonly offset: number;
-  readonly details: ProblemDetails;
+  readonly details: InputErrorDetails;
 
-  constructor(offset: number, problem: string, details: ProblemDetails = {}) {
+  constructor(offset: number, problem: string, details: InputErrorDetails = {}) {
     super(problem);
     this.offset = offset;
     this.details = details;
@@ -16,10 +16,10 @@ export class SyntaxProblem extends Error {
 }
 
 /** The optional fields of an `InputError`. */
-export type ProblemDetails = Pick<InputError, "found" | "accepted" | "nearest">;
+export type InputErrorDetails = Pick<InputError, "found" | "accepted" | "nearest">;
 
 /** Maps text offsets to lines and columns. Lookups are fast when the offsets increase. */
-export interface Places {
+export interface SourceLocator {
   readonly file: string;
   at(offset: number): { line: number; column: number };
   /** Returns the location of the end of the text. */
@@ -27,7 +27,7 @@ export interface Places {
 }
 
 /** Creates a locator for `text`, which starts at line `firstLine` of `file`. */
-export function createPlaces(file: string, text: string, firstLine = 1): Places {
+export function createSourceLocator(file: string, text: string, firstLine = 1): SourceLocator {
   let line = firstLine;
   let lineStart = 0;
   return {
@@ -53,20 +53,24 @@ export function createPlaces(file: string, text: string, firstLine = 1): Places 
 
 /** Creates an `InputError` at the given offset. */
 export function errorAt(
-  places: Places,
+  locator: SourceLocator,
   offset: number,
   problem: string,
-  details: ProblemDetails = {},
+  details: InputErrorDetails = {},
 ): InputError {
-  return { file: places.file, ...places.at(offset), problem, ...details };
+  return { file: locator.file, ...locator.at(offset), problem, ...details };
 }
 
 /** Converts a parse error to an `InputError` with a source location. */
-export function errorOf(problem: SyntaxProblem, places: Places, text: string): InputError {
-  const mixture = findMixture(text, problem.offset);
+export function syntaxErrorToInputError(
+  problem: HistorySyntaxError,
+  locator: SourceLocator,
+  text: string,
+): InputError {
+  const mixture = findFormatChange(text, problem.offset);
   return mixture === undefined
-    ? errorAt(places, problem.offset, problem.message, problem.details)
-    : errorAt(places, mixture.start, mixture.problem, mixture.details);
+    ? errorAt(locator, problem.offset, problem.message, problem.details)
+    : errorAt(locator, mixture.start, mixture.problem, mixture.details);
 }
 
 /** Returns the word that starts at `offset`, truncated for use in an error message. */

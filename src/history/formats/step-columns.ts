@@ -9,11 +9,11 @@ const READ = 0;
  * Encodings of a step's value: null, an inline integer, the length of a prefix of the key's longest list, or an index
  * into a side table.
  */
-const FORM = { nothing: 0, integer: 1, beginning: 2, other: 3 } as const;
+const ENCODING = { nothing: 0, integer: 1, beginning: 2, other: 3 } as const;
 
-const PAGE = 1 << 16;
+const PAGE_SIZE = 1 << 16;
 /** Maximum number of cells per transaction. */
-const MOST_CELLS = PAGE >> 4;
+const MAX_CELLS = PAGE_SIZE >> 4;
 
 /**
  * Compact storage for transaction steps, encoded as integers. In a long list-append history, the lists read from a key
@@ -25,9 +25,9 @@ export class StepColumns {
    * name and encoding, then the value.
    */
   readonly #pages: Int32Array[] = [];
-  #used = PAGE;
+  #used = PAGE_SIZE;
   /** Buffer for the transaction being built. */
-  readonly #draft = new Int32Array(MOST_CELLS);
+  readonly #draft = new Int32Array(MAX_CELLS);
   #length = 0;
   readonly #keys: Value[] = [];
   readonly #numbers = new Map<Value, number>();
@@ -43,9 +43,9 @@ export class StepColumns {
    * Stores a transaction and returns a handle for {@link read}, or undefined if the value cannot be stored in columns.
    */
   add(value: Value): number | undefined {
-    if (!isKept(value)) return undefined;
+    if (!isStorable(value)) return undefined;
     this.begin();
-    for (const [name, key, part] of value) this.put(STEP_NAMES.indexOf(name), this.numberOf(key), part);
+    for (const [name, key, part] of value) this.put(STEP_NAMES.indexOf(name), this.internKey(key), part);
     return this.finish();
   }
 
@@ -55,7 +55,7 @@ export class StepColumns {
   }
 
   /** Interns a key and returns its ID. The key must be a string or number, because objects do not compare by value. */
-  numberOf(key: Value): number {
+  internKey(key: Value): number {
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
     const number = this.#keys.push(key) - 1;
@@ -65,23 +65,27 @@ export class StepColumns {
   }
 
   put(name: number, key: number, value: Value): void {
-    if (value === null) this.#write(name, key, FORM.nothing, 0);
-    else if (isSmallInteger(value)) this.#write(name, key, FORM.integer, value);
-    else if (name === READ && Array.isArray(value) && value.every((one, at) => this.continues(key, at, one)))
-      this.putBeginning(key, value.length);
-    else this.#write(name, key, FORM.other, this.#others.push(value) - 1);
+    if (value === null) this.#write(name, key, ENCODING.nothing, 0);
+    else if (isSmallInteger(value)) this.#write(name, key, ENCODING.integer, value);
+    else if (
+      name === READ &&
+      Array.isArray(value) &&
+      value.every((one, at) => this.matchOrExtend(key, at, one))
+    )
+      this.putPrefix(key, value.length);
+    else this.#write(name, key, ENCODING.other, this.#others.push(value) - 1);
   }
 
   /** Adds a read that returned the first `length` elements of the key's longest list. */
-  putBeginning(key: number, length: number): void {
-    this.#write(READ, key, FORM.beginning, length);
+  putPrefix(key: number, length: number): void {
+    this.#write(READ, key, ENCODING.beginning, length);
   }
 
   /**
    * Returns whether `element` matches index `at` of the key's longest list, extending that list if `at` is past its
    * end. The caller must have matched all earlier elements.
    */
-  continues(key: number, at: number, element: unknown): boolean {
+  matchOrExtend(key: number, at: number, element: unknown): boolean {
     const longest = this.#longest[key]!;
     if (at < longest.length) return longest[at] === element;
     longest.push(element as Value);
@@ -91,9 +95,9 @@ export class StepColumns {
   /** Stores the current transaction and returns its handle, or undefined if it has too many steps. */
   finish(): number | undefined {
     const length = this.#length;
-    if (length > MOST_CELLS) return undefined;
-    if (this.#used + 1 + length > PAGE) {
-      this.#pages.push(new Int32Array(PAGE));
+    if (length > MAX_CELLS) return undefined;
+    if (this.#used + 1 + length > PAGE_SIZE) {
+      this.#pages.push(new Int32Array(PAGE_SIZE));
       this.#used = 0;
     }
     const page = this.#pages.at(-1)!;
@@ -101,46 +105,46 @@ export class StepColumns {
     page[start] = length;
     for (let at = 0; at < length; at++) page[start + 1 + at] = this.#draft[at]!;
     this.#used += 1 + length;
-    return (this.#pages.length - 1) * PAGE + start;
+    return (this.#pages.length - 1) * PAGE_SIZE + start;
   }
 
-  read(place: number): MicroOperation[] {
+  read(handle: number): MicroOperation[] {
     const steps: MicroOperation[] = [];
-    this.visit(place, (f, key, value, length) =>
+    this.visit(handle, (f, key, value, length) =>
       steps.push([f, key, Array.isArray(value) ? (value as readonly Value[]).slice(0, length) : value]),
     );
     return steps;
   }
 
   /** Visits the steps of a transaction without copying any list. */
-  visit(place: number, visit: StepVisitor): void {
-    const page = this.#pages[Math.floor(place / PAGE)]!;
-    const start = (place % PAGE) + 1;
+  visit(handle: number, visit: StepVisitor): void {
+    const page = this.#pages[Math.floor(handle / PAGE_SIZE)]!;
+    const start = (handle % PAGE_SIZE) + 1;
     const end = start + page[start - 1]!;
     for (let at = start; at < end; at += 2) {
       const head = page[at]!;
       const key = head >> 4;
-      const form = head & 3;
+      const encoding = head & 3;
       const cell = page[at + 1]!;
-      const value = this.#valueOf(key, form, cell);
-      const length = form === FORM.beginning ? cell : Array.isArray(value) ? value.length : 0;
+      const value = this.#valueOf(key, encoding, cell);
+      const length = encoding === ENCODING.beginning ? cell : Array.isArray(value) ? value.length : 0;
       visit(STEP_NAMES[(head >> 2) & 3]!, this.#keys[key]!, value, length);
     }
   }
 
-  #write(name: number, key: number, form: number, cell: number): void {
-    this.#draft[this.#length++] = (key << 4) | (name << 2) | form;
+  #write(name: number, key: number, encoding: number, cell: number): void {
+    this.#draft[this.#length++] = (key << 4) | (name << 2) | encoding;
     this.#draft[this.#length++] = cell;
   }
 
-  #valueOf(key: number, form: number, cell: number): Value {
-    if (form === FORM.nothing) return null;
-    if (form === FORM.integer) return cell;
-    return form === FORM.other ? this.#others[cell]! : this.#longest[key]!;
+  #valueOf(key: number, encoding: number, cell: number): Value {
+    if (encoding === ENCODING.nothing) return null;
+    if (encoding === ENCODING.integer) return cell;
+    return encoding === ENCODING.other ? this.#others[cell]! : this.#longest[key]!;
   }
 }
 
-function isKept(value: Value): value is readonly MicroOperation[] {
+function isStorable(value: Value): value is readonly MicroOperation[] {
   return Array.isArray(value) && value.every(isPlainStep);
 }
 

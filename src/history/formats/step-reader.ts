@@ -1,6 +1,6 @@
 import type { Cursor } from "./json-syntax.ts";
-import { readShortInteger } from "./number-text.ts";
-import { SyntaxProblem } from "./source.ts";
+import { parseShortInteger } from "./number-text.ts";
+import { HistorySyntaxError } from "./source.ts";
 import { isPlainKey, type StepColumns } from "./step-columns.ts";
 import type { Value } from "../value.ts";
 
@@ -14,7 +14,7 @@ export interface StepSyntax {
 }
 
 /** The cached source text of a list read from a key. */
-interface Known {
+interface CachedList {
   /** Source text without the closing bracket. */
   readonly text: string;
   /** End offset of each element within `text`. */
@@ -22,7 +22,7 @@ interface Known {
 }
 
 /** Maximum number of cached keys. Only a few keys are active at any time. */
-const MOST_KEYS = 64;
+const MAX_CACHED_KEYS = 64;
 const [OPEN, CLOSE, COMMA, SPACE] = [0x5b, 0x5d, 0x2c, 0x20];
 
 /**
@@ -33,7 +33,7 @@ const [OPEN, CLOSE, COMMA, SPACE] = [0x5b, 0x5d, 0x2c, 0x20];
 export class StepReader {
   readonly #columns: StepColumns;
   readonly #syntax: StepSyntax;
-  readonly #known = new Map<number, Known>();
+  readonly #known = new Map<number, CachedList>();
 
   constructor(columns: StepColumns, syntax: StepSyntax) {
     this.#columns = columns;
@@ -48,10 +48,10 @@ export class StepReader {
     const start = cursor.offset;
     this.#columns.begin();
     try {
-      const place = this.#readSteps(cursor) ? this.#columns.finish() : undefined;
-      if (place !== undefined) return place;
+      const handle = this.#readSteps(cursor) ? this.#columns.finish() : undefined;
+      if (handle !== undefined) return handle;
     } catch (problem) {
-      if (!(problem instanceof SyntaxProblem)) throw problem;
+      if (!(problem instanceof HistorySyntaxError)) throw problem;
     }
     cursor.offset = start;
     return undefined;
@@ -72,13 +72,13 @@ export class StepReader {
     if (name < 0) return false;
     const written = this.#readPart(cursor);
     if (!isPlainKey(written) || !this.#syntax.separate(cursor)) return false;
-    const key = this.#columns.numberOf(written);
+    const key = this.#columns.internKey(written);
     const start = cursor.offset;
     const length = name === 0 && text.charCodeAt(start) === OPEN ? this.#readList(cursor, key) : undefined;
     if (length === undefined) {
       cursor.offset = start;
       this.#columns.put(name, key, this.#readPart(cursor));
-    } else this.#columns.putBeginning(key, length);
+    } else this.#columns.putPrefix(key, length);
     return text.charCodeAt(cursor.offset++) === CLOSE;
   }
 
@@ -94,7 +94,7 @@ export class StepReader {
   }
 
   #readPart(cursor: Cursor): Value {
-    return readShortInteger(cursor) ?? this.#syntax.readValue(cursor, 3);
+    return parseShortInteger(cursor) ?? this.#syntax.readValue(cursor, 3);
   }
 
   /**
@@ -114,16 +114,16 @@ export class StepReader {
     for (; text.charCodeAt(cursor.offset) !== CLOSE; ends.push(cursor.offset - start)) {
       if (ends.length > 0 && !this.#syntax.separate(cursor)) return undefined;
       const element = this.#readPart(cursor);
-      if (!this.#columns.continues(key, ends.length, element)) return undefined;
+      if (!this.#columns.matchOrExtend(key, ends.length, element)) return undefined;
     }
     this.#remember(key, { text: text.slice(start, cursor.offset++), ends });
     return ends.length;
   }
 
-  #remember(key: number, known: Known): void {
+  #remember(key: number, known: CachedList): void {
     this.#known.delete(key);
     this.#known.set(key, known);
-    if (this.#known.size > MOST_KEYS) this.#known.delete(this.#known.keys().next().value!);
+    if (this.#known.size > MAX_CACHED_KEYS) this.#known.delete(this.#known.keys().next().value!);
   }
 }
 
@@ -131,12 +131,12 @@ export class StepReader {
  * Returns the number of elements that the list at `start` has in common with the cached list if one is a prefix of the
  * other, and 0 otherwise.
  */
-function countCommon({ text: known, ends }: Known, text: string, start: number): number {
+function countCommon({ text: known, ends }: CachedList, text: string, start: number): number {
   const end = start + known.length;
   const next = text.charCodeAt(end);
-  const mayGoOn = next === CLOSE || next === COMMA || next === SPACE;
+  const isAtBoundary = next === CLOSE || next === COMMA || next === SPACE;
   // About 20 times faster than `startsWith`.
-  if (mayGoOn && text.slice(start, end) === known) return ends.length;
+  if (isAtBoundary && text.slice(start, end) === known) return ends.length;
   const length = text.indexOf("]", start) - start;
   const count = ends.indexOf(length) + 1;
   return count > 0 && text.slice(start, start + length) === known.slice(0, length) ? count : 0;

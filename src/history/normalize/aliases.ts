@@ -1,14 +1,14 @@
 import type { InputError } from "../../base/index.ts";
-import { dateUs } from "./date-us.ts";
+import { parseIsoDateUs } from "./date-us.ts";
 import { operationName } from "./operation-names.ts";
 import type { FieldName, OtherField, RawEntry } from "./raw-entry.ts";
-import { errorAt, type Places } from "../formats/source.ts";
+import { errorAt, type SourceLocator } from "../formats/source.ts";
 import { looksLikeTransaction, STEP_LISTS } from "./told-steps.ts";
 import type { Value } from "../value.ts";
 import { withoutColon } from "../words.ts";
 
 /** Aliases for entry fields, in priority order. Names are lowercase, without `_` or `-`. */
-const USUAL: Readonly<Record<FieldName, readonly string[]>> = {
+const FIELD_ALIASES: Readonly<Record<FieldName, readonly string[]>> = {
   type: ["event", "phase", "status", "state", "kind", "outcome", "committed"],
   process: ["client", "clientid", "proc", "pid", "worker", "thread", "session", "sessionid", "sid", "p"],
   f: ["op", "operation", "action", "method", "function", "command", "cmd"],
@@ -20,11 +20,11 @@ const USUAL: Readonly<Record<FieldName, readonly string[]>> = {
 };
 
 /** Aliases for `value`. Input names apply only to invocations, and output names only to completions. */
-const GIVEN = ["input", "arg", "args", "argument"];
-const ANSWERED = ["output", "result", "ret", "return", "returned", "response", "answer"];
+const INPUT_ALIASES = ["input", "arg", "args", "argument"];
+const OUTPUT_ALIASES = ["output", "result", "ret", "return", "returned", "response", "answer"];
 
 /** Ambiguous aliases. They are never applied, only mentioned in error messages. */
-const PERHAPS: Readonly<Partial<Record<FieldName, readonly string[]>>> = {
+const AMBIGUOUS_ALIASES: Readonly<Partial<Record<FieldName, readonly string[]>>> = {
   key: ["item", "row"],
   time: ["index"],
 };
@@ -44,7 +44,7 @@ const roles = new Map<string, Role | undefined>();
  * Fields that must use the same name throughout a file. Otherwise, two clients or objects that differ only in the field
  * name would be merged.
  */
-const STEADY = ["process", "key"] as const;
+const CONSISTENTLY_NAMED_FIELDS = ["process", "key"] as const;
 
 /**
  * Resolves field aliases in a file's entries, such as `client` for `process`.
@@ -52,23 +52,23 @@ const STEADY = ["process", "key"] as const;
  * An alias applies only if the entry lacks the canonical field and the alias is unambiguous. For example, `item` is not
  * applied: one recorder uses it for the object, another for the element added to a set.
  */
-export class UsualNames {
+export class FieldAliasResolver {
   readonly #read = new Map<FieldName, Set<string>>();
   readonly #steady = new Map<FieldName, string>();
   /** Whether any timestamp was a number whose field name does not indicate a unit. */
   hasUnitlessTimes = false;
 
-  apply(raw: RawEntry, places: Places): InputError | undefined {
+  apply(raw: RawEntry, locator: SourceLocator): InputError | undefined {
     const found = raw.others.length === 0 ? undefined : findRoles(raw);
     if (found !== undefined) for (const [field, other] of found) this.#take(raw, field, other);
-    for (const field of STEADY) {
+    for (const field of CONSISTENTLY_NAMED_FIELDS) {
       if (raw.fields[field] === undefined) continue;
       const name = found?.get(field)?.name ?? field;
       const before = this.#steady.get(field);
       if (before === undefined) this.#steady.set(field, name);
       else if (before !== name) {
         const problem = `\`${name}\` stands here for what was called \`${before}\` before`;
-        return errorAt(places, raw.offsets[field], problem, { found: name, accepted: [before] });
+        return errorAt(locator, raw.offsets[field], problem, { found: name, accepted: [before] });
       }
     }
     return undefined;
@@ -84,8 +84,9 @@ export class UsualNames {
   }
 
   #take(raw: RawEntry, field: FieldName, other: OtherField): void {
-    const date = field === "time" && typeof other.value === "string" ? dateUs(other.value) : undefined;
-    const value = meantBy(field, other.value);
+    const date =
+      field === "time" && typeof other.value === "string" ? parseIsoDateUs(other.value) : undefined;
+    const value = normalizeFieldValue(field, other.value);
     raw.fields[date === undefined ? field : "timeUs"] = date ?? value;
     raw.offsets[field] = other.offset;
     raw.others.splice(raw.others.indexOf(other), 1);
@@ -97,7 +98,7 @@ export class UsualNames {
   }
 }
 
-function meantBy(field: FieldName, value: Value): Value {
+function normalizeFieldValue(field: FieldName, value: Value): Value {
   if (field === "f" && typeof value === "string") return operationName(value);
   // A boolean type comes from the `committed` alias.
   if (field === "type" && typeof value === "boolean") return value ? "ok" : "fail";
@@ -109,7 +110,8 @@ function findRoles(raw: RawEntry): Map<FieldName, OtherField> | undefined {
   let found: Map<FieldName, OtherField> | undefined;
   for (const other of raw.others) {
     const role = roleOf(other.name);
-    if (role === undefined || raw.fields[role.field] !== undefined || !fits(role, raw, other)) continue;
+    if (role === undefined || raw.fields[role.field] !== undefined || !aliasApplies(role, raw, other))
+      continue;
     found ??= new Map();
     const before = found.get(role.field);
     if (before === undefined || role.rank < roleOf(before.name)!.rank) found.set(role.field, other);
@@ -121,7 +123,7 @@ function findRoles(raw: RawEntry): Map<FieldName, OtherField> | undefined {
  * Returns whether an alias applies to this entry. An input alias requires an invocation, an output alias a completion,
  * and a step-list alias a transaction value.
  */
-function fits({ field, only }: Role, { fields, others }: RawEntry, { value }: OtherField): boolean {
+function aliasApplies({ field, only }: Role, { fields, others }: RawEntry, { value }: OtherField): boolean {
   if (field === "time") return fields.timeUs === undefined;
   if (only === undefined) return true;
   if (only === "steps") return looksLikeTransaction(value);
@@ -135,19 +137,19 @@ function roleOf(name: string): Role | undefined {
 }
 
 function findRole(name: string): Role | undefined {
-  for (const [field, names] of Object.entries(USUAL) as [FieldName, readonly string[]][]) {
+  for (const [field, names] of Object.entries(FIELD_ALIASES) as [FieldName, readonly string[]][]) {
     const rank = names.indexOf(name);
     if (rank >= 0) return { field, rank };
   }
-  if (GIVEN.includes(name)) return { field: "value", rank: 10, only: "given" };
+  if (INPUT_ALIASES.includes(name)) return { field: "value", rank: 10, only: "given" };
   if (STEP_LISTS.includes(name)) return { field: "value", rank: 0, only: "steps" };
-  return ANSWERED.includes(name) ? { field: "value", rank: 10, only: "answered" } : undefined;
+  return OUTPUT_ALIASES.includes(name) ? { field: "value", rank: 10, only: "answered" } : undefined;
 }
 
 /** Returns whether `other` is an alias of `field`, including ambiguous aliases that are never applied. */
-export function isOtherNameOf(field: FieldName, other: string): boolean {
+export function isFieldAlias(field: FieldName, other: string): boolean {
   const name = bareName(other);
-  return roleOf(other)?.field === field || (PERHAPS[field]?.includes(name) ?? false);
+  return roleOf(other)?.field === field || (AMBIGUOUS_ALIASES[field]?.includes(name) ?? false);
 }
 
 function bareName(name: string): string {

@@ -12,16 +12,17 @@ export function checkPairing(file: string, entries: readonly LocatedEntry[]): In
   for (const entry of entries) {
     const before = latest.get(entry.process);
     const open = before?.type === "invoke" ? before : undefined;
-    const problem = entry.type === "invoke" ? whyNotInvoke(entry, open) : whyNotComplete(entry, open, before);
+    const problem =
+      entry.type === "invoke" ? checkInvocation(entry, open) : checkCompletion(entry, open, before);
     if (problem !== undefined) errors.push({ file, line: entry.line, column: entry.column, ...problem });
     latest.set(entry.process, entry);
   }
   return errors;
 }
 
-type Problem = Pick<InputError, "problem" | "found" | "accepted">;
+type PairingError = Pick<InputError, "problem" | "found" | "accepted">;
 
-function whyNotInvoke(entry: LocatedEntry, open: LocatedEntry | undefined): Problem | undefined {
+function checkInvocation(entry: LocatedEntry, open: LocatedEntry | undefined): PairingError | undefined {
   if (open === undefined) return undefined;
   return {
     problem: `${callerName(entry)} invokes ${entry.f} while its ${open.f} of line ${open.line} is still open`,
@@ -29,11 +30,11 @@ function whyNotInvoke(entry: LocatedEntry, open: LocatedEntry | undefined): Prob
   };
 }
 
-function whyNotComplete(
+function checkCompletion(
   entry: LocatedEntry,
   open: LocatedEntry | undefined,
   before: LocatedEntry | undefined,
-): Problem | undefined {
+): PairingError | undefined {
   if (open === undefined) {
     const ended =
       before === undefined ? "" : `: its ${before.f} ended as ${before.type} in line ${before.line}`;

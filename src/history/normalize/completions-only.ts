@@ -4,7 +4,7 @@ import { changeEntry } from "./transaction-entry.ts";
 import { TRANSACTION } from "../transaction.ts";
 
 /** Placeholder process ID for a transaction that does not specify one. */
-export const UNTOLD_PROCESS = Number.MIN_SAFE_INTEGER;
+export const UNSPECIFIED_PROCESS = Number.MIN_SAFE_INTEGER;
 
 /** Returns whether the history consists only of transaction completions. Elle accepts such histories. */
 export function hasCompletionsOnly(entries: readonly LocatedEntry[]): boolean {
@@ -16,18 +16,18 @@ export function hasCompletionsOnly(entries: readonly LocatedEntry[]): boolean {
  * `withoutClock`). A transaction without a process gets its own session.
  */
 export function withInvocations(entries: readonly LocatedEntry[]): LocatedEntry[] {
-  let free = entries.reduce((most, { process }) => Math.max(most, process), -1) + 1;
+  let nextProcess = entries.reduce((highest, { process }) => Math.max(highest, process), -1) + 1;
   return withoutClock(
     entries.map((entry) =>
-      entry.process === UNTOLD_PROCESS ? changeEntry(entry, { process: free++ }) : entry,
+      entry.process === UNSPECIFIED_PROCESS ? changeEntry(entry, { process: nextProcess++ }) : entry,
     ),
   );
 }
 
 /** Assigns process 0 to entries without a process. Elle's single-process examples omit the field. */
 export function withOneProcess(entries: LocatedEntry[]): LocatedEntry[] {
-  if (!entries.some(({ process }) => process === UNTOLD_PROCESS)) return entries;
+  if (!entries.some(({ process }) => process === UNSPECIFIED_PROCESS)) return entries;
   return entries.map((entry) =>
-    entry.process === UNTOLD_PROCESS ? changeEntry(entry, { process: 0 }) : entry,
+    entry.process === UNSPECIFIED_PROCESS ? changeEntry(entry, { process: 0 }) : entry,
   );
 }

@@ -5,7 +5,7 @@ const DATE =
  * Parses an ISO 8601 timestamp such as `2031-02-03T04:05:06.789Z` into microseconds since the Unix epoch. Returns
  * undefined for any other text.
  */
-export function dateUs(text: string): number | undefined {
+export function parseIsoDateUs(text: string): number | undefined {
   const match = DATE.exec(text);
   if (match === null) return undefined;
   const [year, month, day, hour, minute, second] = match.slice(1, 7).map(Number) as [

@@ -1,7 +1,7 @@
 import { shorten, type InputError } from "../../base/index.ts";
 import type { LocatedEntry } from "../entry.ts";
 import { isKey } from "./raw-entry.ts";
-import { keyText, valueText, type Value } from "../value.ts";
+import { toKeyString, toCanonicalJson, type Value } from "../value.ts";
 
 /**
  * Detects a history from `jepsen.independent`, which runs one test over many keys and writes each value as a
@@ -18,7 +18,7 @@ import { keyText, valueText, type Value } from "../value.ts";
 export function hasIndependentKeys(entries: readonly LocatedEntry[]): boolean {
   return (
     entries.length > 0 &&
-    entries.every((entry) => entry.key === undefined && (!isConstrained(entry) || isKeyed(entry)))
+    entries.every((entry) => entry.key === undefined && (!requiresPair(entry) || isKeyed(entry)))
   );
 }
 
@@ -33,15 +33,15 @@ export function splitIndependentKeys(
   const errors: InputError[] = [];
   const result = entries.map((entry) => {
     if (entry.key !== undefined) return entry;
-    if (isPair(entry.value)) return { ...entry, key: keyText(entry.value[0]), value: entry.value[1] };
-    if (isConstrained(entry)) errors.push(notPair(file, entry));
+    if (isPair(entry.value)) return { ...entry, key: toKeyString(entry.value[0]), value: entry.value[1] };
+    if (requiresPair(entry)) errors.push(notAPairError(file, entry));
     return entry;
   });
   return { entries: result, errors };
 }
 
 /** Returns whether the entry must hold a pair. `fail` and `info` completions often hold an error or null instead. */
-function isConstrained(entry: LocatedEntry): boolean {
+function requiresPair(entry: LocatedEntry): boolean {
   return entry.type === "invoke" || entry.type === "ok";
 }
 
@@ -58,8 +58,8 @@ function isPair(value: Value): value is readonly [Value, Value] {
   );
 }
 
-function notPair(file: string, entry: LocatedEntry): InputError {
-  const found = shorten(valueText(entry.value));
+function notAPairError(file: string, entry: LocatedEntry): InputError {
+  const found = shorten(toCanonicalJson(entry.value));
   return {
     file,
     line: entry.line,

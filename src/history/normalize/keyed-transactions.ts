@@ -1,5 +1,5 @@
 import type { LocatedEntry } from "../entry.ts";
-import { plainSteps } from "./told-steps.ts";
+import { normalizeTransactionSteps } from "./told-steps.ts";
 import { microOperationsOf, TRANSACTION } from "../transaction.ts";
 import type { Value } from "../value.ts";
 
@@ -8,16 +8,16 @@ import type { Value } from "../value.ts";
  * object's name. For object `a`, `["w", "x", 1]` becomes `["w", ["a", "x"], 1]`. This separates keys of the same name
  * in different objects. Other entries are returned unchanged.
  */
-export function withinObjects(entries: LocatedEntry[]): LocatedEntry[] {
+export function qualifyTransactionKeys(entries: LocatedEntry[]): LocatedEntry[] {
   const isKeyed = ({ f, key }: LocatedEntry): boolean => f === TRANSACTION && key !== undefined;
   if (!entries.some(isKeyed)) return entries;
   return entries.map((entry) => {
     if (!isKeyed(entry)) return entry;
     const { key, ...rest } = entry;
-    return { ...rest, value: withinObject(key!, plainSteps(entry.value)) };
+    return { ...rest, value: qualifyKeys(key!, normalizeTransactionSteps(entry.value)) };
   });
 }
 
-function withinObject(object: string, value: Value): Value {
+function qualifyKeys(object: string, value: Value): Value {
   return microOperationsOf(value)?.map(([f, key, part]) => [f, [object, key], part]) ?? value;
 }

@@ -1,38 +1,38 @@
 import { nearestName, type InputError } from "../../base/index.ts";
 import type { FieldName, RawEntry } from "./raw-entry.ts";
-import { errorAt, type Places } from "../formats/source.ts";
-import { isOtherNameOf } from "./aliases.ts";
+import { errorAt, type SourceLocator } from "../formats/source.ts";
+import { isFieldAlias } from "./aliases.ts";
 import type { Value } from "../value.ts";
 import { withoutColon } from "../words.ts";
 
 /** Creates the error for a missing required field, using the entry's other fields to suggest the cause. */
-export function missing(
+export function missingFieldError(
   raw: RawEntry,
-  places: Places,
+  locator: SourceLocator,
   name: FieldName,
   accepted: readonly string[],
 ): InputError {
   if (raw.others.some((other) => other.name === "valid?"))
-    return errorAt(places, raw.offset, "this is what Jepsen found (results.edn), not what it recorded", {
+    return errorAt(locator, raw.offset, "this is what Jepsen found (results.edn), not what it recorded", {
       accepted: ["history.edn", "history.txt", "jepsen.log"],
     });
-  const around = raw.others.find(({ value }) => holdsEntries(value));
-  if (around !== undefined)
+  const wrapper = raw.others.find(({ value }) => holdsEntries(value));
+  if (wrapper !== undefined)
     return errorAt(
-      places,
-      around.offset,
-      `the entries stand inside of \`${around.name}\` here, and not alone`,
+      locator,
+      wrapper.offset,
+      `the entries stand inside of \`${wrapper.name}\` here, and not alone`,
       {
-        found: around.name,
+        found: wrapper.name,
         accepted: ["the array of entries without what is around it", "one entry a line"],
       },
     );
   const names = raw.others.map((other) => other.name);
   const near =
     names.find((other) => nearestName(other, [name]) !== undefined) ??
-    names.find((other) => isOtherNameOf(name, other));
+    names.find((other) => isFieldAlias(name, other));
   const problem = `this entry has no \`${name}\`${near === undefined ? "" : `, but a \`${near}\``}`;
-  return errorAt(places, raw.offset, problem, {
+  return errorAt(locator, raw.offset, problem, {
     ...(near === undefined ? {} : { found: near, nearest: name }),
     accepted,
   });

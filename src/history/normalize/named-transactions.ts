@@ -1,5 +1,5 @@
 import type { LocatedEntry } from "../entry.ts";
-import { plainSteps } from "./told-steps.ts";
+import { normalizeTransactionSteps } from "./told-steps.ts";
 import { microOperationsOf, TRANSACTION } from "../transaction.ts";
 import type { Value } from "../value.ts";
 
@@ -13,14 +13,16 @@ import type { Value } from "../value.ts";
 export function withNamedTransactions(entries: LocatedEntry[]): LocatedEntry[] {
   if (entries.every(({ f }) => f === TRANSACTION)) return entries;
   const invoked = entries.filter(({ type }) => type === "invoke");
-  const asked = invoked.length > 0 ? invoked : entries;
-  if (!asked.every(({ f, value }) => f === TRANSACTION || isTransaction(value))) return entries;
+  const candidates = invoked.length > 0 ? invoked : entries;
+  if (!candidates.every(({ f, value }) => f === TRANSACTION || isTransaction(value))) return entries;
   return entries.map((entry) =>
-    entry.f === TRANSACTION ? entry : { ...entry, f: TRANSACTION, value: plainSteps(entry.value) },
+    entry.f === TRANSACTION
+      ? entry
+      : { ...entry, f: TRANSACTION, value: normalizeTransactionSteps(entry.value) },
   );
 }
 
 function isTransaction(value: Value): boolean {
-  const steps = microOperationsOf(plainSteps(value));
+  const steps = microOperationsOf(normalizeTransactionSteps(value));
   return steps !== undefined && steps.length > 0;
 }

@@ -1,9 +1,9 @@
 import { formatList, shorten, type InputError } from "../../base/index.ts";
-import { isOtherNameOf } from "./aliases.ts";
+import { isFieldAlias } from "./aliases.ts";
 import type { OtherField, RawEntry } from "./raw-entry.ts";
-import { errorAt, type Places } from "../formats/source.ts";
+import { errorAt, type SourceLocator } from "../formats/source.ts";
 import { TRANSACTION } from "../transaction.ts";
-import { valueText, type Value } from "../value.ts";
+import { toCanonicalJson, type Value } from "../value.ts";
 
 /**
  * Tracks the unrecognized fields of a history.
@@ -12,20 +12,20 @@ import { valueText, type Value } from "../value.ts";
  * it names several objects, or its timestamps decrease. For example, ignoring a key field would merge the operations on
  * many objects into one and report correct responses as violations.
  */
-export class OtherFields {
+export class IgnoredFieldTracker {
   readonly #names = new Set<string>();
   #object: OtherField | undefined;
   #latest: OtherField | undefined;
 
   /** Inspects an entry. Must be called for each entry in file order. */
-  watch({ fields, others }: RawEntry, places: Places): InputError | undefined {
+  watch({ fields, others }: RawEntry, locator: SourceLocator): InputError | undefined {
     let problem: InputError | undefined;
     for (const field of others) {
       if (field.name !== "index") this.#names.add(field.name);
-      if (fields.key === undefined && fields.f !== TRANSACTION && isOtherNameOf("key", field.name))
-        problem ??= this.#watchObject(field, places);
-      if (fields.time === undefined && fields.timeUs === undefined && isOtherNameOf("time", field.name))
-        problem ??= this.#watchTime(field, places);
+      if (fields.key === undefined && fields.f !== TRANSACTION && isFieldAlias("key", field.name))
+        problem ??= this.#watchObject(field, locator);
+      if (fields.time === undefined && fields.timeUs === undefined && isFieldAlias("time", field.name))
+        problem ??= this.#watchTime(field, locator);
     }
     return problem;
   }
@@ -36,21 +36,22 @@ export class OtherFields {
     return `Fields that are not read: ${formatList(Array.from(this.#names, (name) => `\`${shorten(name)}\``))}.`;
   }
 
-  #watchObject(field: OtherField, places: Places): InputError | undefined {
+  #watchObject(field: OtherField, locator: SourceLocator): InputError | undefined {
     const before = (this.#object ??= field);
-    if (before.name !== field.name || valueText(before.value) === valueText(field.value)) return undefined;
-    const both = `${shorten(valueText(before.value))} and ${shorten(valueText(field.value))}`;
+    if (before.name !== field.name || toCanonicalJson(before.value) === toCanonicalJson(field.value))
+      return undefined;
+    const both = `${shorten(toCanonicalJson(before.value))} and ${shorten(toCanonicalJson(field.value))}`;
     const problem = `\`${field.name}\` is not read, and it names several objects, such as ${both}`;
-    return errorAt(places, field.offset, problem, { found: field.name, nearest: "key", accepted: ["key"] });
+    return errorAt(locator, field.offset, problem, { found: field.name, nearest: "key", accepted: ["key"] });
   }
 
-  #watchTime(field: OtherField, places: Places): InputError | undefined {
+  #watchTime(field: OtherField, locator: SourceLocator): InputError | undefined {
     const before = this.#latest;
     this.#latest = field;
     if (before?.name !== field.name || !isBefore(field.value, before.value)) return undefined;
     const problem = `\`${field.name}\` is not read, and by it the lines are not in the order in which things happened`;
     const accepted = ["time (nanoseconds)", "timeUs (microseconds)", "lines in order"];
-    return errorAt(places, field.offset, problem, { found: field.name, accepted });
+    return errorAt(locator, field.offset, problem, { found: field.name, accepted });
   }
 }
 

@@ -1,15 +1,15 @@
 import { shorten, unknownName, type InputError } from "../../base/index.ts";
 import { isNemesis } from "../caller.ts";
-import { UNTOLD_PROCESS } from "./completions-only.ts";
-import { dateUs } from "./date-us.ts";
+import { UNSPECIFIED_PROCESS } from "./completions-only.ts";
+import { parseIsoDateUs } from "./date-us.ts";
 import { ENTRY_TYPES, type EntryType, type LocatedEntry } from "../entry.ts";
 import type { Cursor } from "../formats/json-syntax.ts";
-import { missing } from "./missing-field.ts";
-import { errorAt, type Places } from "../formats/source.ts";
-import { looksLikeTransaction, plainSteps } from "./told-steps.ts";
+import { missingFieldError } from "./missing-field.ts";
+import { errorAt, type SourceLocator } from "../formats/source.ts";
+import { looksLikeTransaction, normalizeTransactionSteps } from "./told-steps.ts";
 import { TRANSACTION } from "../transaction.ts";
 import { entryTypeOf } from "./aliases.ts";
-import { keyText, valueText, type Value } from "../value.ts";
+import { toKeyString, toCanonicalJson, type Value } from "../value.ts";
 import { withoutColon } from "../words.ts";
 
 /** The fields that every format's parser extracts, before validation. */
@@ -23,7 +23,7 @@ export interface RawEntry {
   readonly offsets: { [name in FieldName]: number };
   /** Handle of the transaction's steps in the columns. When set, `fields.value` is null. */
   steps: number | undefined;
-  /** Unrecognized fields. See `OtherFields`. */
+  /** Unrecognized fields. See `IgnoredFieldTracker`. */
   readonly others: OtherField[];
 }
 
@@ -86,23 +86,23 @@ function isFieldName(name: string): name is FieldName {
 }
 
 /** Validates and converts a raw entry. Named processes get their IDs later, in `numberProcesses`. */
-export function toEntry(raw: RawEntry, places: Places): LocatedEntry | InputError {
-  const process = readProcess(raw, places);
+export function toEntry(raw: RawEntry, locator: SourceLocator): LocatedEntry | InputError {
+  const process = readProcess(raw, locator);
   if (typeof process === "object") return process;
-  const type = readType(raw, places);
+  const type = readType(raw, locator);
   if (typeof type !== "string") return type;
-  const f = readName(raw, places);
+  const f = readName(raw, locator);
   if (typeof f !== "string") return f;
-  const key = readKey(raw, places);
+  const key = readKey(raw, locator);
   if (typeof key === "object") return key;
-  const timeUs = readTimeUs(raw, places);
+  const timeUs = readTimeUs(raw, locator);
   if (typeof timeUs === "object") return timeUs;
   if (raw.fields.value === undefined && needsValue(type, f))
-    return missing(raw, places, "value", ["null for nothing", "any other value"]);
+    return missingFieldError(raw, locator, "value", ["null for nothing", "any other value"]);
   const index = raw.others.find(({ name }) => name === "index")?.value;
   const error = raw.fields.error ?? undefined;
   const value = readValue(raw, f);
-  const { line, column } = places.at(raw.offset);
+  const { line, column } = locator.at(raw.offset);
   // Use plain literals for the common cases. A spread costs many times more than setting all the fields.
   if (typeof process === "number" && error === undefined && index === undefined) {
     if (key === undefined && timeUs === undefined) return { type, process, f, value, line, column };
@@ -119,7 +119,7 @@ export function toEntry(raw: RawEntry, places: Places): LocatedEntry | InputErro
     ...(timeUs === undefined ? {} : { timeUs }),
     ...(error === undefined
       ? {}
-      : { error: typeof error === "string" ? withoutColon(error) : valueText(error) }),
+      : { error: typeof error === "string" ? withoutColon(error) : toCanonicalJson(error) }),
     ...(typeof index === "number" ? { index } : {}),
     line,
     column,
@@ -137,16 +137,17 @@ const UNNUMBERED = -1;
  * Returns the process as an integer or a name. A quoted integer counts as an integer, because many recorders write
  * every field as a string.
  */
-function readProcess(raw: RawEntry, places: Places): number | string | InputError {
+function readProcess(raw: RawEntry, locator: SourceLocator): number | string | InputError {
   const { process } = raw.fields;
   const accepted = ["an integer", "a name such as alice"];
-  if ((process ?? null) === null && isTransaction(raw)) return UNTOLD_PROCESS;
-  if (process === undefined) return missing(raw, places, "process", accepted);
+  if ((process ?? null) === null && isTransaction(raw)) return UNSPECIFIED_PROCESS;
+  if (process === undefined) return missingFieldError(raw, locator, "process", accepted);
   if (Number.isSafeInteger(process)) return process as number;
   // Treat an integer beyond 2^53 as a name, because adjacent integers may round to the same number.
-  const text = Number.isInteger(process) ? valueText(process) : process;
+  const text = Number.isInteger(process) ? toCanonicalJson(process) : process;
   const name = typeof text === "string" ? withoutColon(text) : "";
-  if (name === "") return wrong(raw, places, "process", "a process is an integer or a name", accepted);
+  if (name === "")
+    return invalidFieldError(raw, locator, "process", "a process is an integer or a name", accepted);
   const isNumber = /^(?:0|-?[1-9]\d*)$/.test(name) && Number.isSafeInteger(Number(name));
   return isNumber ? Number(name) : name;
 }
@@ -157,26 +158,31 @@ export function nemesisOf({ fields: { process } }: RawEntry): string | undefined
   return isNemesis(name) ? name : undefined;
 }
 
-function readType(raw: RawEntry, places: Places): EntryType | InputError {
+function readType(raw: RawEntry, locator: SourceLocator): EntryType | InputError {
   const { type } = raw.fields;
   // A transaction without an outcome is assumed to have committed.
   if (type === undefined && isTransaction(raw)) return "ok";
-  if (type === undefined) return missing(raw, places, "type", ENTRY_TYPES);
+  if (type === undefined) return missingFieldError(raw, locator, "type", ENTRY_TYPES);
   if (typeof type !== "string")
-    return wrong(raw, places, "type", "the type of an entry is a name", ENTRY_TYPES);
+    return invalidFieldError(raw, locator, "type", "the type of an entry is a name", ENTRY_TYPES);
   const known = entryTypeOf(type);
   if (known !== undefined) return known;
   const name = withoutColon(type);
-  return unknownName({ file: places.file, ...places.at(raw.offsets.type) }, "entry type", name, ENTRY_TYPES);
+  return unknownName(
+    { file: locator.file, ...locator.at(raw.offsets.type) },
+    "entry type",
+    name,
+    ENTRY_TYPES,
+  );
 }
 
-function readName(raw: RawEntry, places: Places): string | InputError {
+function readName(raw: RawEntry, locator: SourceLocator): string | InputError {
   const { f } = raw.fields;
   const accepted = ["an operation's name, such as read, write, cas"];
   if ((f ?? null) === null && isTransaction(raw)) return TRANSACTION;
-  if (f === undefined) return missing(raw, places, "f", accepted);
+  if (f === undefined) return missingFieldError(raw, locator, "f", accepted);
   if (typeof f !== "string" || withoutColon(f) === "") {
-    return wrong(raw, places, "f", "the operation's name is not a name", accepted);
+    return invalidFieldError(raw, locator, "f", "the operation's name is not a name", accepted);
   }
   const name = withoutColon(f);
   return name === BROADCAST ? "add" : name;
@@ -201,14 +207,15 @@ function needsValue(type: EntryType, f: string): boolean {
 
 function readValue(raw: RawEntry, f: string): Value {
   const value = raw.fields.value ?? null;
-  return f === TRANSACTION ? plainSteps(value) : value;
+  return f === TRANSACTION ? normalizeTransactionSteps(value) : value;
 }
 
-function readKey(raw: RawEntry, places: Places): string | undefined | InputError {
+function readKey(raw: RawEntry, locator: SourceLocator): string | undefined | InputError {
   const { key } = raw.fields;
   if (key === undefined || key === null) return undefined;
-  if (!isKey(key)) return wrong(raw, places, "key", "a key is text or a number", ["text", "a number"]);
-  return keyText(key);
+  if (!isKey(key))
+    return invalidFieldError(raw, locator, "key", "a key is text or a number", ["text", "a number"]);
+  return toKeyString(key);
 }
 
 export function isKey(value: Value): boolean {
@@ -216,30 +223,34 @@ export function isKey(value: Value): boolean {
 }
 
 /** Returns the timestamp in microseconds. Jepsen's `time` field is in nanoseconds. */
-function readTimeUs(raw: RawEntry, places: Places): number | undefined | InputError {
+function readTimeUs(raw: RawEntry, locator: SourceLocator): number | undefined | InputError {
   const { time, timeUs } = raw.fields;
   if (typeof timeUs === "number" && Number.isFinite(timeUs)) return timeUs;
   if (timeUs !== undefined && timeUs !== null) {
-    return wrong(raw, places, "timeUs", "a time is a number of microseconds", ["a number"]);
+    return invalidFieldError(raw, locator, "timeUs", "a time is a number of microseconds", ["a number"]);
   }
   if (time === undefined || time === null) return undefined;
   if (typeof time === "number" && Number.isFinite(time)) return time / 1000;
   // Integers too large for a number, such as nanoseconds since the Unix epoch, arrive as strings.
   if (typeof time === "string" && /^-?\d{4,}$/.test(time))
     return Number(time.slice(0, -3)) + Number(time.slice(-3)) / 1000;
-  const date = typeof time === "string" ? dateUs(time) : undefined;
+  const date = typeof time === "string" ? parseIsoDateUs(time) : undefined;
   return (
-    date ?? wrong(raw, places, "time", "a time is a number of nanoseconds, or a date", ["a number", "a date"])
+    date ??
+    invalidFieldError(raw, locator, "time", "a time is a number of nanoseconds, or a date", [
+      "a number",
+      "a date",
+    ])
   );
 }
 
-function wrong(
+function invalidFieldError(
   raw: RawEntry,
-  places: Places,
+  locator: SourceLocator,
   name: FieldName,
   problem: string,
   accepted: readonly string[],
 ): InputError {
-  const found = shorten(valueText(raw.fields[name]!));
-  return errorAt(places, raw.offsets[name], `${problem}, not ${found}`, { found, accepted });
+  const found = shorten(toCanonicalJson(raw.fields[name]!));
+  return errorAt(locator, raw.offsets[name], `${problem}, not ${found}`, { found, accepted });
 }

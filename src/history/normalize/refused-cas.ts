@@ -1,7 +1,7 @@
 import type { LocatedEntry } from "../entry.ts";
 
 /** The error assigned to a failed cas whose cause is unknown. */
-const UNTOLD = "no reason given";
+const UNKNOWN_REASON = "no reason given";
 
 /**
  * Marks a failed `cas` that has no error as failing for an unknown reason if other operations also fail without an
@@ -11,7 +11,7 @@ const UNTOLD = "no reason given";
  * the store rejected the comparison. If reads or writes also fail without an error, the omission proves nothing: a node
  * without a leader rejects all operations alike. `because` is the first such entry.
  */
-export function withoutDoubtfulRefusals(entries: LocatedEntry[]): {
+export function markAmbiguousCasFailures(entries: LocatedEntry[]): {
   entries: LocatedEntry[];
   because: LocatedEntry | undefined;
 } {
@@ -20,7 +20,7 @@ export function withoutDoubtfulRefusals(entries: LocatedEntry[]): {
   if (because === undefined || !entries.some((entry) => isBare(entry) && entry.f === "cas"))
     return { entries, because: undefined };
   const marked = entries.map((entry) =>
-    isBare(entry) && entry.f === "cas" ? { ...entry, error: UNTOLD } : entry,
+    isBare(entry) && entry.f === "cas" ? { ...entry, error: UNKNOWN_REASON } : entry,
   );
   return { entries: marked, because };
 }

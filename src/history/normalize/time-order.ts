@@ -20,11 +20,11 @@ export interface TimeOrder {
  * some entries lack one, the order is undefined and the file is rejected.
  */
 export function orderByTime(file: string, entries: LocatedEntry[]): TimeOrder {
-  const back = findStepBack(entries);
+  const back = findTimeRegression(entries);
   if (back === undefined) return { entries, isReordered: false, errors: [] };
-  const timeless = entries.find(({ timeUs }) => timeUs === undefined);
-  if (timeless !== undefined) {
-    const problem = `this entry's time is before that of line ${back.before.line}, and line ${timeless.line} has no time: nothing tells the order of the entries`;
+  const untimed = entries.find(({ timeUs }) => timeUs === undefined);
+  if (untimed !== undefined) {
+    const problem = `this entry's time is before that of line ${back.before.line}, and line ${untimed.line} has no time: nothing tells the order of the entries`;
     const accepted = ["a time in every entry", "entries in the order in which they happened"];
     return { entries, isReordered: false, errors: [errorOf(file, back.entry, problem, accepted)] };
   }
@@ -32,7 +32,7 @@ export function orderByTime(file: string, entries: LocatedEntry[]): TimeOrder {
 }
 
 /** Reports each entry whose timestamp is earlier than that of the previous entry of the same process. */
-export function findBackwardProcesses(file: string, entries: readonly LocatedEntry[]): InputError[] {
+export function checkProcessTimestamps(file: string, entries: readonly LocatedEntry[]): InputError[] {
   const errors: InputError[] = [];
   const latest = new Map<number, LocatedEntry>();
   for (const entry of entries) {
@@ -46,7 +46,7 @@ export function findBackwardProcesses(file: string, entries: readonly LocatedEnt
   return errors;
 }
 
-function findStepBack(
+function findTimeRegression(
   entries: readonly LocatedEntry[],
 ): { readonly entry: LocatedEntry; readonly before: LocatedEntry } | undefined {
   let before: LocatedEntry | undefined;
@@ -76,13 +76,13 @@ export function sortByTime(entries: readonly LocatedEntry[]): LocatedEntry[] {
  */
 function sortSimultaneous(sorted: LocatedEntry[], start: number, end: number): void {
   const counts = new Map<number, number>();
-  const placed = sorted.slice(start, end).map((entry) => {
-    const place = counts.get(entry.process) ?? 0;
-    counts.set(entry.process, place + 1);
-    return { entry, rank: 2 * place + (entry.type === "invoke" ? 0 : 1) };
+  const ranked = sorted.slice(start, end).map((entry) => {
+    const position = counts.get(entry.process) ?? 0;
+    counts.set(entry.process, position + 1);
+    return { entry, rank: 2 * position + (entry.type === "invoke" ? 0 : 1) };
   });
-  placed.sort((a, b) => a.rank - b.rank);
-  for (const [index, { entry }] of placed.entries()) sorted[start + index] = entry;
+  ranked.sort((a, b) => a.rank - b.rank);
+  for (const [index, { entry }] of ranked.entries()) sorted[start + index] = entry;
 }
 
 function errorOf(

@@ -8,7 +8,7 @@ const STEP_NAMES: ReadonlyMap<string, string> = new Map([
   ...["w", "write", "put"].map((name) => [name, "w"] as const),
   ...["append", "a"].map((name) => [name, "append"] as const),
 ]);
-const BARE = ["r", "w", "append"];
+const CANONICAL_NAMES = ["r", "w", "append"];
 
 /** Field names for a step written as an object, in priority order. Names are lowercase, without `_`. */
 const FIELDS = {
@@ -34,9 +34,9 @@ export const STEP_LISTS = [
  * long names (`read`, `write`) and objects (`{"op":"read","key":"x","value":1}`). A read without a value (`[:r :x]`)
  * gets null. Keys, elements and values that are not step lists are unchanged.
  */
-export function plainSteps(value: Value): Value {
-  if (!isList(value) || value.every(isBare)) return value;
-  return value.map((step) => (isNamed(step) ? bareStep(step) : (fromObject(step) ?? step)));
+export function normalizeTransactionSteps(value: Value): Value {
+  if (!isList(value) || value.every(isNormalized)) return value;
+  return value.map((step) => (isNamed(step) ? normalizeStep(step) : (fromObject(step) ?? step)));
 }
 
 /** Returns whether `value` is a non-empty list of steps in any supported syntax. */
@@ -49,11 +49,11 @@ export function looksLikeTransaction(value: Value): boolean {
 }
 
 /** Returns whether a step is already normalized, such as `["r", "x", null]`. */
-function isBare(step: Value): boolean {
-  return isNamed(step) && step.length === 3 && BARE.includes(step[0]);
+function isNormalized(step: Value): boolean {
+  return isNamed(step) && step.length === 3 && CANONICAL_NAMES.includes(step[0]);
 }
 
-function bareStep([name, ...rest]: readonly [string, ...Value[]]): Value {
+function normalizeStep([name, ...rest]: readonly [string, ...Value[]]): Value {
   const f = shortName(name) ?? withoutColon(name);
   return f === "r" && rest.length === 1 ? [f, ...rest, null] : [f, ...rest];
 }

@@ -34,7 +34,7 @@ class TransactionEntry implements LocatedEntry {
   readonly #steps: StepColumns;
   readonly #place: number;
 
-  constructor(entry: Fields, steps: StepColumns, place: number) {
+  constructor(entry: Fields, steps: StepColumns, handle: number) {
     this.type = entry.type;
     this.process = entry.process;
     this.f = entry.f;
@@ -42,7 +42,7 @@ class TransactionEntry implements LocatedEntry {
     this.line = entry.line;
     this.column = entry.column;
     this.#steps = steps;
-    this.#place = place;
+    this.#place = handle;
     if (entry.timeUs !== undefined) this.timeUs = entry.timeUs;
     if (entry.processName !== undefined) this.processName = entry.processName;
     if (entry.key !== undefined) this.key = entry.key;
@@ -65,9 +65,9 @@ class TransactionEntry implements LocatedEntry {
  * Moves a transaction entry's steps into columns if possible, and returns any other entry unchanged. `known` is the
  * handle of steps that are already stored.
  */
-export function inColumns(entry: LocatedEntry, steps: StepColumns, known?: number): LocatedEntry {
-  const place = known ?? (entry.f === TRANSACTION ? steps.add(entry.value) : undefined);
-  return place === undefined ? entry : new TransactionEntry(entry, steps, place);
+export function storeStepsInColumns(entry: LocatedEntry, steps: StepColumns, known?: number): LocatedEntry {
+  const handle = known ?? (entry.f === TRANSACTION ? steps.add(entry.value) : undefined);
+  return handle === undefined ? entry : new TransactionEntry(entry, steps, handle);
 }
 
 /** Visits the steps of a transaction entry. */

@@ -407,29 +407,30 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   // If nothing has succeeded since a lasting fault, a backlog that drains by chance does not explain the outage.
   const isTotalOutage =
     evidence.hasLastingFault && countRequests(evidence, faultEndUs, Infinity, "succeeded") === 0;
-  const [hopeful] =
+  const [improvement] =
     inState("growing").length > 0 || isTotalOutage
       ? inState("draining", "improving")
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
-  if (hopeful !== undefined && symptom!.advice === undefined && !isBlocked) {
+  if (improvement !== undefined && symptom!.advice === undefined && !isBlocked) {
     // A gauge can fall because its work moves to another one, so a growing signal or the system's own backlog takes
     // precedence.
-    const isOfSystem = evidence.systems.some(({ name }) => name === hopeful.owner);
+    const isOfSystem = evidence.systems.some(({ name }) => name === improvement.owner);
     const main =
-      hopeful.isHint === true
+      improvement.isHint === true
         ? symptom!
         : (inState("growing")[0] ??
-          abnormal.find(({ owner }) => isOfSystem && owner === hopeful.owner) ??
-          hopeful);
+          abnormal.find(({ owner }) => isOfSystem && owner === improvement.owner) ??
+          improvement);
     const isContrast =
-      !main.description!.includes(", but ") && (hopeful.isHint === true || main.state !== hopeful.state);
+      !main.description!.includes(", but ") &&
+      (improvement.isHint === true || main.state !== improvement.state);
     return undecided(
       evidence,
-      hopeful,
-      main === hopeful
-        ? hopeful.description!
-        : `${main.description!}, ${isContrast ? "but" : "and"} ${hopeful.description!}`,
+      improvement,
+      main === improvement
+        ? improvement.description!
+        : `${main.description!}, ${isContrast ? "but" : "and"} ${improvement.description!}`,
     );
   }
   if (degraded.length === 0) {

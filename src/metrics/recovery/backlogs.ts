@@ -82,7 +82,7 @@ type Timing = Pick<
 >;
 
 /** Summary statistics of a sampled gauge. */
-interface Level {
+interface GaugeSummary {
   /** The samples after the fault. `late` holds those from the second half of that time. */
   readonly after: readonly number[];
   readonly late: readonly number[];
@@ -122,13 +122,13 @@ export function checkSystem(
 ): Finding[] {
   const name = formatSystem(system);
   const slack = evidence.isLasting ? requestsPerUs * LASTING_SLACK_US : 0;
-  const dropped = toDropLevel(system, evidence);
+  const dropped = summarizeDropRate(system, evidence);
   const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
-  const lag = toBacklogLevel(system.lag, 0, evidence, MIN_LAG_US);
-  const waiting = toBacklogLevel(system.backlog, slack, evidence);
+  const lag = summarizeBacklog(system.lag, 0, evidence, MIN_LAG_US);
+  const waiting = summarizeBacklog(system.backlog, slack, evidence);
   // By Little's law, a system that has become slower holds more work. If it keeps up, that level is the new baseline.
   const turnsOver = evidence.isLasting && isTurningOver(lag);
-  const rebase = (level: Level, isKnownBounded = false): Level =>
+  const rebase = (level: GaugeSummary, isKnownBounded = false): GaugeSummary =>
     turnsOver && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
       ? { ...level, normal: Math.max(level.normal, 2 * mean(level.late) + 1 + slack) }
       : level;
@@ -151,7 +151,7 @@ export function checkSystem(
   ];
   if (backlog.state === "normal") levels.push(checkLargeBacklog(system, waiting, evidence));
   if (system.isAsync) {
-    const delivered = toBacklogLevel(system.inFlight, slack, evidence);
+    const delivered = summarizeBacklog(system.inFlight, slack, evidence);
     levels.push(checkUnacknowledged(name, rebase(delivered, isUnqueued(delivered)), evidence));
   } else if (backlog.state === "normal") {
     // The requests in flight at a service include the backlog, so they add information only if the backlog is normal.
@@ -201,7 +201,7 @@ export function formatLag({ name }: Pick<SystemEvidence, "name">): string {
 /** Describes a replication backlog that has settled above its normal level under a lasting fault. Clients that write do not notice it. */
 export function findReplicationLag(evidence: RecoveryEvidence): string | undefined {
   for (const system of evidence.systems.filter(({ isReplicated }) => isReplicated)) {
-    const level = toLevel(system.backlog, 0, evidence);
+    const level = summarizeGauge(system.backlog, 0, evidence);
     if (mean(level.late) > Math.max(level.normal, level.baselineMax))
       return `${formatBacklog(system)} has ${compareMeans(level)}`;
   }
@@ -210,18 +210,20 @@ export function findReplicationLag(evidence: RecoveryEvidence): string | undefin
 
 /** Checks a gauge that may harmlessly stay above its baseline and matters only while it falls. */
 export function checkDraining(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
-  const level = toLevel(values, 0, evidence);
-  return isFarAboveBaseline(level) && driftScore(level) < -3 ? draining(label, level) : { state: "normal" };
+  const level = summarizeGauge(values, 0, evidence);
+  return isFarAboveBaseline(level) && driftScore(level) < -3
+    ? drainingFinding(label, level)
+    : { state: "normal" };
 }
 
 /**
  * Checks a gauge that may harmlessly stay above its baseline and matters only while it grows, or is large and draining.
  */
 export function checkTrend(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
-  const level = toLevel(values, 0, evidence);
-  if (isGrowing(level)) return growing(label, level);
+  const level = summarizeGauge(values, 0, evidence);
+  if (isGrowing(level)) return growingFinding(label, level);
   const isLong = level.after.at(-1)! >= MIN_REPORTED_BACKLOG;
-  return isLong && isDraining(level) ? draining(label, level) : { state: "normal" };
+  return isLong && isDraining(level) ? drainingFinding(label, level) : { state: "normal" };
 }
 
 /**
@@ -230,9 +232,9 @@ export function checkTrend(label: string, values: readonly number[], evidence: R
  */
 export function checkWaits({ waits }: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
   return waits.flatMap(({ label, waitsUs, mayGrow }) => {
-    const level = toLevel(waitsUs, 0, evidence);
+    const level = summarizeGauge(waitsUs, 0, evidence);
     return mayGrow && keepsGrowing(level, MIN_REPORTED_WAIT_US)
-      ? { state: growing(label, level).state, description: describeWait(label, level) }
+      ? { state: growingFinding(label, level).state, description: describeWait(label, level) }
       : [];
   });
 }
@@ -243,7 +245,7 @@ export function checkWaits({ waits }: SystemEvidence, evidence: RecoveryEvidence
  */
 export function checkDrains({ waits }: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
   return waits.map(({ label, waitsUs }) => {
-    const level = toBacklogLevel(waitsUs, 0, evidence, MIN_LAG_US);
+    const level = summarizeBacklog(waitsUs, 0, evidence, MIN_LAG_US);
     const { after, baselineMax, lateFromUs, lastSampleUs } = level;
     const steadyUs = evidence.isLasting && !hasTrend(level) ? Math.min(...level.blocks) : 0;
     const normalUs = Math.max(MIN_REPORTED_WAIT_US, level.normal, 2 * steadyUs);
@@ -269,12 +271,12 @@ export function findSaturation(evidence: RecoveryEvidence): string | undefined {
   if (!groups.some(({ closedLoopClients }) => closedLoopClients > 0)) return undefined;
   for (const system of systems) {
     const { backlog, waits } = system;
-    const level = toLevel(backlog, 0, evidence);
+    const level = summarizeGauge(backlog, 0, evidence);
     if (isSynchronous(system) && level.blocks.length > 0 && !level.late.includes(0))
       return `${formatBacklog(system)} is nonempty in every sample, with ${describeMean(level)}`;
     for (const { label, waitsUs } of waits) {
       // Clients that are served in batches let the wait reach zero between two of them.
-      const { late, lateFromUs, lastSampleUs } = toLevel(waitsUs, 0, evidence);
+      const { late, lateFromUs, lastSampleUs } = summarizeGauge(waitsUs, 0, evidence);
       if (
         mean(late) >= MIN_REPORTED_WAIT_US &&
         late.filter((us) => us > 0).length > MAX_WAITING_FRACTION * late.length
@@ -285,7 +287,7 @@ export function findSaturation(evidence: RecoveryEvidence): string | undefined {
   return undefined;
 }
 
-function describeWait(label: string, level: Level): string {
+function describeWait(label: string, level: GaugeSummary): string {
   const { after, lateFromUs, lastSampleUs } = level;
   return `${label} grew after ${formatInstant(lateFromUs)}, to ${formatTime(after.at(-1)!)} of work at ${formatInstant(lastSampleUs)}`;
 }
@@ -295,7 +297,7 @@ function describeWait(label: string, level: Level): string {
  * variance for `isGrowing`. It counts if the gauge stays above `min` and ends at its peak, at a multiple of its initial
  * value.
  */
-function keepsGrowing(level: Level, min: number): boolean {
+function keepsGrowing(level: GaugeSummary, min: number): boolean {
   const { late, blocks } = level;
   if (isGrowing(level)) return late.at(-1)! >= min;
   return (
@@ -314,20 +316,22 @@ export function findGrowingBacklog(
 ): string | undefined {
   for (const system of systems.filter(({ isReplicated }) => !isReplicated)) {
     const { backlog, lag = [], defersWrites = false } = system;
-    const level = levelOfRun(backlog, sampleTimesUs, endUs);
-    if (keepsGrowing(level, MIN_REPORTED_BACKLOG)) return growing(formatBacklog(system), level).description;
+    const level = summarizeWholeRun(backlog, sampleTimesUs, endUs);
+    if (keepsGrowing(level, MIN_REPORTED_BACKLOG))
+      return growingFinding(formatBacklog(system), level).description;
     // The number of keys bounds the backlog of a write-behind cache, so only its lag can grow.
-    const lagLevel = levelOfRun(defersWrites ? lag : [], sampleTimesUs, endUs);
+    const lagLevel = summarizeWholeRun(defersWrites ? lag : [], sampleTimesUs, endUs);
     if (isStalled(lagLevel)) return describeLag({ ...system, defersWrites }, lagLevel);
   }
   for (const { label, waitsUs, mayGrow } of systems.flatMap(({ waits = [] }) => waits)) {
-    const level = levelOfRun(waitsUs, sampleTimesUs, endUs);
+    const level = summarizeWholeRun(waitsUs, sampleTimesUs, endUs);
     if (mayGrow && keepsGrowing(level, MIN_REPORTED_WAIT_US)) return describeWait(label, level);
   }
   // Replication backlogs are checked last, because an overloaded resource is the more specific finding.
   for (const system of systems.filter(({ isReplicated }) => isReplicated)) {
-    const level = levelOfRun(system.backlog, sampleTimesUs, endUs);
-    if (keepsGrowing(level, MIN_REPORTED_BACKLOG)) return growing(formatBacklog(system), level).description;
+    const level = summarizeWholeRun(system.backlog, sampleTimesUs, endUs);
+    if (keepsGrowing(level, MIN_REPORTED_BACKLOG))
+      return growingFinding(formatBacklog(system), level).description;
   }
   return undefined;
 }
@@ -344,7 +348,7 @@ export function findGrowingInFlight(
 ): string | undefined {
   for (const group of groups)
     for (const [operation, series] of group.operations) {
-      const level = levelOfRun(inFlightAt(series, sampleTimesUs), sampleTimesUs, endUs);
+      const level = summarizeWholeRun(inFlightAt(series, sampleTimesUs), sampleTimesUs, endUs);
       if (!keepsGrowing(level, MIN_REPORTED_BACKLOG)) continue;
       const { byStart } = series;
       const [first, last] = [level.blocks[0]!, level.blocks.at(-1)!];
@@ -353,7 +357,7 @@ export function findGrowingInFlight(
       );
       const expected = first * Math.max(1, (2 * later!) / Math.max(1, earlier!) - 1);
       if (last > expected + 4 * Math.sqrt(expected) && hasServedFirst(byStart, last, endUs))
-        return growing(formatInFlight(group, operation), level).description;
+        return growingFinding(formatInFlight(group, operation), level).description;
     }
   return undefined;
 }
@@ -400,7 +404,7 @@ export function findLargeBacklog(
  * Checks a large backlog. It is normal only if it is bounded and was steady before the fault. Otherwise, it may be the
  * remainder of an earlier backlog.
  */
-function checkLargeBacklog(system: SystemEvidence, level: Level, evidence: RecoveryEvidence): Finding {
+function checkLargeBacklog(system: SystemEvidence, level: GaugeSummary, evidence: RecoveryEvidence): Finding {
   const description = findLargeBacklog([system], evidence.sampleTimesUs);
   if (description === undefined) return { state: "normal" };
   if (level.baselineState === "rising")
@@ -410,13 +414,13 @@ function checkLargeBacklog(system: SystemEvidence, level: Level, evidence: Recov
       advice: changeScenario("Remove the cause of this backlog to get a healthy baseline"),
     };
   const isBounded = isMeanReverting(level) || evidence.groups.some((group) => group.closedLoopClients > 0);
-  return isBounded ? { state: "normal" } : wandering(formatBacklog(system), level);
+  return isBounded ? { state: "normal" } : wanderingFinding(formatBacklog(system), level);
 }
 
 /** Describes a backlog that is rarely empty in the second half of the observation, and well above its baseline; undefined if there is none. */
 export function findStandingBacklog(evidence: RecoveryEvidence): string | undefined {
   const standing = evidence.systems.find(({ backlog }) => {
-    const { late, baselineMean } = toLevel(backlog, 0, evidence);
+    const { late, baselineMean } = summarizeGauge(backlog, 0, evidence);
     const waiting = late.filter((length) => length > 0).length;
     return waiting > MAX_WAITING_FRACTION * late.length && mean(late) > 2 * baselineMean;
   });
@@ -441,7 +445,7 @@ export function findFillingCache(
   sampleTimesUs: readonly number[],
   endUs: number,
 ): string | undefined {
-  const filling = systems.find(({ warmth }) => isFilling(levelOfRun(warmth, sampleTimesUs, endUs)));
+  const filling = systems.find(({ warmth }) => isFilling(summarizeWholeRun(warmth, sampleTimesUs, endUs)));
   return filling && `"${filling.name}" is still filling`;
 }
 
@@ -451,24 +455,34 @@ export function findDrainingBurst(
   sampleTimesUs: readonly number[],
   endUs: number,
 ): string | undefined {
-  const limited = systems.find(({ burst }) => isGrowing(levelOfRun(burst, sampleTimesUs, endUs)));
+  const limited = systems.find(({ burst }) => isGrowing(summarizeWholeRun(burst, sampleTimesUs, endUs)));
   return limited && `the rate limit of "${limited.name}" is using up its burst allowance`;
 }
 
-function levelOfRun(values: readonly number[], sampleTimesUs: readonly number[], endUs: number): Level {
-  return toLevel(values, 0, { baselineStartUs: 0, faultStartUs: 0, faultEndUs: 0, endUs, sampleTimesUs });
+function summarizeWholeRun(
+  values: readonly number[],
+  sampleTimesUs: readonly number[],
+  endUs: number,
+): GaugeSummary {
+  return summarizeGauge(values, 0, {
+    baselineStartUs: 0,
+    faultStartUs: 0,
+    faultEndUs: 0,
+    endUs,
+    sampleTimesUs,
+  });
 }
 
-function isFilling(level: Level): boolean {
+function isFilling(level: GaugeSummary): boolean {
   return driftScore(level) > 3 && level.blocks.at(-1)! > 1.05 * level.blocks[0]! + 5;
 }
 
 /** Whether all the work that a system held halfway through the observation is done, and its lag has no trend. */
-function isTurningOver(lag: Level): boolean {
+function isTurningOver(lag: GaugeSummary): boolean {
   return lag.blocks.length > 0 && lag.after.at(-1)! < lag.lastSampleUs - lag.lateFromUs && !hasTrend(lag);
 }
 
-function hasTrend(level: Level): boolean {
+function hasTrend(level: GaugeSummary): boolean {
   return Math.abs(driftScore(level)) > 2;
 }
 
@@ -476,7 +490,7 @@ function hasTrend(level: Level): boolean {
  * Returns true if a gauge fluctuates around a fixed mean. This excludes a queue at its capacity, whose length is a
  * random walk, and a stalled queue, whose length is constant.
  */
-function isStationary(level: Level): boolean {
+function isStationary(level: GaugeSummary): boolean {
   return standardDeviation(differences(level.late)) > 0 && isMeanReverting(level);
 }
 
@@ -484,7 +498,7 @@ function isStationary(level: Level): boolean {
  * Returns true if the variance of a gauge is about that of a system without queueing (M/G/∞), whose occupancy is
  * Poisson distributed.
  */
-function isUnqueued({ late }: Level): boolean {
+function isUnqueued({ late }: GaugeSummary): boolean {
   return standardDeviation(late) <= Math.sqrt(2 * mean(late));
 }
 
@@ -494,7 +508,7 @@ const LATER_LAG_FACTOR = 1.5;
 /** Checks the age of the oldest message or key. This detects stalled work that is too little to show in the backlog size. */
 function checkLag(
   system: SystemEvidence,
-  lag: Level,
+  lag: GaugeSummary,
   turnsOver: boolean,
   evidence: RecoveryEvidence,
 ): Finding {
@@ -541,7 +555,7 @@ const MIN_LAG_RISE = 1.1;
 const MAX_LAG_DIP = 0.05;
 
 /** Whether a lag rises steadily. Under a slight overload, it does so long before the backlog has grown by several messages. */
-function isLagRising(lag: Level): boolean {
+function isLagRising(lag: GaugeSummary): boolean {
   const { blocks, baselineMax } = lag;
   const [first = 0, middle = 0, last = 0] = [blocks[0], blocks[BLOCKS / 2], blocks.at(-1)];
   if (first === 0 || last <= Math.max(baselineMax, MIN_LAG_RISE * first)) return false;
@@ -552,13 +566,13 @@ function isLagRising(lag: Level): boolean {
 }
 
 /** Whether a lag grows, and the same work has been overdue for the last quarter of the observation. */
-function isStalled(lag: Level): boolean {
+function isStalled(lag: GaugeSummary): boolean {
   return isGrowing(lag) && lag.after.at(-1)! >= (BLOCKS / 2) * lag.blockUs;
 }
 
 function describeLag(
   { name, defersWrites }: Pick<SystemEvidence, "name" | "defersWrites">,
-  { after, lastSampleUs }: Level,
+  { after, lastSampleUs }: GaugeSummary,
 ): string {
   const [owner, lag, time] = [formatSystem({ name }), formatTime(after.at(-1)!), formatInstant(lastSampleUs)];
   return defersWrites
@@ -567,13 +581,13 @@ function describeLag(
 }
 
 function checkInFlight(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
-  const level = toLevel(values, 0, evidence);
+  const level = summarizeGauge(values, 0, evidence);
   if (!isFarAboveBaseline(level)) return { state: "normal" };
-  if (isGrowing(level)) return growing(label, level);
-  if (driftScore(level) < -3) return draining(label, level);
+  if (isGrowing(level)) return growingFinding(label, level);
+  if (driftScore(level) < -3) return drainingFinding(label, level);
   // Without a queue, the gauge follows the rate and the latency, and has nothing to drain.
   return !isUnqueued(level) && mayDrain(level, false, evidence)
-    ? { ...wandering(label, level), isHint: true }
+    ? { ...wanderingFinding(label, level), isHint: true }
     : { state: "normal" };
 }
 
@@ -581,7 +595,7 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
  * Checks the number of messages that are delivered but not yet acknowledged. Like a latency, it may triple and still be
  * normal.
  */
-function checkUnacknowledged(name: string, level: Level, evidence: RecoveryEvidence): Finding {
+function checkUnacknowledged(name: string, level: GaugeSummary, evidence: RecoveryEvidence): Finding {
   const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
   return checkBacklog(
     `the number of unacknowledged messages of ${name}`,
@@ -591,7 +605,7 @@ function checkUnacknowledged(name: string, level: Level, evidence: RecoveryEvide
   );
 }
 
-function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {
+function isFarAboveBaseline({ blocks, after, baselineMax }: GaugeSummary): boolean {
   return Math.min(blocks.at(-1) ?? 0, after.at(-1) ?? 0) > 2 * baselineMax + 10;
 }
 
@@ -600,7 +614,7 @@ function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {
  * backlog.
  */
 function checkResumed(name: string, completed: readonly number[], evidence: RecoveryEvidence): Finding {
-  const { blocks } = toLevel(differences([0, ...completed]), 0, evidence);
+  const { blocks } = summarizeGauge(differences([0, ...completed]), 0, evidence);
   if (blocks.findIndex((rate) => rate > 0) < BLOCKS - 2) return { state: "normal" };
   return {
     state: "improving",
@@ -611,7 +625,7 @@ function checkResumed(name: string, completed: readonly number[], evidence: Reco
 
 /** Detects a rate limit that is using up its burst allowance and will start to reject requests. */
 function checkBurst(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
-  if (!isGrowing(toLevel(values, 0, evidence))) return { state: "normal" };
+  if (!isGrowing(summarizeGauge(values, 0, evidence))) return { state: "normal" };
   return {
     state: "unclear",
     description: `the rate limit of ${name} is using up its burst allowance`,
@@ -621,15 +635,20 @@ function checkBurst(name: string, values: readonly number[], evidence: RecoveryE
 
 /** Detects a cache that is still filling, and so keeps reducing the load on the system behind it. */
 function checkWarming(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
-  return isFilling(toLevel(values, 0, evidence))
+  return isFilling(summarizeGauge(values, 0, evidence))
     ? { state: "improving", description: `${name} is still filling`, isHint: true }
     : { state: "normal" };
 }
 
-function checkBacklog(label: string, level: Level, isDropping: boolean, evidence: RecoveryEvidence): Finding {
+function checkBacklog(
+  label: string,
+  level: GaugeSummary,
+  isDropping: boolean,
+  evidence: RecoveryEvidence,
+): Finding {
   const { after, late, blocks, normal } = level;
   if (after.length === 0) return { state: "normal" };
-  if (isGrowing(level)) return growing(label, level);
+  if (isGrowing(level)) return growingFinding(label, level);
   const minFraction = evidence.isLasting ? MIN_NORMAL_FRACTION_IF_LASTING : MIN_NORMAL_FRACTION;
   const aftermath = countAftermath(evidence);
   const baselineMax = level.baselineState === "short" ? undefined : level.baselineMax;
@@ -660,7 +679,8 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
       state: "improving",
       description: `${label} is still ${after.at(-1)!} at ${formatInstant(level.lastSampleUs)}`,
     };
-  if (driftScore(level) < (blocks.at(-1)! < 0.95 * blocks[0]! ? -2 : -5)) return draining(label, level);
+  if (driftScore(level) < (blocks.at(-1)! < 0.95 * blocks[0]! ? -2 : -5))
+    return drainingFinding(label, level);
   const canDrain = mayDrain(level, isDropping, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && level.baselineState !== "steady") {
@@ -670,25 +690,25 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
     const staysHigh = hasRisen && late.every((value) => value > normal);
     // A queue below its capacity also rises by chance. The earlier rise matters only if it explains much of the backlog.
     if (staysHigh && level.beforeFault < Math.max(MIN_REPORTED_BACKLOG, mean(late) / 4))
-      return { ...wandering(label, level), state };
+      return { ...wanderingFinding(label, level), state };
     return {
       state,
       description: `${description}, and ${hasRisen ? "it had already risen before the fault" : "its baseline is too short"}`,
       advice: staysHigh ? LOWER_LOAD : LATER_FAULT,
     };
   }
-  if (canDrain) return wandering(label, level);
+  if (canDrain) return wanderingFinding(label, level);
   const isStuck = (isDropping || isMeanReverting(level)) && blocks.every((value) => value > normal);
   return isStuck
     ? {
         state: "degraded",
         description: `${last}, with ${compareMeans(level)}`,
       }
-    : { ...wandering(label, level), state: "unclear" };
+    : { ...wanderingFinding(label, level), state: "unclear" };
 }
 
 /** Whether the first samples after a fault show an ordinary peak, such as a periodic batch: the baseline has one as high, and it recurs. */
-function isRoutine({ after, late, baselineMax }: Level, samples: number): boolean {
+function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number): boolean {
   const peak = after.slice(0, samples);
   return (
     samples <= after.length - late.length &&
@@ -701,7 +721,10 @@ function isRoutine({ after, late, baselineMax }: Level, samples: number): boolea
  * Returns the index at which a backlog raised by the fault is certainly normal, or as short as before the fault.
  * `settled` is the index at which it is within its limit.
  */
-function endOfDrain({ after, surelyNormal, beforeFault, baselineMean }: Level, settled: number): number {
+function endOfDrain(
+  { after, surelyNormal, beforeFault, baselineMean }: GaugeSummary,
+  settled: number,
+): number {
   if (after[0]! <= beforeFault + Math.max(MIN_EXCESS, baselineMean)) return settled;
   const limit = Math.max(surelyNormal, beforeFault);
   return (
@@ -719,7 +742,7 @@ function endOfDrain({ after, surelyNormal, beforeFault, baselineMean }: Level, s
  */
 export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
   const levels = (evidence.isLasting ? [] : evidence.systems).map(({ backlog }) =>
-    toLevel(backlog, 0, evidence),
+    summarizeGauge(backlog, 0, evidence),
   );
   const indexes = levels.map((level) => (level.baselineState === "short" ? 0 : endOfDrain(level, 0)));
   return timeOfIndex(maximum(indexes), evidence);
@@ -732,14 +755,14 @@ export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
 export function endOfStalledWork(evidence: RecoveryEvidence): number {
   return maximum(
     (evidence.isLasting ? evidence.systems : []).map((system) => {
-      const lag = toBacklogLevel(system.lag, 0, evidence, MIN_LAG_US);
+      const lag = summarizeBacklog(system.lag, 0, evidence, MIN_LAG_US);
       return checkLag(system, lag, isTurningOver(lag), evidence).normalFromUs ?? 0;
     }),
   );
 }
 
 /** Returns true if a gauge without a clear trend can return to its baseline by chance. */
-function mayDrain(level: Level, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
+function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
   const { late, blocks } = level;
   const peak = maximum(late);
   // If the gauge has fallen and risen again more than once, draining does not restore the system.
@@ -763,20 +786,20 @@ function mayDrain(level: Level, isDropping: boolean, { isLasting }: RecoveryEvid
  * Tests for mean reversion with a variance ratio. The means of m samples of a random walk change √(2m/3) times as much
  * as the samples do.
  */
-function isMeanReverting({ blocks, late }: Level): boolean {
+function isMeanReverting({ blocks, late }: GaugeSummary): boolean {
   const ofRandomWalk = standardDeviation(differences(late)) * Math.sqrt((2 * late.length) / (3 * BLOCKS));
   return standardDeviation(differences(blocks)) <= 0.35 * ofRandomWalk;
 }
 
-function describeMean({ late, lateFromUs, lastSampleUs }: Level): string {
+function describeMean({ late, lateFromUs, lastSampleUs }: GaugeSummary): string {
   return `a mean of ${formatNumber(Math.round(mean(late)))} ${formatSpan(lateFromUs, lastSampleUs)}`;
 }
 
-function compareMeans(level: Level): string {
+function compareMeans(level: GaugeSummary): string {
   return `${describeMean(level)} against ${formatNumber(Math.round(level.baselineMean))} ${formatSpan(...level.baselineUs)}`;
 }
 
-function wandering(label: string, level: Level): Finding {
+function wanderingFinding(label: string, level: GaugeSummary): Finding {
   const { after, late, normal, lastSampleUs } = level;
   const last = after.at(-1)!;
   const detail =
@@ -792,20 +815,20 @@ function wandering(label: string, level: Level): Finding {
 /**
  * Summarizes the number of messages or requests that a system discards per 100 ms, regardless of the sampling interval.
  */
-export function toDropLevel({ dropped }: SystemEvidence, evidence: RecoveryEvidence): Level {
+export function summarizeDropRate({ dropped }: SystemEvidence, evidence: RecoveryEvidence): GaugeSummary {
   const stepsUs = differences([0, ...evidence.sampleTimesUs]);
   const drops = differences([0, ...dropped]).map(
     (count, row) => Math.max(0, count) * (REQUEST_BIN_US / stepsUs[row]!),
   );
-  return toLevel(drops, 0, evidence);
+  return summarizeGauge(drops, 0, evidence);
 }
 
-function isGrowing(level: Level): boolean {
+function isGrowing(level: GaugeSummary): boolean {
   const { blocks, baselineMax } = level;
   return blocks.length > 0 && driftScore(level) > 3 && blocks.at(-1)! > Math.max(baselineMax, blocks[0]!) + 5;
 }
 
-function growing(label: string, level: Level): Finding {
+function growingFinding(label: string, level: GaugeSummary): Finding {
   const steps = differences(level.blocks);
   const perSecond = (sustainedStep(steps) * 1e6) / level.blockUs;
   const description = `${label} grew by ${formatNumber(perSecond)} per second ${describeTrendEnd(level)}`;
@@ -823,7 +846,7 @@ function growing(label: string, level: Level): Finding {
 }
 
 /** Describes the time span of a trend and the value at its end. */
-function describeTrendEnd({ after, lateFromUs, lastSampleUs }: Level): string {
+function describeTrendEnd({ after, lateFromUs, lastSampleUs }: GaugeSummary): string {
   return `after ${formatInstant(lateFromUs)}, to ${after.at(-1)!} at ${formatInstant(lastSampleUs)}`;
 }
 
@@ -831,14 +854,14 @@ function describeTrendEnd({ after, lateFromUs, lastSampleUs }: Level): string {
  * Returns a `draining` finding. It does not predict when the gauge reaches zero, because a sum can fall while one of
  * its parts, such as a partition, grows.
  */
-function draining(label: string, level: Level): Finding {
+function drainingFinding(label: string, level: GaugeSummary): Finding {
   const perUs = -mean(differences(level.blocks)) / level.blockUs;
   const description = `${label} fell by ${formatNumber(perUs * 1e6)} per second ${describeTrendEnd(level)}`;
   return { state: "draining", description };
 }
 
 /** Returns the t statistic of the drift, treating the block means as a random walk. It is 0 for a constant gauge. */
-function driftScore({ blocks }: Pick<Level, "blocks">): number {
+function driftScore({ blocks }: Pick<GaugeSummary, "blocks">): number {
   const steps = differences(blocks);
   const drift = mean(steps);
   return drift === 0 ? 0 : drift / standardError(steps);
@@ -848,16 +871,19 @@ function driftScore({ blocks }: Pick<Level, "blocks">): number {
  * Summarizes a backlog or a lag whose baseline may contain an earlier overload. A baseline far above the level at which the backlog later
  * settles is not normal, so that level replaces it. A backlog that is still draining may settle at zero.
  */
-function toBacklogLevel(
+function summarizeBacklog(
   values: readonly number[],
   slack: number,
   evidence: RecoveryEvidence,
   minExcess = MIN_EXCESS,
-): Level {
-  const level = toLevel(values, slack, evidence);
+): GaugeSummary {
+  const level = summarizeGauge(values, slack, evidence);
   if (level.baselineMean <= minExcess) return level;
   const endUs = unchangedUntilUs(evidence);
-  const { late, blocks } = toLevel(values.slice(0, indexAt(endUs + 1, evidence)), 0, { ...evidence, endUs });
+  const { late, blocks } = summarizeGauge(values.slice(0, indexAt(endUs + 1, evidence)), 0, {
+    ...evidence,
+    endUs,
+  });
   if (blocks.length === 0) return level;
   const settled = isDraining({ blocks }) ? [0] : late.slice(Math.floor(late.length / 2));
   return level.baselineMean > Math.max(4 * mean(settled) + minExcess, maximum(settled))
@@ -871,7 +897,7 @@ function toBacklogLevel(
  */
 export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
   const endsUs = evidence.systems.map(({ backlog }) => {
-    const { after, normal, baselineMean } = toBacklogLevel(backlog, 0, evidence);
+    const { after, normal, baselineMean } = summarizeBacklog(backlog, 0, evidence);
     if (normal > 2 * baselineMean) return 0;
     const index = after.findIndex((length) => length <= normal);
     return index < 0 ? Infinity : timeOfIndex(index, evidence);
@@ -883,11 +909,11 @@ export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
   ]);
 }
 
-function isDraining({ blocks }: Pick<Level, "blocks">): boolean {
+function isDraining({ blocks }: Pick<GaugeSummary, "blocks">): boolean {
   return driftScore({ blocks }) < -3 && blocks[0]! > blocks.at(-1)! + MIN_EXCESS;
 }
 
-function toLevel(values: readonly number[], slack: number, evidence: Timing): Level {
+function summarizeGauge(values: readonly number[], slack: number, evidence: Timing): GaugeSummary {
   const { faultStartUs, faultEndUs, endUs } = evidence;
   const [first, middle, end] = [
     evidence.baselineStartUs,

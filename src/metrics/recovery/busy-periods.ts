@@ -44,7 +44,7 @@ export function withBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered):
   const controls = new Map(queuesOf(evidence.controlSystems ?? []).map((one) => [one.signal, one.values]));
   const queues = queuesOf(evidence.systems).map((queue) => ({
     signal: queue.signal,
-    ...attribute(queue, controls.get(queue.signal), evidence, recovery),
+    ...attributeBacklog(queue, controls.get(queue.signal), evidence, recovery),
   }));
   const last = queues.reduce((a, b) => (b.drainedUs > a.drainedUs ? b : a));
   if (last.drainedUs === Infinity)
@@ -106,7 +106,7 @@ export function hasFailures(
  * @returns Until when the fault clearly keeps the queue long, when it is first no longer than `control` (`Infinity` if never), when
  *   it is next empty, and whether it has a random peak before the recovery.
  */
-function attribute(
+function attributeBacklog(
   { values, noise }: Queue,
   control: readonly number[] | undefined,
   evidence: RecoveryEvidence,

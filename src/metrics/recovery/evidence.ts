@@ -1,4 +1,4 @@
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import { mergeSeries, truncateSeries, type RequestSeries } from "../request-log.ts";
 import type { Advice } from "./advice.ts";
 import type { LongTail } from "./long-tail.ts";
@@ -157,7 +157,7 @@ export interface ClientGroupEvidence {
 /** Returns the suffix that attributes requests or clients to their group, such as ` of "users"`. */
 export function formatOwner({ name, pool }: ClientGroupEvidence): string {
   if (name === "") return "";
-  return ` of "${name}"${pool === undefined ? "" : ` and ${counted(pool.size - 1, "similar group")}`}`;
+  return ` of "${name}"${pool === undefined ? "" : ` and ${pluralize(pool.size - 1, "similar group")}`}`;
 }
 
 /** Names some operations of a client group, such as `read requests of "users"`. If it has no others, their names are left out. */

@@ -10,7 +10,7 @@ import {
 } from "./analyze.ts";
 import { REQUEST_BIN_US } from "../request-log.ts";
 import type { FaultInterval, RecoveryEvidence } from "./evidence.ts";
-import { usualDurationUs } from "./requests.ts";
+import { typicalMaxDurationUs } from "./requests.ts";
 
 /** The time from one return to normal until the next. */
 export interface Incident {
@@ -132,7 +132,7 @@ function normalBeforeFault(stage: RecoveryEvidence): number | undefined {
  * degraded.
  */
 function withoutCaught(before: RecoveryEvidence): RecoveryEvidence {
-  return { ...before, endUs: before.endUs - usualDurationUs(before) };
+  return { ...before, endUs: before.endUs - typicalMaxDurationUs(before) };
 }
 
 /** Returns when the system became normal after `fromUs`, if a fault was still in force then. */

@@ -214,15 +214,15 @@ function measureExcess(
       extend(one.startUs + 1, one.durationUs);
     for (const levelUs of levelsOf(samples, meanUs)) {
       const long = atLeast(reference, levelUs);
-      const usual = countOf(long);
+      const referenceCount = countOf(long);
       // A sample gives all its requests their mean start time. For long requests, that forms clusters that did not occur.
       const dispersion =
-        levelUs < MIN_OVERDUE_US || usual === 0
+        levelUs < MIN_OVERDUE_US || referenceCount === 0
           ? 1
-          : long.reduce((sum, one) => sum + one.requests * one.requests, 0) / usual;
+          : long.reduce((sum, one) => sum + one.requests * one.requests, 0) / referenceCount;
       // Requests that started later could not reach this duration before the end.
       const eligible = countOf(reference.filter(({ startUs }) => startUs + levelUs <= tail.endUs));
-      const fraction = (usual + 2 * Math.sqrt(usual)) / Math.max(1, eligible) + unseen;
+      const fraction = (referenceCount + 2 * Math.sqrt(referenceCount)) / Math.max(1, eligible) + unseen;
       const counts = countByRow(atLeast(samples, levelUs), timesUs.length);
       let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs);
       while ((row = endOfStrongestExcess(counts, requests, fraction, row, dispersion)) > 0)

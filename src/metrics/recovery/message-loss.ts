@@ -2,15 +2,15 @@
  * Compares the message loss of a queue or stream with its baseline. A system that discards messages can have a short backlog and no
  * failed requests even though it has not recovered.
  */
-import { counted, formatPercent, mean } from "../../base/index.ts";
+import { pluralize, formatPercent, mean } from "../../base/index.ts";
 import { createBins, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
 import { changeScenario, OWN_OBJECTIVE, RUN_LONGER } from "./advice.ts";
-import { formatSystem, indexAt, timeOfIndex, toDropLevel } from "./backlogs.ts";
+import { formatSystem, indexAt, timeOfIndex, summarizeDropRate } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { checkOutcomes } from "./requests.ts";
 import { blockBounds, BLOCKS, formatSpan, isClearlyFewer, maximum, standardError } from "./trend.ts";
 
-const JUDGE_BY_STORE = changeScenario(
+const CHECK_LOSS_AT_STORE = changeScenario(
   "State the acceptable loss in a claim about `updates-undelivered`, which needs a store behind the consumers",
 );
 const OWN_LOSS_OBJECTIVE = changeScenario("Compare this loss with your own objective");
@@ -45,18 +45,18 @@ function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Fi
   const isSteady = [1, 2].every((back) => rise(endUs - back * quarterUs, endUs - (back - 1) * quarterUs) > 0);
   return {
     state: "unclear",
-    description: `${counted(count, "more delivery", "more deliveries")} of ${formatSystem(system)} became unconfirmed ${formatSpan(middleUs, endUs)}, and may be lost`,
+    description: `${pluralize(count, "more delivery", "more deliveries")} of ${formatSystem(system)} became unconfirmed ${formatSpan(middleUs, endUs)}, and may be lost`,
     advice:
       isSteady && (evidence.isLasting || rise(faultEndUs + quarterUs, middleUs) > 0)
-        ? JUDGE_BY_STORE
+        ? CHECK_LOSS_AT_STORE
         : RUN_LONGER,
   };
 }
 
 function checkDiscards(system: SystemEvidence, evidence: RecoveryEvidence): Finding {
-  const { after, blocks, baselineMean } = toDropLevel(system, evidence);
+  const { after, blocks, baselineMean } = summarizeDropRate(system, evidence);
   const name = formatSystem(system);
-  const fate = describeFate(system, evidence);
+  const cause = describeLossCauses(system, evidence);
   const signal = `the rate at which ${name} discards or refuses messages`;
   if (baselineMean > 0) return { ...checkLossFraction(system, evidence), signal };
   if (mean(blocks.slice(-BLOCKS / 2)) === 0) {
@@ -69,8 +69,8 @@ function checkDiscards(system: SystemEvidence, evidence: RecoveryEvidence): Find
       (mean(blocks) * (toUs - fromUs)) / REQUEST_BIN_US,
     );
   return mean(blocks) > 3 * standardError(blocks)
-    ? { state: "degraded", description: `messages of ${name} keep being ${fate}`, isBetterIn }
-    : { state: "unclear", description: `messages of ${name} have recently been ${fate}` };
+    ? { state: "degraded", description: `messages of ${name} keep being ${cause}`, isBetterIn }
+    : { state: "unclear", description: `messages of ${name} have recently been ${cause}` };
 }
 
 function checkLossFraction(system: SystemEvidence, evidence: RecoveryEvidence): Finding {
@@ -125,16 +125,16 @@ function describeLoss(
   evidence: RecoveryEvidence,
 ): string {
   const [now, before] = [spanUs, baselineUs].map((us) => formatPercent(lossIn(bins, ...us), 1));
-  return `${now!} of the messages that left ${formatSystem(system)} ${formatSpan(...spanUs)} were ${describeFate(system, evidence)}, against a loss of ${before!} ${formatSpan(...baselineUs)}`;
+  return `${now!} of the messages that left ${formatSystem(system)} ${formatSpan(...spanUs)} were ${describeLossCauses(system, evidence)}, against a loss of ${before!} ${formatSpan(...baselineUs)}`;
 }
 
 /** Names the ways in which a system loses messages in the second half of the observation. */
-function describeFate({ droppedByFate }: SystemEvidence, evidence: RecoveryEvidence): string {
+function describeLossCauses({ droppedByFate }: SystemEvidence, evidence: RecoveryEvidence): string {
   const { faultEndUs, endUs } = evidence;
-  const fates = Array.from(droppedByFate ?? []).flatMap(([fate, totals]) =>
-    countIn(totals, (faultEndUs + endUs) / 2, endUs, evidence) > 0 ? fate : [],
+  const causes = Array.from(droppedByFate ?? []).flatMap(([cause, totals]) =>
+    countIn(totals, (faultEndUs + endUs) / 2, endUs, evidence) > 0 ? cause : [],
   );
-  return fates.length === 0 ? "discarded" : fates.join(" or ");
+  return causes.length === 0 ? "discarded" : causes.join(" or ");
 }
 
 function countIn(

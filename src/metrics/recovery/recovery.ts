@@ -1,4 +1,4 @@
-import { counted, formatInstant, formatList, formatTime } from "../../base/index.ts";
+import { pluralize, formatInstant, formatList, formatTime } from "../../base/index.ts";
 
 /** A span of virtual time in which no request started, µs. */
 export interface Silence {
@@ -185,7 +185,9 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : [origin]),
     ...(laterFaults === undefined
       ? []
-      : [`the time includes ${counted(laterFaults, "later fault")} or change${laterFaults > 1 ? "s" : ""}`]),
+      : [
+          `the time includes ${pluralize(laterFaults, "later fault")} or change${laterFaults > 1 ? "s" : ""}`,
+        ]),
     ...(lastSignal === undefined ? [] : [`${lastSignal} returned to normal last`]),
     ...persistence,
     ...unmeasured,
@@ -223,7 +225,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
 }
 
 function describeStragglers({ atUs, requests, inFlight, untilUs, hasNoTimeout }: Stragglers): string {
-  const subject = `${counted(requests, "request")} in flight at ${formatInstant(atUs)}`;
+  const subject = `${pluralize(requests, "request")} in flight at ${formatInstant(atUs)}`;
   return inFlight === 0
     ? `the ${subject} took until ${formatInstant(untilUs)} to succeed or fail`
     : `new requests succeed, but ${inFlight === requests ? "" : `${inFlight} of `}the ${subject} had not completed by ${formatInstant(untilUs)}${hasNoTimeout ? ` and ${inFlight === 1 ? "has" : "have"} no client timeout` : ""}`;

@@ -379,7 +379,7 @@ function toStream(
 }
 
 /** Returns the duration that requests rarely reach in the baseline, µs. */
-export function usualDurationUs(evidence: RecoveryEvidence): number {
+export function typicalMaxDurationUs(evidence: RecoveryEvidence): number {
   const series = evidence.groups.flatMap(({ operations }) => Array.from(operations.values()));
   return maximum(series.map((one) => overdueAgeUs(toStream("", one, evidence).baseline)));
 }
@@ -861,8 +861,8 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
   const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
   // A lasting change can raise the typical duration.
-  const usualUs = isLasting || beforeUs === 0 ? Math.max(beforeUs, afterUs) : beforeUs;
-  const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * usualUs;
+  const typicalUs = isLasting || beforeUs === 0 ? Math.max(beforeUs, afterUs) : beforeUs;
+  const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * typicalUs;
   const label = `the requests${formatOwner(group)}`;
   // A prefix of the run can end during the stall, even before the next request starts.
   const ongoing: Finding = { state: "unclear", description: `${label} are still stalled` };
@@ -1213,11 +1213,11 @@ export function describeImpact(
   const longestBaselineUs = maximum(baselinesUs);
   for (const [index, { timesUs, lastEndUs, longestUs, failed }] of series.entries()) {
     // A rare operation may not have occurred before the fault.
-    const usualUs = baselinesUs[index]! > 0 ? baselinesUs[index]! : longestBaselineUs;
+    const typicalUs = baselinesUs[index]! > 0 ? baselinesUs[index]! : longestBaselineUs;
     for (let row = 0; timesUs[row]! < normalUs; row++) {
       const [binUs, binEndUs, endUs] = [timesUs[row]!, timesUs[row]! + REQUEST_BIN_US, lastEndUs[row]!];
       if (endUs < startUs) continue;
-      const isSlow = longestUs[row]! > Math.max(MIN_OVERDUE_US, MAX_LATENCY_FACTOR * usualUs);
+      const isSlow = longestUs[row]! > Math.max(MIN_OVERDUE_US, MAX_LATENCY_FACTOR * typicalUs);
       if (isSlow) slowestUs = Math.max(slowestUs, longestUs[row]!);
       if (isSlow || failed[row]! > 0) [fromUs, toUs] = [Math.min(fromUs, binUs), Math.max(toUs, binEndUs)];
     }
@@ -1265,7 +1265,7 @@ export function findStragglers(evidence: RecoveryEvidence, normalUs: number): St
         lastEndUs = Math.max(lastEndUs, byStart.lastEndUs[row]!);
     }
   const untilUs = inFlight > 0 ? evidence.endUs : lastEndUs;
-  return untilUs - atUs > MIN_STRAGGLER_US + usualDurationUs(evidence)
+  return untilUs - atUs > MIN_STRAGGLER_US + typicalMaxDurationUs(evidence)
     ? { atUs, requests, inFlight, untilUs, ...(inFlight > 0 && !canTimeOut && { hasNoTimeout: true }) }
     : undefined;
 }
@@ -1276,7 +1276,7 @@ export function findStragglers(evidence: RecoveryEvidence, normalUs: number): St
  */
 export function endOfRetries(evidence: RecoveryEvidence, toUs: number): number {
   const { groups, faultEndUs } = evidence;
-  const fromUs = faultEndUs + MIN_STRAGGLER_US + usualDurationUs(evidence);
+  const fromUs = faultEndUs + MIN_STRAGGLER_US + typicalMaxDurationUs(evidence);
   const late = groups
     .flatMap(({ operations }) => Array.from(operations.values()))
     .flatMap((series) => latencySamples(series, fromUs, toUs + MIN_OVERDUE_US))
@@ -1488,8 +1488,9 @@ export function findHarm(
   const controlByName = new Map(control.map((group) => [group.name, group]));
   for (const group of groups) {
     const other = controlByName.get(group.name);
-    const compare = (prefix: string, series: RequestSeries, usual: RequestSeries | undefined) =>
-      usual && describeHarm(`${prefix}requests${formatOwner(group)}`, group, series, usual, fromUs, endUs);
+    const compare = (prefix: string, series: RequestSeries, reference: RequestSeries | undefined) =>
+      reference &&
+      describeHarm(`${prefix}requests${formatOwner(group)}`, group, series, reference, fromUs, endUs);
     const harms = Array.from(group.operations).flatMap(
       ([operation, series]) => compare(`${operation} `, series, other?.operations.get(operation)) ?? [],
     );
@@ -1530,7 +1531,7 @@ function describeHarm(
     label,
     { samples: samplesOf(series), fromUs, toUs },
     samplesOf(control),
-    (usual) => `against ${usual} without the faults`,
+    (reference) => `against ${reference} without the faults`,
   ).description;
 }
 
@@ -1539,8 +1540,8 @@ function trimmedMeanUs({ timesUs, succeeded, latencyUs }: RequestBins, fromUs: n
   const rows = timesUs
     .flatMap((us, row) => (us >= fromUs && us < toUs && succeeded[row]! > 0 ? row : []))
     .sort((a, b) => latencyUs[b]! - latencyUs[a]!);
-  const kept = rows.slice(Math.min(MIN_SLOW_REQUESTS, rows.length) - 1);
-  return mean(kept.map((row) => latencyUs[row]!)) / mean(kept.map((row) => succeeded[row]!));
+  const trimmed = rows.slice(Math.min(MIN_SLOW_REQUESTS, rows.length) - 1);
+  return mean(trimmed.map((row) => latencyUs[row]!)) / mean(trimmed.map((row) => succeeded[row]!));
 }
 
 /** Whether the latency of some requests after the fault has neither a baseline nor a control run to be compared with. */
@@ -1576,7 +1577,7 @@ function checkBlockedClients(
   if (blocked <= tolerated) {
     const sparseUs = MAX_LATENCY_FACTOR * longestWithinUs(allRequestsOf(group).byStart, 0, faultStartUs);
     // A baseline is preferred, because the latencies of the whole run change with its length.
-    const usualUs = maximum(
+    const typicalUs = maximum(
       streams.map(({ baseline }) =>
         Math.min(
           overdueAgeUs(baseline, assumedDeviation(baseline)),
@@ -1585,8 +1586,8 @@ function checkBlockedClients(
       ),
     );
     const overdueUs =
-      usualUs > 0
-        ? Math.max(MIN_OVERDUE_US, usualUs) + REQUEST_BIN_US
+      typicalUs > 0
+        ? Math.max(MIN_OVERDUE_US, typicalUs) + REQUEST_BIN_US
         : endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
     // The group has recovered when all but the tolerated number of its clients have completed the request that the
     // fault affected.
@@ -1595,7 +1596,7 @@ function checkBlockedClients(
       .flatMap((stream) => requestsAcross(stream, faultEndUs))
       .filter(
         ({ doneUs, durationUs, isFailed }) =>
-          doneUs > faultEndUs + (isFailed || durationUs > overdueUs ? usualUs : overdueUs),
+          doneUs > faultEndUs + (isFailed || durationUs > overdueUs ? typicalUs : overdueUs),
       )
       .sort((a, b) => b.doneUs - a.doneUs)
       .find(({ requests }) => (unblocked += requests) > tolerated);

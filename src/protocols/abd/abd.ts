@@ -1,12 +1,19 @@
 import { PersistentMap } from "../../base/index.ts";
 import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
-import { onOwnCopy, onQueryReply, onRequest, onResend, onUpdateReply, RESEND } from "./coordinator.ts";
+import {
+  onLocalCopyDurable,
+  onQueryReply,
+  onRequest,
+  onResend,
+  onUpdateReply,
+  RESEND,
+} from "./coordinator.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { invariants } from "./invariants.ts";
 import { MESSAGES, type AnyMessage } from "./messages.ts";
 import type { AbdOptions } from "./options.ts";
-import { answer, KEY_CELL, onQuery, onUpdate, SESSION_CELL } from "./replica.ts";
+import { sendUpdateReply, KEY_CELL, onQuery, onUpdate, SESSION_CELL } from "./replica.ts";
 import type { AbdState } from "./state.ts";
 import type { Version } from "./version.ts";
 
@@ -76,12 +83,12 @@ function createState(options: AbdOptions): AbdState {
  * Range of the random call number that a node restarts from. It is large enough to avoid the numbers used before the
  * crash.
  */
-const NUMBERS = 0x4000_0000;
+const CALL_NUMBER_RANGE = 0x4000_0000;
 
 /** Restores the state from disk. Calls in flight are not persisted, so their clients get no response. */
 function restart({ cells }: Durable, ctx: Context, options: AbdOptions): AbdState {
   const state = createState(options);
-  state.lastCall = Math.floor(ctx.random() * NUMBERS);
+  state.lastCall = Math.floor(ctx.random() * CALL_NUMBER_RANGE);
   for (const [cell, value] of Object.entries(cells)) {
     if (cell.startsWith(KEY_CELL)) state.copies.set(cell.slice(KEY_CELL.length), value as Version);
     else state.sessions.set(Number(cell.slice(SESSION_CELL.length)), { id: value as number });
@@ -113,7 +120,7 @@ function onMessage(state: AbdState, from: NodeId, message: AnyMessage, ctx: Cont
 function onDisk(state: AbdState, token: number, ctx: Context): void {
   while (state.syncing.length > 0 && state.syncing[0]!.sync <= token) {
     const { call, to } = state.syncing.shift()!;
-    if (to === ctx.self) onOwnCopy(state, call, ctx);
-    else answer(to, call, ctx);
+    if (to === ctx.self) onLocalCopyDurable(state, call, ctx);
+    else sendUpdateReply(to, call, ctx);
   }
 }

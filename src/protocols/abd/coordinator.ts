@@ -1,6 +1,6 @@
 import type { ClientRequest, ClientResponse, Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
-import { refusalOf } from "../state-machines/key-value.ts";
+import { requestErrorOf } from "../state-machines/key-value.ts";
 import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
 import { adopt, awaitSync, copyOf, SESSION_CELL } from "./replica.ts";
 import type { AbdState, Call } from "./state.ts";
@@ -17,16 +17,17 @@ export const RESEND = "resend";
  */
 export function onRequest(state: AbdState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
-  const refusal = request.f === "cas" ? "unsupported" : refusalOf(request);
+  const refusal = request.f === "cas" ? "unsupported" : requestErrorOf(request);
   const known = state.sessions.get(session);
   if (refusal !== undefined) ctx.respond(from, { session, id, outcome: "fail", error: refusal });
-  else if (known !== undefined && known.id >= id) repeatAnswer(from, request, known.id, known.response, ctx);
+  else if (known !== undefined && known.id >= id)
+    resendResponse(from, request, known.id, known.response, ctx);
   else if (request.f === "write" && (request.attempt ?? 1) > 1)
     ctx.respond(from, { session, id, outcome: "redirect" });
   else begin(state, from, request, ctx);
 }
 
-function repeatAnswer(
+function resendResponse(
   client: NodeId,
   { session, id }: ClientRequest,
   knownId: number,
@@ -51,7 +52,7 @@ function begin(state: AbdState, client: NodeId, request: ClientRequest, ctx: Con
     version,
   };
   state.calls.set(number, call);
-  ask(number, call, ctx);
+  sendPhase(number, call, ctx);
   scheduleResend(state, number, 0, ctx);
   if (hasQuorum(state, call, ctx)) onQueried(state, number, call, ctx);
 }
@@ -80,26 +81,26 @@ function onQueried(state: AbdState, number: number, call: Call, ctx: Context): v
   call.answered = [];
   adopt(state, call.request.key, call.version, ctx);
   awaitSync(state, number, ctx.self, ctx);
-  if (f === "read") ask(number, call, ctx);
+  if (f === "read") sendPhase(number, call, ctx);
 }
 
 /**
  * Continues a call once the coordinator's own copy is durable. A write is only then sent to the other nodes, so the
  * coordinator still has it after a crash.
  */
-export function onOwnCopy(state: AbdState, number: number, ctx: Context): void {
+export function onLocalCopyDurable(state: AbdState, number: number, ctx: Context): void {
   const call = state.calls.get(number);
   if (call?.phase !== "update") return;
-  if (call.request.f === "write") ask(number, call, ctx);
-  count(state, ctx.self, number, call, ctx);
+  if (call.request.f === "write") sendPhase(number, call, ctx);
+  recordAck(state, ctx.self, number, call, ctx);
 }
 
 export function onUpdateReply(state: AbdState, from: NodeId, reply: UpdateReply, ctx: Context): void {
   const call = state.calls.get(reply.call);
-  if (call?.phase === "update") count(state, from, reply.call, call, ctx);
+  if (call?.phase === "update") recordAck(state, from, reply.call, call, ctx);
 }
 
-function count(state: AbdState, from: NodeId, number: number, call: Call, ctx: Context): void {
+function recordAck(state: AbdState, from: NodeId, number: number, call: Call, ctx: Context): void {
   if (!call.answered.includes(from)) call.answered.push(from);
   if (hasQuorum(state, call, ctx)) finish(state, number, call, ctx);
 }
@@ -120,7 +121,7 @@ function hasQuorum(state: AbdState, call: Call, ctx: Context): boolean {
 }
 
 /** Sends the current phase's message to the nodes that have not replied. */
-function ask(number: number, call: Call, ctx: Context): void {
+function sendPhase(number: number, call: Call, ctx: Context): void {
   const { key } = call.request;
   for (const peer of ctx.peers) {
     if (call.answered.includes(peer)) continue;
@@ -149,6 +150,6 @@ export function onResend(state: AbdState, number: number, ctx: Context): void {
   }
   const isOwnCopySafe =
     call.phase === "query" || call.request.f === "read" || call.answered.includes(ctx.self);
-  if (isOwnCopySafe) ask(number, call, ctx);
+  if (isOwnCopySafe) sendPhase(number, call, ctx);
   scheduleResend(state, number, elapsedUs, ctx);
 }

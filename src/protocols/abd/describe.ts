@@ -1,22 +1,22 @@
 import { take } from "../../base/index.ts";
-import { valueText, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
+import { toCanonicalJson, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { AnyMessage } from "./messages.ts";
 import { SESSION_CELL } from "./replica.ts";
 import type { AbdState } from "./state.ts";
-import { NEVER, type Version } from "./version.ts";
+import { INITIAL_VERSION, type Version } from "./version.ts";
 
 /** Maximum number of keys, and of calls, to list. */
-const MOST_ROWS = 8;
+const MAX_ROWS = 8;
 
 export function describe({ copies, calls }: AbdState, names: NodeNames): NodeDescription {
-  const kept = take(copies, MOST_ROWS);
-  const underWay = take(calls.values(), MOST_ROWS);
+  const shownCopies = take(copies, MAX_ROWS);
+  const inFlight = take(calls.values(), MAX_ROWS);
   return {
     rows: [
       ["keys", String(copies.size)],
-      ...kept.map(([key, version]) => [key, versionText(version, names)] as const),
-      ...underWay.map(
+      ...shownCopies.map(([key, version]) => [key, formatVersion(version, names)] as const),
+      ...inFlight.map(
         ({ request, phase, answered }) =>
           [
             `${request.f} ${describeRequest(request)}`,
@@ -28,9 +28,9 @@ export function describe({ copies, calls }: AbdState, names: NodeNames): NodeDes
 }
 
 /** Formats a version, such as `7 (tag 3 of n1)`. */
-function versionText(version: Version, names: NodeNames): string {
-  if (version.number === NEVER.number) return "nothing";
-  return `${valueText(version.value)} (tag ${version.number} of ${names(version.writer)})`;
+function formatVersion(version: Version, names: NodeNames): string {
+  if (version.number === INITIAL_VERSION.number) return "nothing";
+  return `${toCanonicalJson(version.value)} (tag ${version.number} of ${names(version.writer)})`;
 }
 
 export function describeMessage(message: AnyMessage, names: NodeNames): string {
@@ -38,9 +38,9 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "Query":
       return message.key;
     case "QueryReply":
-      return versionText(message.version, names);
+      return formatVersion(message.version, names);
     case "Update":
-      return `${message.key} ${versionText(message.version, names)}`;
+      return `${message.key} ${formatVersion(message.version, names)}`;
     case "UpdateReply":
       return "kept";
     case "Request":
@@ -51,6 +51,6 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
 }
 
 export function describeCell(cell: string, value: unknown, names: NodeNames): string {
-  if (!cell.startsWith(SESSION_CELL)) return versionText(value as Version, names);
+  if (!cell.startsWith(SESSION_CELL)) return formatVersion(value as Version, names);
   return `operation ${value as number}`;
 }

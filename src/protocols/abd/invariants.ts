@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import { valueText, type Invariant } from "../../runtime/index.ts";
+import { toCanonicalJson, type Invariant } from "../../runtime/index.ts";
 import type { AbdState } from "./state.ts";
 import { isNewer, type Version } from "./version.ts";
 
@@ -16,7 +16,7 @@ function changedCopies({ copies }: AbdState, seen: Seen[number]): Iterable<reado
   return key === undefined ? [] : [[key, copies.get(key)!]];
 }
 
-const tagsRise: Invariant<AbdState, Seen> = {
+const monotonicTags: Invariant<AbdState, Seen> = {
   name: "monotonic-tags",
   says: "The tag of a node's copy never goes back while the node is up.",
   source: "Attiya, Bar-Noy & Dolev 1995, §3; Lynch & Shvartsman 1997, Lemma 5.1",
@@ -41,17 +41,17 @@ interface Values {
   readonly seen: Seen;
 }
 
-const oneValueATag: Invariant<AbdState, Values> = {
+const uniqueTags: Invariant<AbdState, Values> = {
   name: "unique-tags",
   says: "Whoever holds a tag of a key holds the same value under it.",
   source: "Lynch & Shvartsman 1997, §5: tags are unique",
-  ghost: (nodes) => ({ byTag: new PersistentMap(), seen: tagsRise.ghost(nodes, nodes) }),
+  ghost: (nodes) => ({ byTag: new PersistentMap(), seen: monotonicTags.ghost(nodes, nodes) }),
   check({ byTag, seen }, state, node, names) {
     for (const [key, version] of changedCopies(state, seen[node]!)) {
       if (seen[node]!.get(key) === version) continue;
       seen[node]!.set(key, version);
       const tag = `${version.number} ${version.writer} ${version.call} ${key}`;
-      const text = valueText(version.value);
+      const text = toCanonicalJson(version.value);
       const first = byTag.get(tag);
       if (first === undefined) byTag.set(tag, text);
       else if (first !== text)
@@ -61,4 +61,4 @@ const oneValueATag: Invariant<AbdState, Values> = {
   },
 };
 
-export const invariants: readonly Invariant[] = [tagsRise, oneValueATag];
+export const invariants: readonly Invariant[] = [monotonicTags, uniqueTags];

@@ -2,7 +2,7 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
-  type MessageLook,
+  type MessageStyle,
 } from "../../runtime/index.ts";
 import type { Version } from "./version.ts";
 
@@ -39,7 +39,7 @@ export interface UpdateReply {
 export type AbdMessage = Query | QueryReply | Update | UpdateReply;
 export type AnyMessage = AbdMessage | ClientRequest | ClientReply;
 
-export const MESSAGES: Readonly<Record<string, MessageLook>> = {
+export const MESSAGES: Readonly<Record<string, MessageStyle>> = {
   Query: { family: "other" },
   QueryReply: { family: "other", reply: true },
   Update: { family: "append" },

@@ -2,14 +2,14 @@ import type { Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
 import type { AbdState } from "./state.ts";
-import { isNewer, NEVER, type Version } from "./version.ts";
+import { isNewer, INITIAL_VERSION, type Version } from "./version.ts";
 
 /** Prefixes of the disk cells that hold a key's copy and the ID of a session's latest write started on this node. */
 export const KEY_CELL = "key:";
 export const SESSION_CELL = "session:";
 
 export function copyOf(state: AbdState, key: string): Version {
-  return state.copies.get(key) ?? NEVER;
+  return state.copies.get(key) ?? INITIAL_VERSION;
 }
 
 export function onQuery(state: AbdState, from: NodeId, { call, key }: Query, ctx: Context): void {
@@ -18,7 +18,7 @@ export function onQuery(state: AbdState, from: NodeId, { call, key }: Query, ctx
 
 export function onUpdate(state: AbdState, from: NodeId, message: Update, ctx: Context): void {
   adopt(state, message.key, message.version, ctx);
-  if (triggersBug(state, "acknowledge-before-sync")) answer(from, message.call, ctx);
+  if (triggersBug(state, "acknowledge-before-sync")) sendUpdateReply(from, message.call, ctx);
   else awaitSync(state, message.call, from, ctx);
 }
 
@@ -36,6 +36,6 @@ export function awaitSync(state: AbdState, call: number, to: NodeId, ctx: Contex
   ctx.disk.sync(state.syncs);
 }
 
-export function answer(to: NodeId, call: number, ctx: Context): void {
+export function sendUpdateReply(to: NodeId, call: number, ctx: Context): void {
   ctx.send<UpdateReply>(to, { kind: "UpdateReply", call });
 }

@@ -22,7 +22,7 @@ export interface AbdState {
   /** The latest operation of each session on this node, with its response if it has completed. */
   readonly sessions: PersistentMap<number, Session>;
   /** Acknowledgments that are waiting for an fsync, oldest first. */
-  readonly syncing: Waiting[];
+  readonly syncing: PendingAck[];
   syncs: number;
 }
 
@@ -48,7 +48,7 @@ export interface Session {
 }
 
 /** An acknowledgment that is due when the fsync numbered `sync` completes. */
-export interface Waiting {
+export interface PendingAck {
   readonly sync: number;
   readonly call: number;
   /** The coordinator to acknowledge, which may be this node. */

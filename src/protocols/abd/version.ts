@@ -10,7 +10,7 @@ export interface Version {
 }
 
 /** The version of a key that was never written. */
-export const NEVER: Version = { number: 0, writer: -1, call: 0, value: null };
+export const INITIAL_VERSION: Version = { number: 0, writer: -1, call: 0, value: null };
 
 export function isNewer(a: Version, b: Version): boolean {
   if (a.number !== b.number) return a.number > b.number;

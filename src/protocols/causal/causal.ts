@@ -2,14 +2,14 @@ import { PersistentMap, valuesOf } from "../../base/index.ts";
 import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
 import { describe, describeMessage } from "./describe.ts";
 import { causalOrder } from "./invariants/causal-order.ts";
-import { sameWrite } from "./invariants/same-write.ts";
+import { logMatching } from "./invariants/same-write.ts";
 import { MESSAGES, sizeBytes, type CausalMessage } from "./messages.ts";
 import type { CausalOptions } from "./options.ts";
 import { onDigest, onWrites, onWritesDurable, sendDigests } from "./replication.ts";
-import { onPatience, onRequest } from "./requests.ts";
+import { onDependencyTimeout, onRequest } from "./requests.ts";
 import type { CausalState } from "./state.ts";
 import { readLogs } from "./storage.ts";
-import { showReady } from "./visibility.ts";
+import { applyReadyWrites } from "./visibility.ts";
 
 /**
  * A causally consistent key-value store, using lazy replication of registers (Ladin, Liskov, Shrira & Ghemawat, TOCS
@@ -59,7 +59,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   onMessage,
   onTimer(state, name, ctx, key) {
     if (name === "digest") sendDigests(state, ctx);
-    else onPatience(state, key, ctx);
+    else onDependencyTimeout(state, key, ctx);
   },
   onDisk: (state, _token, ctx) => onWritesDurable(state, ctx),
   describe,
@@ -71,7 +71,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   moments: ["held", "session-waits"],
   tokens: () => "kept",
   refuses: ["cas"],
-  invariants: [causalOrder, sameWrite],
+  invariants: [causalOrder, logMatching],
   assumptions: [
     "Every replica holds every key.",
     "Logs of writes are never cut short.",
@@ -102,14 +102,14 @@ function start(options: CausalOptions, durable: Durable | undefined, ctx: Contex
     waiting: [],
     waits: 0,
   };
-  remember(state);
-  showReady(state);
+  recoverFromLogs(state);
+  applyReadyWrites(state);
   ctx.setTimer("digest", options.antiEntropyInterval);
   return state;
 }
 
 /** Rebuilds the Lamport clock and the table of accepted requests from the logs. */
-function remember(state: CausalState): void {
+function recoverFromLogs(state: CausalState): void {
   for (const log of state.logs) {
     for (const { origin, number, stamp, session, id } of valuesOf(log)) {
       state.clock = Math.max(state.clock, stamp.counter);

@@ -1,7 +1,7 @@
-import { valueText } from "../../runtime/index.ts";
+import { toCanonicalJson } from "../../runtime/index.ts";
 import type { Write } from "./messages.ts";
 
 /** Formats a write as its key and value, such as `x 7`. */
 export function describeWrite({ key, value }: Write): string {
-  return `${key} ${valueText(value)}`;
+  return `${key} ${toCanonicalJson(value)}`;
 }

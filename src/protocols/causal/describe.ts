@@ -1,4 +1,4 @@
-import { valueText, type NodeDescription, type NodeId, type NodeNames } from "../../runtime/index.ts";
+import { toCanonicalJson, type NodeDescription, type NodeId, type NodeNames } from "../../runtime/index.ts";
 import { valueAt } from "../../base/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
@@ -14,8 +14,8 @@ type Row = readonly [label: string, value: string];
 type OriginNames = (origin: number) => string;
 
 /** Maximum number of keys to list, and of writes to list individually for one message. */
-const MOST_KEYS = 16;
-const MOST_WRITES = 3;
+const MAX_KEYS = 16;
+const MAX_WRITES = 3;
 
 /** Describes a replica for the inspector: its visible data, and the writes and requests that are blocked. */
 export function describe(state: CausalState, names: NodeNames): NodeDescription {
@@ -23,8 +23,8 @@ export function describe(state: CausalState, names: NodeNames): NodeDescription 
   const received = state.logs.map(({ length }) => length);
   return {
     rows: [
-      ["visible", countsText(state.visible, origins)],
-      ["received", countsText(received, origins)],
+      ["visible", formatCounts(state.visible, origins)],
+      ["received", formatCounts(received, origins)],
       ["Lamport clock", String(state.clock)],
       ...heldWrites(state).map((write) => heldRow(state, write, origins)),
       ...waitingRows(state, names, origins),
@@ -47,26 +47,26 @@ function heldRow(state: CausalState, write: Write, origins: OriginNames): Row {
   const missing = awaitedBy(state, write);
   return [
     `held ${describeWrite(write)}`,
-    missing === undefined ? "waits for the disk" : waitText(missing, origins),
+    missing === undefined ? "waits for the disk" : formatWait(missing, origins),
   ];
 }
 
 function waitingRows(state: CausalState, names: NodeNames, origins: OriginNames): Row[] {
   return state.waiting.map(({ client, request }) => [
     `${names(client)} ${request.f} ${describeRequest(request)}`,
-    waitText(firstMissing(state, seenBy(request))!, origins),
+    formatWait(firstMissing(state, seenBy(request))!, origins),
   ]);
 }
 
-function waitText({ origin, number }: Missing, origins: OriginNames): string {
+function formatWait({ origin, number }: Missing, origins: OriginNames): string {
   return `waits for write ${number} of ${origins(origin)}`;
 }
 
 function keyRows({ store }: CausalState): Row[] {
   const rows: Row[] = [];
   for (const [key, { value, stamp }] of store) {
-    if (rows.length === MOST_KEYS) return [...rows, ["…", `${store.size} keys in all`]];
-    rows.push([`key ${key}`, `${valueText(value)}, stamp ${stamp.counter}`]);
+    if (rows.length === MAX_KEYS) return [...rows, ["…", `${store.size} keys in all`]];
+    rows.push([`key ${key}`, `${toCanonicalJson(value)}, stamp ${stamp.counter}`]);
   }
   return rows;
 }
@@ -80,11 +80,11 @@ export function describeMessage(
   const origins: OriginNames = (origin) => names(replicas[origin]!);
   switch (message.kind) {
     case "Writes":
-      return message.writes.length > MOST_WRITES
+      return message.writes.length > MAX_WRITES
         ? `${message.writes.length} writes`
-        : message.writes.map((write) => writeText(write, origins)).join("; ");
+        : message.writes.map((write) => formatWrite(write, origins)).join("; ");
     case "Digest":
-      return `has ${countsText(message.received, origins)}`;
+      return `has ${formatCounts(message.received, origins)}`;
     case "Request":
       return `${message.f} ${describeRequest(message)}`;
     case "Response":
@@ -94,13 +94,13 @@ export function describeMessage(
   }
 }
 
-function writeText(write: Write, origins: OriginNames): string {
-  const depends = countsText(write.dependencies, origins);
+function formatWrite(write: Write, origins: OriginNames): string {
+  const depends = formatCounts(write.dependencies, origins);
   return `${describeWrite(write)}, write ${write.number} of ${origins(write.origin)}${depends === "nothing" ? "" : ` after ${depends}`}`;
 }
 
 /** Formats the number of writes per replica, such as `n1 3, n3 1`. */
-function countsText(clock: VectorClock, origins: OriginNames): string {
+function formatCounts(clock: VectorClock, origins: OriginNames): string {
   const counts = clock.flatMap((count, origin) => (count === 0 ? [] : [`${origins(origin)} ${count}`]));
   return counts.length === 0 ? "nothing" : counts.join(", ");
 }

@@ -3,7 +3,7 @@ import {
   type ClientReply,
   type ClientRequest,
   type Message,
-  type MessageLook,
+  type MessageStyle,
   type WrittenValue,
 } from "../../runtime/index.ts";
 import type { LamportStamp } from "../timestamps/lamport.ts";
@@ -43,7 +43,7 @@ export interface Digest extends Message {
 
 export type CausalMessage = Writes | Digest | ClientRequest | ClientReply;
 
-export const MESSAGES: Readonly<Record<CausalMessage["kind"], MessageLook>> = {
+export const MESSAGES: Readonly<Record<CausalMessage["kind"], MessageStyle>> = {
   Writes: { family: "append" },
   Digest: { family: "other" },
   Request: CLIENT_MESSAGES["Request"]!,

@@ -6,7 +6,9 @@ export const causalOptions = z.strictObject({
   dependencies: z
     .boolean()
     .default(true)
-    .describe("Whether a write becomes visible only after the writes that it depends on. If false, it becomes visible as soon as it arrives."),
+    .describe(
+      "Whether a write becomes visible only after the writes that it depends on. If false, it becomes visible as soon as it arrives.",
+    ),
   conflicts: z
     .enum(["lww", "arrival"])
     .default("lww")
@@ -18,7 +20,9 @@ export const causalOptions = z.strictObject({
     .describe("Time between the digests that replicas exchange to find missing writes."),
   dependencyTimeout: duration
     .prefault("100ms")
-    .describe("Maximum time that a request waits for the writes that its session has seen. The client is then redirected."),
+    .describe(
+      "Maximum time that a request waits for the writes that its session has seen. The client is then redirected.",
+    ),
   maxBatch: wholeNumber(1).prefault(64).describe("Maximum number of writes in one repair message."),
 });
 

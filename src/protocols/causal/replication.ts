@@ -2,10 +2,10 @@ import { valuesOf, pushAll } from "../../base/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { entryOf, type VectorClock } from "../timestamps/vector.ts";
 import type { Digest, Write, Writes } from "./messages.ts";
-import { answerWrites, serveWaiting } from "./requests.ts";
+import { acknowledgeWrites, serveWaiting } from "./requests.ts";
 import type { CausalState } from "./state.ts";
-import { keep, syncWrites, takeDurable } from "./storage.ts";
-import { apply, noteHeld, showReady } from "./visibility.ts";
+import { appendWrite, syncWrites, takeDurable } from "./storage.ts";
+import { apply, noteHeld, applyReadyWrites } from "./visibility.ts";
 
 /**
  * Handles a completed fsync. Applies the writes that are ready, and broadcasts and acknowledges this replica's own
@@ -13,11 +13,11 @@ import { apply, noteHeld, showReady } from "./visibility.ts";
  */
 export function onWritesDurable(state: CausalState, ctx: Context): void {
   const fresh = takeDurable(state);
-  showReady(state, ctx);
+  applyReadyWrites(state, ctx);
   const own = fresh.filter(({ origin }) => origin === state.index);
   if (own.length > 0) {
     for (const peer of ctx.peers) ctx.send<Writes>(peer, { kind: "Writes", writes: own, hasMore: false });
-    answerWrites(state, ctx);
+    acknowledgeWrites(state, ctx);
   }
   noteHidden(state, fresh, ctx);
   serveWaiting(state, ctx);
@@ -44,17 +44,17 @@ export function onWrites(state: CausalState, from: NodeId, { writes, hasMore }: 
     state.clock = Math.max(state.clock, stamp.counter);
     if (!state.options.dependencies) apply(state, write, ctx);
     state.early[origin]!.set(number, write);
-    keepInOrder(state, origin, ctx);
+    appendInOrder(state, origin, ctx);
     if (state.early[origin]!.has(number)) noteHeld(state, write, ctx);
   }
   syncWrites(state, ctx);
   if (hasMore && isNew) ctx.send<Digest>(from, { kind: "Digest", received: receivedOf(state) });
 }
 
-function keepInOrder(state: CausalState, origin: number, ctx: Context): void {
+function appendInOrder(state: CausalState, origin: number, ctx: Context): void {
   const early = state.early[origin]!;
   for (let number = state.logs[origin]!.length + 1; early.has(number); number++) {
-    keep(state, early.get(number)!, ctx);
+    appendWrite(state, early.get(number)!, ctx);
     early.delete(number);
   }
 }

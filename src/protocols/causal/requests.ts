@@ -1,11 +1,11 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { refusalOf } from "../state-machines/key-value.ts";
+import { requestErrorOf } from "../state-machines/key-value.ts";
 import { tickLamport } from "../timestamps/lamport.ts";
 import { noteVersion } from "../timestamps/note-version.ts";
 import type { Write } from "./messages.ts";
 import type { CausalState } from "./state.ts";
-import { keep, syncWrites } from "./storage.ts";
-import { keepsSession, seenBy, tokenAfterWrite, tokenOf, tokenOfAll } from "./token.ts";
+import { appendWrite, syncWrites } from "./storage.ts";
+import { usesSessionToken, seenBy, tokenAfterWrite, tokenOf, tokenForVisible } from "./token.ts";
 import { firstMissing } from "./visibility.ts";
 
 /**
@@ -13,32 +13,32 @@ import { firstMissing } from "./visibility.ts";
  */
 export function onRequest(state: CausalState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
-  const refusal = request.f === "cas" ? "unsupported" : refusalOf(request);
+  const refusal = request.f === "cas" ? "unsupported" : requestErrorOf(request);
   if (refusal !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: refusal });
   } else if (request.token === null && request.f === "write") {
     // Give a new session a token first, so that its write is identical on any replica that it is retried on (see
     // `Token`).
-    ctx.respond(from, { session, id, outcome: "redirect", leader: ctx.self, token: tokenOfAll(state) });
+    ctx.respond(from, { session, id, outcome: "redirect", leader: ctx.self, token: tokenForVisible(state) });
   } else if (firstMissing(state, seenBy(request)) === undefined) {
-    carryOut(state, from, request, ctx);
+    execute(state, from, request, ctx);
   } else {
     wait(state, from, request, ctx);
   }
 }
 
-function carryOut(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
-  if (request.f === "read") answerRead(state, client, request, ctx);
-  else take(state, client, request, ctx);
+function execute(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
+  if (request.f === "read") respondToRead(state, client, request, ctx);
+  else acceptWrite(state, client, request, ctx);
 }
 
-function answerRead(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
+function respondToRead(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, key } = request;
   const { logs, visible, index } = state;
   if (logs.some(({ length }, origin) => origin !== index && length > visible[origin]!))
     state.observed.hasEarlyWrite = true;
   const value = state.store.get(key)?.value ?? null;
-  const token = keepsSession(request) ? { token: tokenOfAll(state) } : {};
+  const token = usesSessionToken(request) ? { token: tokenForVisible(state) } : {};
   ctx.respond(client, { session, id, outcome: "ok", value, ...token });
 }
 
@@ -46,13 +46,13 @@ function answerRead(state: CausalState, client: NodeId, request: ClientRequest, 
  * Turns a request into a write, unless it is a duplicate. This is the `cid` check of lazy replication, limited to one
  * replica.
  */
-function take(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
+function acceptWrite(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { index, taken } = state;
   const { session, id } = request;
   const known = taken.get(session);
   if (known !== undefined && id <= known.id) {
-    const asked = { client, request, number: known.number };
-    if (id === known.id && known.number <= state.durable[index]!) answerWrite(state, asked, ctx);
+    const pending = { client, request, number: known.number };
+    if (id === known.id && known.number <= state.durable[index]!) acknowledgeWrite(state, pending, ctx);
     return;
   }
   const number = state.logs[index]!.length + 1;
@@ -61,7 +61,7 @@ function take(state: CausalState, client: NodeId, request: ClientRequest, ctx: C
   state.clock = Math.max(state.clock, write.stamp.counter);
   taken.set(session, { id, number });
   state.unanswered.push({ client, request, number });
-  keep(state, write, ctx);
+  appendWrite(state, write, ctx);
   syncWrites(state, ctx);
 }
 
@@ -84,23 +84,23 @@ function toWrite(state: CausalState, request: ClientRequest, number: number, ctx
 }
 
 /** Responds to the clients whose writes are now durable. */
-export function answerWrites(state: CausalState, ctx: Context): void {
+export function acknowledgeWrites(state: CausalState, ctx: Context): void {
   const { unanswered, index } = state;
-  let answered = 0;
-  while (answered < unanswered.length && unanswered[answered]!.number <= state.durable[index]!) {
-    answerWrite(state, unanswered[answered]!, ctx);
-    answered++;
+  let ackCount = 0;
+  while (ackCount < unanswered.length && unanswered[ackCount]!.number <= state.durable[index]!) {
+    acknowledgeWrite(state, unanswered[ackCount]!, ctx);
+    ackCount++;
   }
-  unanswered.splice(0, answered);
+  unanswered.splice(0, ackCount);
 }
 
-function answerWrite(
+function acknowledgeWrite(
   state: CausalState,
   { client, request, number }: CausalState["unanswered"][number],
   ctx: Context,
 ): void {
   const { session, id, value } = request;
-  const token = keepsSession(request) ? { token: tokenAfterWrite(state, request, number) } : {};
+  const token = usesSessionToken(request) ? { token: tokenAfterWrite(state, request, number) } : {};
   ctx.respond(client, { session, id, outcome: "ok", value, ...token });
 }
 
@@ -120,10 +120,10 @@ export function serveWaiting(state: CausalState, ctx: Context): void {
   if (state.waiting.length === 0) return;
   const { waiting } = state;
   state.waiting = waiting.filter(({ request }) => firstMissing(state, seenBy(request)) !== undefined);
-  for (const one of waiting) {
-    if (state.waiting.includes(one)) continue;
-    ctx.cancelTimer("patience", one.timer);
-    carryOut(state, one.client, one.request, ctx);
+  for (const waiter of waiting) {
+    if (state.waiting.includes(waiter)) continue;
+    ctx.cancelTimer("patience", waiter.timer);
+    execute(state, waiter.client, waiter.request, ctx);
   }
 }
 
@@ -131,10 +131,10 @@ export function serveWaiting(state: CausalState, ctx: Context): void {
  * Redirects a request that has exceeded `dependencyTimeout` to the origin of the missing write, which has that write
  * and all of its dependencies.
  */
-export function onPatience(state: CausalState, timer: number, ctx: Context): void {
-  const place = state.waiting.findIndex((one) => one.timer === timer);
-  if (place < 0) return;
-  const [{ client, request }] = state.waiting.splice(place, 1) as [CausalState["waiting"][number]];
+export function onDependencyTimeout(state: CausalState, timer: number, ctx: Context): void {
+  const position = state.waiting.findIndex((waiter) => waiter.timer === timer);
+  if (position < 0) return;
+  const [{ client, request }] = state.waiting.splice(position, 1) as [CausalState["waiting"][number]];
   const { session, id } = request;
   const leader = ctx.replicas[firstMissing(state, seenBy(request))!.origin]!;
   ctx.respond(client, { session, id, outcome: "redirect", leader });

@@ -38,9 +38,9 @@ export interface CausalState {
   /** The ID of the latest applied write of each session with a token. Maintained only with `conflicts: arrival`. */
   readonly applied: PersistentMap<number, number>;
   /** The latest write that this replica accepted from each session, used to deduplicate requests. */
-  readonly taken: PersistentMap<number, Taken>;
+  readonly taken: PersistentMap<number, AcceptedWrite>;
   /** Client writes that are not yet durable, oldest first. */
-  unanswered: Asked[];
+  unanswered: PendingWrite[];
   /** Requests whose sessions have seen writes that are not yet visible here. */
   waiting: WaitingRequest[];
   /** The total number of requests that have waited, which is also the key of the latest timer. */
@@ -51,12 +51,12 @@ export interface Version extends WrittenValue {
   readonly stamp: LamportStamp;
 }
 
-export interface Taken {
+export interface AcceptedWrite {
   readonly id: number;
   readonly number: number;
 }
 
-export interface Asked {
+export interface PendingWrite {
   readonly client: NodeId;
   readonly request: ClientRequest;
   /** Sequence number of the write created for the request. */

@@ -9,7 +9,7 @@ import type { CausalState } from "./state.ts";
  * A write is not made visible, forwarded or acknowledged until it is durable. Any write that a client or another
  * replica has seen therefore survives a crash, and no sequence number is reused.
  */
-export function keep(state: CausalState, write: Write, ctx: Context): void {
+export function appendWrite(state: CausalState, write: Write, ctx: Context): void {
   pushTo(state.logs[write.origin]!, write);
   ctx.disk.append(fileOf(write.origin, ctx), write);
 }
@@ -28,7 +28,8 @@ export function takeDurable(state: CausalState): Write[] {
   const fresh: Write[] = [];
   state.logs.forEach((log, origin) => {
     const upTo = state.syncing![origin]!;
-    for (let place = state.durable[origin]!; place < upTo; place++) fresh.push(valueAt(log, place)!);
+    for (let position = state.durable[origin]!; position < upTo; position++)
+      fresh.push(valueAt(log, position)!);
     state.durable[origin] = upTo;
   });
   state.syncing = null;

@@ -29,12 +29,12 @@ export function seenBy(request: ClientRequest): VectorClock {
   return tokenOf(request)?.seen ?? NOTHING_SEEN;
 }
 
-export function keepsSession({ token }: ClientRequest): boolean {
+export function usesSessionToken({ token }: ClientRequest): boolean {
   return token !== undefined;
 }
 
 /** Returns the token for a session that has seen every write visible here. */
-export function tokenOfAll({ visible, clock }: CausalState): Value {
+export function tokenForVisible({ visible, clock }: CausalState): Value {
   return { seen: visible.slice(), clock } satisfies Token;
 }
 

@@ -19,21 +19,21 @@ export interface Missing {
  * This is the delivery rule of causal broadcast (Birman, Schiper & Stephenson 1991) and the condition for an update to
  * be ready in lazy replication (Ladin et al. 1992).
  */
-export function showReady(state: CausalState, ctx?: Context): void {
-  for (let shown = true; shown;) {
-    shown = false;
+export function applyReadyWrites(state: CausalState, ctx?: Context): void {
+  for (let hasApplied = true; hasApplied;) {
+    hasApplied = false;
     for (let origin = 0; origin < state.logs.length; origin++) {
-      while (showNext(state, origin, ctx)) shown = true;
+      while (applyNext(state, origin, ctx)) hasApplied = true;
     }
   }
 }
 
-function showNext(state: CausalState, origin: number, ctx: Context | undefined): boolean {
-  const place = state.visible[origin]!;
-  if (place >= state.durable[origin]!) return false;
-  const write = valueAt(state.logs[origin]!, place)!;
+function applyNext(state: CausalState, origin: number, ctx: Context | undefined): boolean {
+  const position = state.visible[origin]!;
+  if (position >= state.durable[origin]!) return false;
+  const write = valueAt(state.logs[origin]!, position)!;
   if (state.options.dependencies && !includes(state.visible, write.dependencies)) return false;
-  state.visible[origin] = place + 1;
+  state.visible[origin] = position + 1;
   apply(state, write, ctx);
   return true;
 }
@@ -48,13 +48,13 @@ export function apply(state: CausalState, write: Write, ctx?: Context): void {
   const held = state.store.get(key);
   if (held !== undefined && compareLamport(held.stamp, stamp) > 0) state.observed.hasConflict = true;
   if (stamp.node >= state.logs.length) state.observed.hasSessionWrite = true;
-  const isOver =
+  const isSuperseded =
     state.options.conflicts === "lww"
       ? held !== undefined && compareLamport(held.stamp, stamp) >= 0
-      : isRepeated(state, write);
-  if (!isOver) state.store.set(key, { value, operationId, stamp });
+      : isDuplicate(state, write);
+  if (!isSuperseded) state.store.set(key, { value, operationId, stamp });
   if (ctx === undefined || held === undefined || state.options.conflicts !== "lww") return;
-  if (isOver && held.stamp !== stamp) ctx.noteDiscard(key, write, held);
+  if (isSuperseded && held.stamp !== stamp) ctx.noteDiscard(key, write, held);
   // A local write may lose to a concurrent write that was not yet visible here when the local write was made.
   else if (held.stamp.node === state.index && stamp.node !== state.index) ctx.noteDiscard(key, held, write);
 }
@@ -63,7 +63,7 @@ export function apply(state: CausalState, write: Write, ctx?: Context): void {
  * Returns whether a write is a duplicate, and records it if not. The writes of a session with a token are applied in
  * order everywhere, so an older ID must be a copy from another replica.
  */
-function isRepeated({ applied, logs }: CausalState, { session, id, stamp }: Write): boolean {
+function isDuplicate({ applied, logs }: CausalState, { session, id, stamp }: Write): boolean {
   if (stamp.node < logs.length) return false;
   if (id <= (applied.get(session) ?? 0)) return true;
   applied.set(session, id);

@@ -4,7 +4,7 @@ import { untriggeredBug } from "../bug.ts";
 import { roleIn } from "./configuration.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { invariants } from "./invariants/index.ts";
-import { onHeartbeat, onPublished, onSilence } from "./master.ts";
+import { onHeartbeat, onPublished, onFailureTimeout } from "./master.ts";
 import { onChainIs, onLeaseEnd, sendHeartbeats } from "./membership.ts";
 import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
 import type { ChainOptions } from "./options.ts";
@@ -87,7 +87,7 @@ function onMessage(state: ChainState, from: NodeId, message: AnyMessage, ctx: Co
 
 function onTimer(state: ChainState, name: string, ctx: Context, key: number): void {
   if (state.kind === "master") {
-    onSilence(state, key, ctx);
+    onFailureTimeout(state, key, ctx);
     return;
   }
   if (name === "lease") onLeaseEnd(state, key);

@@ -9,20 +9,20 @@ export interface Configuration {
 }
 
 /** Sentinel for a missing node. */
-export const NOBODY = -1;
+export const NO_NODE = -1;
 
 export function createConfiguration(members: readonly NodeId[]): Configuration {
   return { number: 1, members, since: members.map(() => 1) };
 }
 
 /** Removes a node (§3). The others stay in order, so a server's predecessors still have every update that it has. */
-export function without({ number, members, since }: Configuration, node: NodeId): Configuration {
-  const isOther = (_: unknown, place: number): boolean => members[place] !== node;
+export function withoutMember({ number, members, since }: Configuration, node: NodeId): Configuration {
+  const isOther = (_: unknown, position: number): boolean => members[position] !== node;
   return { number: number + 1, members: members.filter(isOther), since: since.filter(isOther) };
 }
 
 /** Adds a node after the current tail (§3). */
-export function extended({ number, members, since }: Configuration, node: NodeId): Configuration {
+export function withNewTail({ number, members, since }: Configuration, node: NodeId): Configuration {
   return { number: number + 1, members: [...members, node], since: [...since, number + 1] };
 }
 
@@ -32,20 +32,20 @@ export function sinceOf({ members, since }: Configuration, node: NodeId): number
 }
 
 export function headOf({ members }: Configuration): NodeId {
-  return members[0] ?? NOBODY;
+  return members[0] ?? NO_NODE;
 }
 
 export function tailOf({ members }: Configuration): NodeId {
-  return members[members.length - 1] ?? NOBODY;
+  return members[members.length - 1] ?? NO_NODE;
 }
 
 export function successorOf({ members }: Configuration, node: NodeId): NodeId {
-  const place = members.indexOf(node);
-  return place < 0 ? NOBODY : (members[place + 1] ?? NOBODY);
+  const position = members.indexOf(node);
+  return position < 0 ? NO_NODE : (members[position + 1] ?? NO_NODE);
 }
 
 export function predecessorOf({ members }: Configuration, node: NodeId): NodeId {
-  return members[members.indexOf(node) - 1] ?? NOBODY;
+  return members[members.indexOf(node) - 1] ?? NO_NODE;
 }
 
 /** Returns a server's role in the chain. A sole server is reported as the head but also acts as the tail. */

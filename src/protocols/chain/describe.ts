@@ -1,9 +1,9 @@
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
 import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
 import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
-import { NOBODY, roleIn, successorOf, type Configuration } from "./configuration.ts";
+import { NO_NODE, roleIn, successorOf, type Configuration } from "./configuration.ts";
 import type { StoredMember } from "./membership.ts";
 import type { AnyMessage, Update } from "./messages.ts";
 import type { ChainState, MasterState, ServerState } from "./state.ts";
@@ -20,7 +20,7 @@ function describeMaster(
     role: "master",
     term: configuration.number,
     rows: [
-      ["chain", chainText(configuration, names)],
+      ["chain", formatChain(configuration, names)],
       ["announced", published.number === configuration.number ? "yes" : "when it is on disk"],
       ["caught up", current.map(names).join(" ")],
     ],
@@ -34,13 +34,13 @@ function describeServer(state: ServerState, names: NodeNames): NodeDescription {
     role: roleIn(configuration, self),
     term: configuration.number,
     rows: [
-      ["chain", chainText(configuration, names)],
+      ["chain", formatChain(configuration, names)],
       ["caught up", isCurrent ? "yes" : state.goal < 0 ? "no" : `at entry ${state.goal}`],
       ["lease", leaseBeat > 0 ? "held" : "none"],
       logRow(log),
-      ["Hist", counted(applied, "update")],
+      ["Hist", pluralize(applied, "update")],
       ["Sent", `${applied - acknowledged} not acknowledged by the tail`],
-      ...(successor === NOBODY
+      ...(successor === NO_NODE
         ? []
         : [[names(successor), `has ${progress.match}, next ${progress.next}`] as const]),
       ...keyRows(state.machine.store),
@@ -49,7 +49,7 @@ function describeServer(state: ServerState, names: NodeNames): NodeDescription {
   };
 }
 
-function chainText({ number, members }: Configuration, names: NodeNames): string {
+function formatChain({ number, members }: Configuration, names: NodeNames): string {
   return `${number}: ${members.map(names).join(" ")}`;
 }
 
@@ -58,7 +58,7 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "Heartbeat":
       return message.since === 0 ? "would join" : message.isCurrent ? "is there" : "is there, not current";
     case "ChainIs":
-      return `chain ${chainText(message.configuration, names)}`;
+      return `chain ${formatChain(message.configuration, names)}`;
     case "Update":
       return describeUpdate(message);
     case "UpdateReply":
@@ -83,6 +83,6 @@ function describeUpdate({ configuration, prevIndex, entries }: Update): string {
 /** Describes a disk cell. The master stores a configuration, and a server also stores whether it has caught up. */
 export function describeCell(_cell: string, value: unknown, names: NodeNames): string {
   const stored = value as Configuration | StoredMember;
-  if (!("configuration" in stored)) return chainText(stored, names);
-  return `${chainText(stored.configuration, names)}${stored.isCurrent ? "" : ", not current"}`;
+  if (!("configuration" in stored)) return formatChain(stored, names);
+  return `${formatChain(stored.configuration, names)}${stored.isCurrent ? "" : ", not current"}`;
 }

@@ -8,6 +8,6 @@ export function holdsLease(state: ServerState): boolean {
 }
 
 /** Returns whether the server is the tail, has caught up and holds a lease. */
-export function answersAsTail(state: ServerState): boolean {
+export function canServeAsTail(state: ServerState): boolean {
   return tailOf(state.configuration) === state.self && state.isCurrent && holdsLease(state);
 }

@@ -1,5 +1,11 @@
 import type { Context, Durable, NodeId } from "../../runtime/index.ts";
-import { createConfiguration, extended, sinceOf, without, type Configuration } from "./configuration.ts";
+import {
+  createConfiguration,
+  withNewTail,
+  sinceOf,
+  withoutMember,
+  type Configuration,
+} from "./configuration.ts";
 import type { ChainIs, Heartbeat } from "./messages.ts";
 import type { ChainOptions } from "./options.ts";
 import type { MasterState } from "./state.ts";
@@ -23,36 +29,37 @@ export function startMaster(options: ChainOptions, ctx: Context, durable?: Durab
   const configuration = stored ?? firstConfiguration(ctx);
   const current = stored === undefined ? configuration.members.slice() : [];
   ctx.note("role", "master", configuration.number);
-  for (const member of configuration.members) armSilent(options, member, ctx);
+  for (const member of configuration.members) resetFailureTimer(options, member, ctx);
   return { kind: "master", options, self: ctx.self, configuration, published: configuration, current };
 }
 
 export function onHeartbeat(state: MasterState, from: NodeId, message: Heartbeat, ctx: Context): void {
-  armSilent(state.options, from, ctx);
+  resetFailureTimer(state.options, from, ctx);
   const since = sinceOf(state.configuration, from);
-  if (since === 0) change(state, extended(state.configuration, from), `${ctx.nameOf(from)} joins`, ctx);
+  if (since === 0)
+    reconfigure(state, withNewTail(state.configuration, from), `${ctx.nameOf(from)} joins`, ctx);
   else if (message.since === since && message.isCurrent && !state.current.includes(from))
     state.current.push(from);
-  tell(state, from, message.round, message.since === since ? since : 0, ctx);
+  sendConfiguration(state, from, message.round, message.since === since ? since : 0, ctx);
 }
 
 /** Removes a server whose heartbeats have timed out (§3). The last server that has caught up is never removed. */
-export function onSilence(state: MasterState, node: NodeId, ctx: Context): void {
+export function onFailureTimeout(state: MasterState, node: NodeId, ctx: Context): void {
   const others = state.current.filter((member) => member !== node);
   if (sinceOf(state.configuration, node) === 0) return;
   if (others.length === 0) {
-    armSilent(state.options, node, ctx);
+    resetFailureTimer(state.options, node, ctx);
     return;
   }
   state.current = others;
-  change(state, without(state.configuration, node), `${ctx.nameOf(node)} is taken out`, ctx);
+  reconfigure(state, withoutMember(state.configuration, node), `${ctx.nameOf(node)} is taken out`, ctx);
 }
 
 /** Switches to a new configuration, which is published once it is durable. */
-function change(state: MasterState, configuration: Configuration, why: string, ctx: Context): void {
+function reconfigure(state: MasterState, configuration: Configuration, reason: string, ctx: Context): void {
   state.configuration = configuration;
   ctx.note("role", "master", configuration.number);
-  ctx.note("failover", `chain ${configuration.number}: ${why}`, configuration.number);
+  ctx.note("failover", `chain ${configuration.number}: ${reason}`, configuration.number);
   ctx.disk.write(CELL, configuration);
   ctx.disk.sync(configuration.number);
 }
@@ -60,13 +67,19 @@ function change(state: MasterState, configuration: Configuration, why: string, c
 export function onPublished(state: MasterState, number: number, ctx: Context): void {
   if (number < state.configuration.number) return;
   state.published = state.configuration;
-  for (const server of ctx.peers) tell(state, server, 0, 0, ctx);
+  for (const server of ctx.peers) sendConfiguration(state, server, 0, 0, ctx);
 }
 
-function tell(state: MasterState, to: NodeId, round: number, leaseSince: number, ctx: Context): void {
+function sendConfiguration(
+  state: MasterState,
+  to: NodeId,
+  round: number,
+  leaseSince: number,
+  ctx: Context,
+): void {
   ctx.send<ChainIs>(to, { kind: "ChainIs", configuration: state.published, round, leaseSince });
 }
 
-function armSilent({ failureTimeoutUs }: ChainOptions, node: NodeId, ctx: Context): void {
+function resetFailureTimer({ failureTimeoutUs }: ChainOptions, node: NodeId, ctx: Context): void {
   ctx.setTimer("silent", failureTimeoutUs, node);
 }

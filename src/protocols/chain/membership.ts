@@ -1,7 +1,7 @@
 import type { Context } from "../../runtime/index.ts";
 import { lastIndex, writeCell } from "../replicated-log/log.ts";
 import { triggersBug } from "../bug.ts";
-import { answerClients } from "./answers.ts";
+import { respondToClients } from "./answers.ts";
 import { roleIn, sinceOf, type Configuration } from "./configuration.ts";
 import type { ChainIs, Heartbeat } from "./messages.ts";
 import { ship } from "./shipping.ts";
@@ -36,25 +36,25 @@ export function onChainIs(state: ServerState, message: ChainIs, ctx: Context): v
   const isMember = message.leaseSince > 0 && message.leaseSince === sinceOf(state.configuration, state.self);
   if (
     isMember &&
-    isOfThisLife(state, message.round) &&
+    isFromThisIncarnation(state, message.round) &&
     message.round > Math.max(state.endedBeat, state.leaseBeat)
   )
     renewLease(state, message.round, ctx);
-  answerClients(state, ctx);
+  respondToClients(state, ctx);
 }
 
 /**
  * Upper bound on the number of heartbeats in flight. The starting numbers of different incarnations are much further
  * apart.
  */
-const MOST_UNDER_WAY = 1_000;
+const MAX_HEARTBEATS_IN_FLIGHT = 1_000;
 
 /**
  * Returns whether a heartbeat was sent since the last restart. A lease granted for an earlier heartbeat would have no
  * timer to expire it.
  */
-function isOfThisLife({ beat }: ServerState, round: number): boolean {
-  return round <= beat && round > beat - MOST_UNDER_WAY;
+function isFromThisIncarnation({ beat }: ServerState, round: number): boolean {
+  return round <= beat && round > beat - MAX_HEARTBEATS_IN_FLIGHT;
 }
 
 /** Extends the lease until the timer of this heartbeat fires, and cancels the timers of earlier heartbeats. */

@@ -2,7 +2,7 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
-  type MessageLook,
+  type MessageStyle,
   type NodeId,
 } from "../../runtime/index.ts";
 import type { Batch } from "../replicated-log/copying.ts";
@@ -64,7 +64,7 @@ export interface Forward {
 
 export type AnyMessage = Heartbeat | ChainIs | Update | UpdateReply | Forward | ClientRequest | ClientReply;
 
-export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageLook>> = {
+export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageStyle>> = {
   Update: { family: "append" },
   UpdateReply: { family: "append", reply: true },
   Forward: { family: "client" },

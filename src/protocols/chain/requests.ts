@@ -1,8 +1,8 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { append } from "../replicated-log/log.ts";
-import { readKey, refusalOf } from "../state-machines/key-value.ts";
-import { headOf, NOBODY, tailOf, type Configuration } from "./configuration.ts";
-import { answersAsTail, holdsLease } from "./lease.ts";
+import { readKey, requestErrorOf } from "../state-machines/key-value.ts";
+import { headOf, NO_NODE, tailOf, type Configuration } from "./configuration.ts";
+import { canServeAsTail, holdsLease } from "./lease.ts";
 import type { Forward } from "./messages.ts";
 import type { ChainState, ServerState } from "./state.ts";
 
@@ -10,7 +10,7 @@ import type { ChainState, ServerState } from "./state.ts";
  * Maximum number of times that a request is forwarded. The chain can change in the meantime, so two nodes may forward
  * to each other.
  */
-const MOST_HOPS = 3;
+const MAX_HOPS = 3;
 
 /**
  * Routes updates to the head and reads to the tail, whichever server receives them (§2). Only invalid requests fail.
@@ -22,7 +22,7 @@ export function onRequest(
   hops: number,
   ctx: Context,
 ): void {
-  const refusal = refusalOf(request);
+  const refusal = requestErrorOf(request);
   const { session, id } = request;
   if (refusal !== undefined) ctx.respond(client, { session, id, outcome: "fail", error: refusal });
   else if (request.f === "read") onRead(state, client, request, hops, ctx);
@@ -30,13 +30,13 @@ export function onRequest(
 }
 
 function onRead(state: ChainState, client: NodeId, request: ClientRequest, hops: number, ctx: Context): void {
-  if (state.kind === "server" && !answersAsTail(state)) state.observed.hasNonTailRead = true;
-  const isHere = state.kind === "server" && (answersAsTail(state) || state.options.reads === "any");
-  if (isHere) answerRead(state, client, request, ctx);
-  else passOn(state, tailOf(chainOf(state)), client, request, hops, ctx);
+  if (state.kind === "server" && !canServeAsTail(state)) state.observed.hasNonTailRead = true;
+  const canServe = state.kind === "server" && (canServeAsTail(state) || state.options.reads === "any");
+  if (canServe) respondToRead(state, client, request, ctx);
+  else forward(state, tailOf(chainOf(state)), client, request, hops, ctx);
 }
 
-function answerRead(
+function respondToRead(
   { machine }: ServerState,
   client: NodeId,
   { session, id, key }: ClientRequest,
@@ -60,11 +60,11 @@ function onWrite(
   if (state.kind === "server" && head === state.self && state.isCurrent && holdsLease(state)) {
     append(state.log, { epoch: state.configuration.number, command, client }, ctx);
   } else {
-    passOn(state, head, client, command, hops, ctx);
+    forward(state, head, client, command, hops, ctx);
   }
 }
 
-function passOn(
+function forward(
   state: ChainState,
   to: NodeId,
   client: NodeId,
@@ -73,7 +73,7 @@ function passOn(
   ctx: Context,
 ): void {
   const { session, id } = request;
-  if (to === NOBODY || to === state.self || hops >= MOST_HOPS)
+  if (to === NO_NODE || to === state.self || hops >= MAX_HOPS)
     ctx.respond(client, { session, id, outcome: "redirect" });
   else ctx.send<Forward>(to, { kind: "Forward", request, client, hops: hops + 1 });
 }

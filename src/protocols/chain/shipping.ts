@@ -1,6 +1,6 @@
 import type { Context } from "../../runtime/index.ts";
 import { batchFrom } from "../replicated-log/copying.ts";
-import { NOBODY, predecessorOf, successorOf } from "./configuration.ts";
+import { NO_NODE, predecessorOf, successorOf } from "./configuration.ts";
 import type { Update, UpdateReply } from "./messages.ts";
 import type { ServerState } from "./state.ts";
 
@@ -13,7 +13,7 @@ import type { ServerState } from "./state.ts";
  */
 export function ship(state: ServerState, ctx: Context): void {
   const successor = successorOf(state.configuration, state.self);
-  if (successor === NOBODY || !state.isCurrent) return;
+  if (successor === NO_NODE || !state.isCurrent) return;
   const { log, progress } = state;
   state.round++;
   const batch = batchFrom(log, Math.min(progress.next, log.durable + 1), log.durable);
@@ -28,9 +28,9 @@ export function ship(state: ServerState, ctx: Context): void {
 }
 
 /** Reports this server's stored index and the tail's progress to the predecessor. */
-export function replyUp(state: ServerState, round: number, ctx: Context): void {
+export function replyToPredecessor(state: ServerState, round: number, ctx: Context): void {
   const predecessor = predecessorOf(state.configuration, state.self);
-  if (predecessor === NOBODY) return;
+  if (predecessor === NO_NODE) return;
   ctx.send<UpdateReply>(predecessor, {
     kind: "UpdateReply",
     configuration: state.configuration.number,

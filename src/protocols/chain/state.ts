@@ -1,5 +1,5 @@
 import type { NodeId } from "../../runtime/index.ts";
-import type { CopyProgress } from "../replicated-log/copying.ts";
+import type { ReplicationProgress } from "../replicated-log/copying.ts";
 import type { DurableLog } from "../replicated-log/log.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";
 import type { BugEvidence } from "../bug.ts";
@@ -47,7 +47,7 @@ export interface ServerState {
   acknowledged: number;
 
   /** The successor's replication progress. `round` counts the batches sent to it. */
-  progress: CopyProgress;
+  progress: ReplicationProgress;
   round: number;
 
   /** The number of the latest heartbeat to the master. Each incarnation of the node starts from a different number. */

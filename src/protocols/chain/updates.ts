@@ -1,12 +1,19 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { countStored, fallBackOf, fits, goBack, replay, store } from "../replicated-log/copying.ts";
+import {
+  advanceProgress,
+  resendIndexOf,
+  matchesPrevEntry,
+  rewindProgress,
+  replay,
+  store,
+} from "../replicated-log/copying.ts";
 import { cutFrom, entryAt, lastIndex } from "../replicated-log/log.ts";
 import { executeOnce } from "../state-machines/sessions.ts";
-import { answerClients } from "./answers.ts";
+import { respondToClients } from "./answers.ts";
 import { predecessorOf, successorOf } from "./configuration.ts";
 import { sendHeartbeat, writeMember } from "./membership.ts";
 import type { Update, UpdateReply } from "./messages.ts";
-import { replyUp, ship } from "./shipping.ts";
+import { replyToPredecessor, ship } from "./shipping.ts";
 import type { ServerState } from "./state.ts";
 
 /**
@@ -18,21 +25,21 @@ export function onUpdate(state: ServerState, from: NodeId, message: Update, ctx:
   if (message.configuration > configuration.number) sendHeartbeat(state, ctx);
   if (message.configuration !== configuration.number || from !== predecessorOf(configuration, state.self))
     return;
-  if (!fits(log, message)) {
+  if (!matchesPrevEntry(log, message)) {
     ctx.send<UpdateReply>(from, {
       kind: "UpdateReply",
       configuration: configuration.number,
       round: message.round,
       success: false,
-      index: fallBackOf(log, message),
+      index: resendIndexOf(log, message),
       acknowledged: 0,
     });
     return;
   }
-  store(log, message, (index) => takeBack(state, index), ctx);
+  store(log, message, (index) => rollBack(state, index), ctx);
   state.matched = Math.max(state.matched, message.prevIndex + message.entries.length);
   catchUp(state, message, ctx);
-  if (log.durable >= state.matched) replyUp(state, message.round, ctx);
+  if (log.durable >= state.matched) replyToPredecessor(state, message.round, ctx);
 }
 
 /**
@@ -45,12 +52,12 @@ function catchUp(state: ServerState, message: Update, ctx: Context): void {
   if (state.isCurrent) return;
   if (state.goal < 0) state.goal = message.lastIndex;
   if (state.matched < message.lastIndex || lastIndex(state.log) <= message.lastIndex) return;
-  takeBack(state, message.lastIndex + 1);
+  rollBack(state, message.lastIndex + 1);
   cutFrom(state.log, message.lastIndex + 1, ctx);
 }
 
 /** Rolls back the entries from `index` on. Commands cannot be undone, so the remaining ones are replayed. */
-function takeBack(state: ServerState, index: number): void {
+function rollBack(state: ServerState, index: number): void {
   state.matched = Math.min(state.matched, index - 1);
   if (state.applied < index) return;
   state.applied = index - 1;
@@ -71,8 +78,8 @@ export function onDurable(state: ServerState, sync: number, ctx: Context): void 
   }
   const hasCaughtUp = becomeCurrent(state, sync, ctx);
   if (state.applied > before || hasCaughtUp) ship(state, ctx);
-  answerClients(state, ctx);
-  replyUp(state, 0, ctx);
+  respondToClients(state, ctx);
+  replyToPredecessor(state, 0, ctx);
 }
 
 /**
@@ -100,10 +107,10 @@ export function onUpdateReply(state: ServerState, from: NodeId, message: UpdateR
   if (message.configuration !== configuration.number || from !== successorOf(configuration, state.self))
     return;
   if (message.success) {
-    countStored(progress, message.index);
+    advanceProgress(progress, message.index);
     if (progress.next <= state.log.durable) ship(state, ctx);
-  } else if (goBack(progress, message.round, message.index, state.round + 1)) ship(state, ctx);
+  } else if (rewindProgress(progress, message.round, message.index, state.round + 1)) ship(state, ctx);
   if (message.acknowledged <= state.acknowledged) return;
   state.acknowledged = message.acknowledged;
-  replyUp(state, 0, ctx);
+  replyToPredecessor(state, 0, ctx);
 }

@@ -9,7 +9,7 @@ export type ClockName = (typeof CLOCK_NAMES)[number];
 export type Stamp = number | LamportStamp | VectorClock | HybridStamp;
 
 /** The node on which an event occurs, and that node's physical clock reading. */
-export interface Place {
+export interface EventContext {
   /** Index of the node in the group. */
   readonly node: number;
   readonly physicalUs: number;
@@ -17,11 +17,11 @@ export interface Place {
 
 /** A scheme for timestamping events. A node's clock value is the timestamp of its last event. */
 export interface Clock<S extends Stamp = Stamp> {
-  start(place: Place): S;
+  start(place: EventContext): S;
   /** Returns the timestamp of a local event or a send. */
-  tick(last: S, place: Place): S;
+  tick(last: S, place: EventContext): S;
   /** Returns the timestamp for receiving a message that was sent at `sent`. */
-  receive(last: S, sent: S, place: Place): S;
+  receive(last: S, sent: S, place: EventContext): S;
   /** Orders two events by their timestamps. */
   compare(a: S, b: S): Causality;
   text(stamp: S): string;
@@ -33,7 +33,7 @@ const physical: Clock<number> = {
   tick: (_last, { physicalUs }) => physicalUs,
   receive: (_last, _sent, { physicalUs }) => physicalUs,
   compare: (a, b) => toCausality(a - b),
-  text: millisecondsText,
+  text: formatClockTime,
   sizeBytes: () => 8,
 };
 
@@ -61,7 +61,7 @@ const hybrid: Clock<HybridStamp> = {
   tick: (last, { physicalUs }) => tickHybrid(last, physicalUs),
   receive: (last, sent, { physicalUs }) => receiveHybrid(last, sent, physicalUs),
   compare: (a, b) => toCausality(compareHybrid(a, b)),
-  text: ({ l, c }) => `${millisecondsText(l)} + ${c}`,
+  text: ({ l, c }) => `${formatClockTime(l)} + ${c}`,
   sizeBytes: () => 8,
 };
 
@@ -72,6 +72,6 @@ function toCausality(difference: number): Causality {
   return difference < 0 ? "before" : "after";
 }
 
-export function millisecondsText(us: number): string {
+export function formatClockTime(us: number): string {
   return `${us / 1000} ms`;
 }

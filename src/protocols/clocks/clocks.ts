@@ -96,7 +96,7 @@ function onAct(state: ClocksState, ctx: Context): void {
   const { options } = state;
   const clock = CLOCKS[options.clock];
   const physicalUs = ctx.localTime();
-  happen(state, clock.tick(state.stamp, { node: ctx.index, physicalUs }), state.past, physicalUs, ctx);
+  recordEvent(state, clock.tick(state.stamp, { node: ctx.index, physicalUs }), state.past, physicalUs, ctx);
   const isSend = ctx.random() < options.sendProbability;
   const peer = ctx.peers[Math.floor(ctx.random() * ctx.peers.length)];
   if (isSend && peer !== undefined) {
@@ -112,7 +112,7 @@ function onTell(state: ClocksState, from: NodeId, message: Tell, ctx: Context): 
   const physicalUs = ctx.localTime();
   if (state.events > 0) compareWithLast(state, clock, from, message, ctx);
   const stamp = clock.receive(state.stamp, message.stamp, { node: ctx.index, physicalUs });
-  happen(state, stamp, merge(state.past, message.past), physicalUs, ctx);
+  recordEvent(state, stamp, merge(state.past, message.past), physicalUs, ctx);
   state.received = message.stamp;
   state.from = from;
   if (clock.compare(message.stamp, stamp) === "before") return;
@@ -123,7 +123,7 @@ function onTell(state: ClocksState, from: NodeId, message: Tell, ctx: Context): 
   );
 }
 
-function happen(
+function recordEvent(
   state: ClocksState,
   stamp: Stamp,
   before: VectorClock,

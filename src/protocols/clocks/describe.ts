@@ -1,5 +1,5 @@
 import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
-import { CLOCKS, millisecondsText } from "./clock.ts";
+import { CLOCKS, formatClockTime } from "./clock.ts";
 import type { ClocksState } from "./state.ts";
 
 /** Describes a node for the inspector: its clock and the observer's statistics. */
@@ -13,7 +13,7 @@ export function describe(state: ClocksState, names: NodeNames): NodeDescription 
       ["clock", state.options.clock],
       ["stamp", clock.text(stamp)],
       ["bytes of a stamp", String(clock.sizeBytes(stamp))],
-      ["physical clock", millisecondsText(state.physicalUs)],
+      ["physical clock", formatClockTime(state.physicalUs)],
       ["events", String(state.events)],
       ["last event", state.events === 0 ? "none yet" : what],
       [

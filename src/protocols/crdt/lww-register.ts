@@ -1,4 +1,4 @@
-import { valueText, type WrittenValue } from "../../runtime/index.ts";
+import { toCanonicalJson, type WrittenValue } from "../../runtime/index.ts";
 import { compareHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
 
 /**
@@ -31,7 +31,7 @@ export function latestOf(a: LwwRegister, b: LwwRegister): LwwRegister {
 function compareAssignments(a: Assignment, b: Assignment): number {
   const byStamp = compareHybrid(a.stamp, b.stamp) || a.stamp.node - b.stamp.node;
   if (byStamp !== 0) return byStamp;
-  const [left, right] = [valueText(a.value), valueText(b.value)];
+  const [left, right] = [toCanonicalJson(a.value), toCanonicalJson(b.value)];
   if (left === right) return 0;
   return left < right ? -1 : 1;
 }

@@ -1,5 +1,5 @@
 import { countLeading } from "../../base/index.ts";
-import { valueText, type Value } from "../../runtime/index.ts";
+import { toCanonicalJson, type Value } from "../../runtime/index.ts";
 import { entryOf, merge, type VectorClock } from "../timestamps/vector.ts";
 
 /**
@@ -33,7 +33,7 @@ export type SetEffect =
 
 /** Returns the effect of removing an element, which carries the tags that this replica has observed. */
 export function removalOf(set: OrSet, element: Value): SetEffect {
-  return { do: "remove", element, tags: memberOf(set, valueText(element))?.tags ?? [] };
+  return { do: "remove", element, tags: memberOf(set, toCanonicalJson(element))?.tags ?? [] };
 }
 
 export function applyToSet(set: OrSet, effect: SetEffect): OrSet {
@@ -42,7 +42,7 @@ export function applyToSet(set: OrSet, effect: SetEffect): OrSet {
 
 function add(set: OrSet, { element, node, count }: Extract<SetEffect, { do: "add" }>): OrSet {
   if (count <= entryOf(set.seen, node)) return set;
-  const text = valueText(element);
+  const text = toCanonicalJson(element);
   const tags = withEntry(memberOf(set, text)?.tags ?? [], node, count);
   return {
     seen: withEntry(set.seen, node, count),
@@ -51,11 +51,11 @@ function add(set: OrSet, { element, node, count }: Extract<SetEffect, { do: "add
 }
 
 function remove(set: OrSet, { element, tags }: Extract<SetEffect, { do: "remove" }>): OrSet {
-  const text = valueText(element);
-  const kept = trimmed(
+  const text = toCanonicalJson(element);
+  const surviving = trimTrailingZeros(
     (memberOf(set, text)?.tags ?? []).map((tag, node) => (tag > entryOf(tags, node) ? tag : 0)),
   );
-  return { seen: set.seen, members: withMember(set.members, { element, text, tags: kept }) };
+  return { seen: set.seen, members: withMember(set.members, { element, text, tags: surviving }) };
 }
 
 /** Merges two states. */
@@ -89,10 +89,10 @@ function mergeTags(a: VectorClock, seenByA: VectorClock, b: VectorClock, seenByB
   for (let node = 0; node < Math.max(a.length, b.length); node++) {
     const one = entryOf(a, node);
     const two = entryOf(b, node);
-    const kept = one === two || one > entryOf(seenByB, node) ? one : 0;
-    tags.push(Math.max(kept, two > entryOf(seenByA, node) ? two : 0));
+    const surviving = one === two || one > entryOf(seenByB, node) ? one : 0;
+    tags.push(Math.max(surviving, two > entryOf(seenByA, node) ? two : 0));
   }
-  return trimmed(tags);
+  return trimTrailingZeros(tags);
 }
 
 export function elementsOf(set: OrSet): readonly Value[] {
@@ -107,8 +107,8 @@ export function memberOf({ members }: OrSet, text: string): Member | undefined {
 /** Returns `members` with `member` added or replaced, or removed if it has no tags. */
 export function withMember(members: readonly Member[], member: Member): readonly Member[] {
   const index = indexOfText(members, member.text);
-  const isThere = members[index]?.text === member.text;
-  return members.toSpliced(index, isThere ? 1 : 0, ...(member.tags.length > 0 ? [member] : []));
+  const exists = members[index]?.text === member.text;
+  return members.toSpliced(index, exists ? 1 : 0, ...(member.tags.length > 0 ? [member] : []));
 }
 
 function indexOfText(members: readonly Member[], text: string): number {
@@ -122,7 +122,7 @@ function withEntry(clock: VectorClock, node: number, count: number): VectorClock
   return next;
 }
 
-function trimmed(clock: VectorClock): VectorClock {
+function trimTrailingZeros(clock: VectorClock): VectorClock {
   let { length } = clock;
   while (length > 0 && clock[length - 1] === 0) length--;
   return clock.slice(0, length);

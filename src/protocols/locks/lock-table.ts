@@ -18,12 +18,12 @@ export type LockMode = "shared" | "exclusive";
 
 interface Lock {
   /** One exclusive holder, or any number of shared ones. */
-  readonly holders: Claim[];
+  readonly holders: LockRequest[];
   /** Waiting requests, oldest owner first. A holder in this queue is waiting for an upgrade. */
-  readonly queue: Claim[];
+  readonly queue: LockRequest[];
 }
 
-interface Claim {
+interface LockRequest {
   readonly owner: number;
   mode: LockMode;
 }
@@ -49,17 +49,17 @@ export function acquire(
   const lock = lockOf(table, key);
   if (holds(table, key, owner, mode)) return { granted: true, wounded: [] };
   touch(table, owner, key);
-  const claim: Claim = { owner, mode };
-  const inTheWay = lock.holders.filter((holder) => conflicts(holder, claim));
-  const goesBehind = lock.queue.some((other) => other.owner < owner && conflicts(other, claim));
-  if (inTheWay.length === 0 && !goesBehind) {
+  const claim: LockRequest = { owner, mode };
+  const blockers = lock.holders.filter((holder) => conflicts(holder, claim));
+  const hasOlderWaiter = lock.queue.some((other) => other.owner < owner && conflicts(other, claim));
+  if (blockers.length === 0 && !hasOlderWaiter) {
     grant(lock, claim);
     return { granted: true, wounded: [] };
   }
   enqueue(lock.queue, claim);
   return {
     granted: false,
-    wounded: inTheWay.map((holder) => holder.owner).filter((other) => other > owner),
+    wounded: blockers.map((holder) => holder.owner).filter((other) => other > owner),
   };
 }
 
@@ -102,18 +102,18 @@ function touch({ touched }: LockTable, owner: number, key: string): void {
   else keys.add(key);
 }
 
-function conflicts(one: Claim, other: Claim): boolean {
+function conflicts(one: LockRequest, other: LockRequest): boolean {
   return one.owner !== other.owner && (one.mode === "exclusive" || other.mode === "exclusive");
 }
 
-function grant(lock: Lock, claim: Claim): void {
+function grant(lock: Lock, claim: LockRequest): void {
   const held = lock.holders.find((holder) => holder.owner === claim.owner);
   if (held === undefined) lock.holders.push(claim);
   else held.mode = claim.mode;
 }
 
 /** Queues a request by age. A waiting owner makes no other requests, so a second one is a duplicate and is ignored. */
-function enqueue(queue: Claim[], claim: Claim): void {
+function enqueue(queue: LockRequest[], claim: LockRequest): void {
   if (queue.some(({ owner }) => owner === claim.owner)) return;
   const behind = queue.findIndex(({ owner }) => owner > claim.owner);
   queue.splice(behind < 0 ? queue.length : behind, 0, claim);
@@ -129,7 +129,7 @@ function grantWaiting(lock: Lock, key: string, grants: Grant[]): void {
   }
 }
 
-function removeOwner(claims: Claim[], owner: number): void {
+function removeOwner(claims: LockRequest[], owner: number): void {
   const at = claims.findIndex((claim) => claim.owner === owner);
   if (at >= 0) claims.splice(at, 1);
 }

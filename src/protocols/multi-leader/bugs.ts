@@ -4,7 +4,7 @@ import { memberOf, withMember, type OrSet, type SetEffect } from "../crdt/or-set
 import type { PnCounter } from "../crdt/pn-counter.ts";
 import { compareHybrid } from "../timestamps/hybrid.ts";
 import { entryOf } from "../timestamps/vector.ts";
-import { valueText } from "../../runtime/index.ts";
+import { toCanonicalJson } from "../../runtime/index.ts";
 import type { DataType } from "./data-type.ts";
 import { DATA_TYPES, type DataName } from "./data-types.ts";
 
@@ -23,26 +23,26 @@ export const REQUIRED_REPLICATION: Readonly<Partial<Record<Bug, "state" | "opera
 /** Returns the data type with the given bug injected. */
 export function dataTypeOf(data: DataName, bug: Bug): DataType {
   const type: DataType = DATA_TYPES[data];
-  return bug === "none" ? type : { ...type, ...mistakes[bug][data] };
+  return bug === "none" ? type : { ...type, ...bugOverrides[bug][data] };
 }
 
 /** Returns the names of the data types that a bug applies to. */
 export function dataTypesWith(bug: Exclude<Bug, "none">): readonly string[] {
-  return Object.keys(mistakes[bug]);
+  return Object.keys(bugOverrides[bug]);
 }
 
-type Mistakes = Partial<Record<DataName, Rules<unknown, unknown>>>;
+type BugOverrides = Partial<Record<DataName, Rules<unknown, unknown>>>;
 
-const mistakes: Readonly<Record<Exclude<Bug, "none">, Mistakes>> = {
+const bugOverrides: Readonly<Record<Exclude<Bug, "none">, BugOverrides>> = {
   "merge-by-sum": {
-    "g-counter": mistake<GCounter>({ merge: sum }),
-    "pn-counter": mistake<PnCounter>({
+    "g-counter": overrideRules<GCounter>({ merge: sum }),
+    "pn-counter": overrideRules<PnCounter>({
       merge: (a, b) => ({ added: sum(a.added, b.added), taken: sum(a.taken, b.taken) }),
     }),
   },
-  "remove-by-value": { "or-set": mistake<OrSet, SetEffect>({ effect: removeByValue }) },
+  "remove-by-value": { "or-set": overrideRules<OrSet, SetEffect>({ effect: removeByValue }) },
   "tie-by-arrival": {
-    "lww-register": mistake<LwwRegister, LwwRegister>({ effect: lastArrived, merge: lastArrived }),
+    "lww-register": overrideRules<LwwRegister, LwwRegister>({ effect: lastArrived, merge: lastArrived }),
   },
   "no-causal-order": { "or-set": { isCausal: false }, text: { isCausal: false } },
 };
@@ -58,7 +58,7 @@ function sum(a: GCounter, b: GCounter): GCounter {
 /** Incorrect effect that also removes additions that the remover has not observed. */
 function removeByValue(set: OrSet, effect: SetEffect): OrSet {
   if (effect.do === "add") return DATA_TYPES["or-set"].effect(set, effect) as OrSet;
-  const text = valueText(effect.element);
+  const text = toCanonicalJson(effect.element);
   if (memberOf(set, text) === undefined) return set;
   return { ...set, members: withMember(set.members, { element: effect.element, text, tags: [] }) };
 }
@@ -72,6 +72,6 @@ function lastArrived(held: LwwRegister, arrived: LwwRegister): LwwRegister {
 /** The members of a data type that a bug can override. */
 type Rules<Content, Effect> = Partial<Pick<DataType<Content, Effect>, "effect" | "merge" | "isCausal">>;
 
-function mistake<Content, Effect = unknown>(rules: Rules<Content, Effect>): Rules<unknown, unknown> {
+function overrideRules<Content, Effect = unknown>(rules: Rules<Content, Effect>): Rules<unknown, unknown> {
   return rules;
 }

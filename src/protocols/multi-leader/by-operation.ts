@@ -1,10 +1,10 @@
-import { createAppendList, isSame, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
+import { createAppendList, isDeepEqual, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
 import type { Context, Durable, NodeId } from "../../runtime/index.ts";
 import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";
 import { triggersBug } from "../bug.ts";
 import { DATA_TYPES } from "./data-types.ts";
 import { clockReport } from "./clock-limit.ts";
-import { contentOf, hearOf, noteLoser, observeWriter, typeOf } from "./contents.ts";
+import { contentOf, observeKeyStamp, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Summary, Update, Updates } from "./messages.ts";
 import type { MultiLeaderState } from "./state.ts";
 import { sendDurably } from "./storage.ts";
@@ -25,7 +25,7 @@ import { sendDurably } from "./storage.ts";
 const UPDATES_FILE = "updates";
 
 /** Maximum number of updates per origin in one message. */
-const MOST_UPDATES = 64;
+const MAX_UPDATES_PER_ORIGIN = 64;
 
 /** Applies a local update and broadcasts it. */
 export function publish(state: MultiLeaderState, update: Update, ctx: Context): void {
@@ -55,7 +55,7 @@ export function sendSummary(state: MultiLeaderState, peer: NodeId, ctx: Context)
 export function onSummary(state: MultiLeaderState, from: NodeId, { delivered }: Summary, ctx: Context): void {
   const updates = state.byOperation.logs.flatMap((log, origin) => {
     const first = entryOf(delivered, origin);
-    return valuesOf(log, first, first + MOST_UPDATES);
+    return valuesOf(log, first, first + MAX_UPDATES_PER_ORIGIN);
   });
   if (updates.length > 0) sendDurably(state, from, { kind: "Updates", updates }, ctx);
 }
@@ -69,19 +69,19 @@ export function deliveredOf({ byOperation }: MultiLeaderState): VectorClock {
 export function replay(state: MultiLeaderState, durable: Durable, ctx: Context): void {
   const updates = durable.files[UPDATES_FILE] as AppendList<Update> | undefined;
   for (const update of updates === undefined ? [] : valuesOf(updates)) {
-    take(state, update);
-    hearOf(state, update.key, ctx);
+    applyUpdate(state, update);
+    observeKeyStamp(state, update.key, ctx);
   }
 }
 
 /** Delivers one buffered update. Returns false if none is ready. */
 function deliverOne(state: MultiLeaderState, ctx: Context): boolean {
   const { byOperation } = state;
-  const index = byOperation.waiting.findIndex((update) => isDue(state, update));
+  const index = byOperation.waiting.findIndex((update) => isDeliverable(state, update));
   if (index < 0) return false;
   const [update] = byOperation.waiting.splice(index, 1);
   deliver(state, update!, ctx);
-  hearOf(state, update!.key, ctx);
+  observeKeyStamp(state, update!.key, ctx);
   return true;
 }
 
@@ -90,7 +90,7 @@ function isKnown({ byOperation }: MultiLeaderState, { origin, count }: Update): 
   return byOperation.waiting.some((one) => one.origin === origin && one.count === count);
 }
 
-function isDue(state: MultiLeaderState, { origin, count, after }: Update): boolean {
+function isDeliverable(state: MultiLeaderState, { origin, count, after }: Update): boolean {
   if (count !== (state.byOperation.logs[origin]?.length ?? 0) + 1) return false;
   return (
     includes(deliveredOf(state), after) || triggersBug(state, "no-causal-order") || !typeOf(state).isCausal
@@ -99,7 +99,7 @@ function isDue(state: MultiLeaderState, { origin, count, after }: Update): boole
 
 function deliver(state: MultiLeaderState, update: Update, ctx: Context): void {
   observeWriter(state, update.key, update.effect);
-  take(state, update);
+  applyUpdate(state, update);
   noteLoser(state, update.key, update.effect, ctx);
   ctx.disk.append(UPDATES_FILE, update);
   state.storage.isDirty = true;
@@ -109,14 +109,17 @@ function deliver(state: MultiLeaderState, update: Update, ctx: Context): void {
  * Applies an update in memory. Also records its result, so that a retry of a request executed by another replica is
  * deduplicated here.
  */
-function take(state: MultiLeaderState, update: Update): void {
+function applyUpdate(state: MultiLeaderState, update: Update): void {
   const { byOperation, contents, sessions } = state;
   const { origin, key, effect, session, id, answer } = update;
   while (byOperation.logs.length <= origin) byOperation.logs.push(createAppendList());
   pushTo(byOperation.logs[origin]!, update);
   const held = contentOf(state, key);
   const content = typeOf(state).effect(held, effect);
-  if (state.options.bug === "remove-by-value" && !isSame(content, DATA_TYPES["or-set"].effect(held, effect)))
+  if (
+    state.options.bug === "remove-by-value" &&
+    !isDeepEqual(content, DATA_TYPES["or-set"].effect(held, effect))
+  )
     triggersBug(state, "remove-by-value");
   contents.set(key, content);
   if (id > (sessions.get(session)?.id ?? 0)) sessions.set(session, { id, value: answer });

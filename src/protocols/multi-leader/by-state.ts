@@ -1,9 +1,9 @@
-import { isSame } from "../../base/index.ts";
+import { isDeepEqual } from "../../base/index.ts";
 import type { Context, Durable, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
-import { contentOf, hearOf, noteLoser, observeWriter, typeOf } from "./contents.ts";
+import { contentOf, observeKeyStamp, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Contents, ContentsReply } from "./messages.ts";
-import type { Answered, MultiLeaderState } from "./state.ts";
+import type { SessionResult, MultiLeaderState } from "./state.ts";
 import { sendDurably } from "./storage.ts";
 
 /**
@@ -20,18 +20,18 @@ export interface Stored {
 const COUNT_CELL = "count";
 
 /** Applies a local update and writes it to disk, together with the update count and the client's result. */
-export function changeByUpdate(
+export function applyLocalUpdate(
   state: MultiLeaderState,
   key: string,
   content: unknown,
   session: number,
-  answered: Answered,
+  result: SessionResult,
   ctx: Context,
 ): void {
   change(state, key, content, ctx);
-  state.sessions.set(session, answered);
+  state.sessions.set(session, result);
   ctx.disk.write(COUNT_CELL, state.count);
-  ctx.disk.write(`session ${session}`, answered);
+  ctx.disk.write(`session ${session}`, result);
 }
 
 /** Sends the contents that the peer has not acknowledged, if any. */
@@ -50,14 +50,14 @@ export function onContents(state: MultiLeaderState, from: NodeId, message: Conte
     observeWriter(state, key, other);
     const merged = typeOf(state).merge(held, other);
     triggersBug(state, "merge-by-sum");
-    if (isSame(merged, held)) {
+    if (isDeepEqual(merged, held)) {
       noteLoser(state, key, other, ctx);
       continue;
     }
     change(state, key, merged, ctx);
     // If a local write loses before any peer has seen it, only this replica can record the loss.
     if (typeOf(state).stampOf?.(held)?.node === state.self) noteLoser(state, key, held, ctx);
-    hearOf(state, key, ctx);
+    observeKeyStamp(state, key, ctx);
   }
   sendDurably(state, from, { kind: "ContentsReply", version: message.version }, ctx);
 }
@@ -75,7 +75,8 @@ export function onContentsReply(
 export function recover(state: MultiLeaderState, { cells }: Durable, ctx: Context): void {
   for (const cell of Object.keys(cells)) {
     if (cell === COUNT_CELL) state.count = cells[cell] as number;
-    else if (cell.startsWith("session ")) state.sessions.set(Number(cell.slice(8)), cells[cell] as Answered);
+    else if (cell.startsWith("session "))
+      state.sessions.set(Number(cell.slice(8)), cells[cell] as SessionResult);
     else recoverContent(state, cells[cell] as Stored, ctx);
   }
 }
@@ -84,7 +85,7 @@ function recoverContent(state: MultiLeaderState, { key, content, version }: Stor
   state.contents.set(key, content);
   state.byState.changed.set(key, version);
   state.byState.version = Math.max(state.byState.version, version);
-  hearOf(state, key, ctx);
+  observeKeyStamp(state, key, ctx);
 }
 
 function change(state: MultiLeaderState, key: string, content: unknown, ctx: Context): void {

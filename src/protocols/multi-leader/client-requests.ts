@@ -8,11 +8,11 @@ import {
 import type { Stamp } from "../crdt/lww-register.ts";
 import { noteVersion } from "../timestamps/note-version.ts";
 import { publish, deliveredOf } from "./by-operation.ts";
-import { changeByUpdate } from "./by-state.ts";
+import { applyLocalUpdate } from "./by-state.ts";
 import { tick } from "./clock.ts";
 import { contentOf, noteLoser, observeWriter, typeOf, valueOf } from "./contents.ts";
 import type { Prepared } from "./data-type.ts";
-import { replicaInTime } from "./clock-limit.ts";
+import { skewRedirectTarget } from "./clock-limit.ts";
 import type { MultiLeaderState } from "./state.ts";
 import { sendDurably } from "./storage.ts";
 
@@ -32,7 +32,7 @@ export function onRequest(state: MultiLeaderState, from: NodeId, request: Client
 
 function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, key } = request;
-  const leader = replicaInTime(state, ctx);
+  const leader = skewRedirectTarget(state, ctx);
   if (leader !== undefined) {
     state.observed.hasRedirected = true;
     sendDurably(state, from, { kind: "Response", session, id, outcome: "redirect", leader }, ctx);
@@ -49,7 +49,7 @@ function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, c
     return;
   }
   if (stamp !== undefined) noteVersion(request, ctx);
-  carryOut(state, request, prepared, ctx);
+  execute(state, request, prepared, ctx);
   if (stamp !== undefined && typeOf(state).stampOf?.(contentOf(state, key)) !== stamp) {
     if (state.options.replication === "state") noteLoser(state, key, prepared.effect, ctx);
     ctx.note("conflict", `drops ${describeOperation(request)}, older than what is there`);
@@ -57,20 +57,20 @@ function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, c
   answer(state, from, request, prepared.answer ?? request.value, ctx);
 }
 
-function carryOut(
+function execute(
   state: MultiLeaderState,
   { session, id, key, value }: ClientRequest,
-  { effect, answer: told = value }: Prepared<unknown>,
+  { effect, answer: result = value }: Prepared<unknown>,
   ctx: Context,
 ): void {
   const count = ++state.count;
   if (state.options.replication === "operation") {
     const after = deliveredOf(state);
-    publish(state, { origin: state.self, count, after, key, effect, session, id, answer: told }, ctx);
+    publish(state, { origin: state.self, count, after, key, effect, session, id, answer: result }, ctx);
   } else {
     observeWriter(state, key, effect);
     const content = typeOf(state).effect(contentOf(state, key), effect);
-    changeByUpdate(state, key, content, session, { id, value: told }, ctx);
+    applyLocalUpdate(state, key, content, session, { id, value: result }, ctx);
   }
 }
 

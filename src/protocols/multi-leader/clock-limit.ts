@@ -18,7 +18,7 @@ export function clockReport({ leads }: MultiLeaderState, to: NodeId, ctx: Contex
   return { clock: { localUs: ctx.localTime(), leadUs: leads.get(to)?.theirsUs ?? 0 } };
 }
 
-export function hearClock(state: MultiLeaderState, from: NodeId, { clock }: Summary, ctx: Context): void {
+export function onClockReport(state: MultiLeaderState, from: NodeId, { clock }: Summary, ctx: Context): void {
   if (clock === undefined) return;
   const wasAhead = isTooFarAhead(state, ctx);
   state.leads?.set(from, { theirsUs: clock.localUs - ctx.localTime(), oursUs: clock.leadUs });
@@ -28,7 +28,7 @@ export function hearClock(state: MultiLeaderState, from: NodeId, { clock }: Summ
 }
 
 /** Returns a replica to redirect writes to, or undefined if this replica's clock is within `maxSkew`. */
-export function replicaInTime(state: MultiLeaderState, ctx: Context): NodeId | undefined {
+export function skewRedirectTarget(state: MultiLeaderState, ctx: Context): NodeId | undefined {
   return slowerMajority(state, ctx)[0];
 }
 

@@ -23,7 +23,7 @@ export function tick(kind: ClockKind, clock: HybridStamp, ctx: Context): HybridS
 }
 
 /** Advances the clock on receiving a write. A physical clock is unaffected. */
-export function hear(kind: ClockKind, clock: HybridStamp, stamp: Stamp, ctx: Context): HybridStamp {
+export function receiveStamp(kind: ClockKind, clock: HybridStamp, stamp: Stamp, ctx: Context): HybridStamp {
   switch (kind) {
     case "lamport":
       return { l: receiveLamport(clock.l, stamp.l), c: 0 };

@@ -1,10 +1,10 @@
-import { isSame } from "../../base/index.ts";
+import { isDeepEqual } from "../../base/index.ts";
 import type { Context, Value } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import type { Assignment } from "../crdt/lww-register.ts";
 import { compareHybrid } from "../timestamps/hybrid.ts";
 import { dataTypeOf } from "./bugs.ts";
-import { hear } from "./clock.ts";
+import { receiveStamp } from "./clock.ts";
 import type { DataType } from "./data-type.ts";
 import type { MultiLeaderState } from "./state.ts";
 
@@ -38,14 +38,14 @@ export function observeWriter(state: MultiLeaderState, key: string, incoming: un
 /** Records an assignment that was discarded because of its timestamp. Does nothing for types without timestamps. */
 export function noteLoser(state: MultiLeaderState, key: string, loser: unknown, ctx: Context): void {
   const { stampOf } = typeOf(state);
-  const kept = contentOf(state, key);
+  const winner = contentOf(state, key);
   const stamp = stampOf?.(loser);
-  if (stamp === undefined || isSame(stamp, stampOf?.(kept))) return;
-  ctx.noteDiscard(key, loser as Assignment, kept as Assignment);
+  if (stamp === undefined || isDeepEqual(stamp, stampOf?.(winner))) return;
+  ctx.noteDiscard(key, loser as Assignment, winner as Assignment);
 }
 
 /** Advances the clock past a key's current timestamp after a remote update. */
-export function hearOf(state: MultiLeaderState, key: string, ctx: Context): void {
+export function observeKeyStamp(state: MultiLeaderState, key: string, ctx: Context): void {
   const stamp = typeOf(state).stampOf?.(contentOf(state, key));
-  if (stamp !== undefined) state.clock = hear(state.options.clock, state.clock, stamp, ctx);
+  if (stamp !== undefined) state.clock = receiveStamp(state.options.clock, state.clock, stamp, ctx);
 }

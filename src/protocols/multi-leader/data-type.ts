@@ -19,7 +19,7 @@ export interface DataType<Content = unknown, Effect = unknown> {
    * Converts a client's update into an effect on `content`. Returns undefined if the type does not support the
    * operation.
    */
-  prepare(content: Content, request: ClientRequest, origin: Origin): Prepared<Effect> | undefined;
+  prepare(content: Content, request: ClientRequest, origin: UpdateOrigin): Prepared<Effect> | undefined;
   /** Applies an effect, for operation-based replication. */
   effect(content: Content, effect: Effect): Content;
   /** Merges two contents, for state-based replication. */
@@ -37,7 +37,7 @@ export interface Prepared<Effect> {
 }
 
 /** The source of an update: the replica's index in its group and the update's sequence number there, starting at 1. */
-export interface Origin {
+export interface UpdateOrigin {
   readonly node: number;
   readonly count: number;
   /** Advances the replica's clock and returns a new timestamp. */

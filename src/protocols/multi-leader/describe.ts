@@ -1,7 +1,7 @@
-import { counted, formatDuration } from "../../base/index.ts";
+import { pluralize, formatDuration } from "../../base/index.ts";
 import {
   describeOperation,
-  valueText,
+  toCanonicalJson,
   type NodeDescription,
   type NodeNames,
   type Value,
@@ -12,65 +12,67 @@ import { deliveredOf } from "./by-operation.ts";
 import type { Stored } from "./by-state.ts";
 import { contentOf, typeOf, valueOf } from "./contents.ts";
 import type { AnyMessage, Summary, Update } from "./messages.ts";
-import type { Answered, MultiLeaderState } from "./state.ts";
+import type { SessionResult, MultiLeaderState } from "./state.ts";
 
-const MOST_KEYS = 8;
-const LONGEST_BRIEF = 30;
+const MAX_KEYS = 8;
+const MAX_BRIEF_LENGTH = 30;
 
 export function describe(state: MultiLeaderState, names: NodeNames): NodeDescription {
   const { options, byState, byOperation } = state;
-  const keys = Array.from(state.contents.keys()).slice(0, MOST_KEYS);
+  const keys = Array.from(state.contents.keys()).slice(0, MAX_KEYS);
   const hasClock = options.crdt === "lww-register" && options.clock !== "physical";
   const progress: NodeDescription["rows"] =
     options.replication === "operation"
       ? [
-          ["delivered", countsText(deliveredOf(state), names)],
+          ["delivered", formatCounts(deliveredOf(state), names)],
           ["waiting for earlier ones", String(byOperation.waiting.length)],
         ]
       : [
           ["version", String(byState.version)],
-          ["acknowledged", countsText(byState.acknowledged, names)],
+          ["acknowledged", formatCounts(byState.acknowledged, names)],
         ];
   return {
     ...(options.crdt === "text" && keys.length > 0
-      ? { brief: startOf(valueText(valueOf(state, keys[0]!))) }
+      ? { brief: truncateBrief(toCanonicalJson(valueOf(state, keys[0]!))) }
       : {}),
     rows: [
       ["data", options.crdt],
-      ...keys.map((key) => [key, contentText(state, key, names)] as const),
+      ...keys.map((key) => [key, formatContent(state, key, names)] as const),
       ["own updates", String(state.count)],
-      ...(hasClock ? [[`${options.clock} clock`, timeText(state.clock, options.clock)] as const] : []),
+      ...(hasClock ? [[`${options.clock} clock`, formatStampTime(state.clock, options.clock)] as const] : []),
       ...progress,
     ],
   };
 }
 
 /** Truncates a text to fit next to a node. */
-function startOf(text: string): string {
-  return text.length > LONGEST_BRIEF ? `${text.slice(0, LONGEST_BRIEF - 1)}…` : text;
+function truncateBrief(text: string): string {
+  return text.length > MAX_BRIEF_LENGTH ? `${text.slice(0, MAX_BRIEF_LENGTH - 1)}…` : text;
 }
 
 /** Formats a key's value, such as `7, stamped 1.605s by n2`, or `bread, milk` for a set. */
-function contentText(state: MultiLeaderState, key: string, names: NodeNames): string {
+function formatContent(state: MultiLeaderState, key: string, names: NodeNames): string {
   const value = valueOf(state, key);
   const stamp = typeOf(state).stampOf?.(contentOf(state, key));
   const stamped =
-    stamp === undefined ? "" : `, stamped ${timeText(stamp, state.options.clock)} by ${names(stamp.node)}`;
-  if (!Array.isArray(value)) return valueText(value) + stamped;
-  return value.length === 0 ? "no elements" : (value as readonly Value[]).map(elementText).join(", ");
+    stamp === undefined
+      ? ""
+      : `, stamped ${formatStampTime(stamp, state.options.clock)} by ${names(stamp.node)}`;
+  if (!Array.isArray(value)) return toCanonicalJson(value) + stamped;
+  return value.length === 0 ? "no elements" : (value as readonly Value[]).map(formatElement).join(", ");
 }
 
-function elementText(element: Value): string {
-  return typeof element === "string" ? element : valueText(element);
+function formatElement(element: Value): string {
+  return typeof element === "string" ? element : toCanonicalJson(element);
 }
 
 /** Formats a Lamport counter or a time, followed by the logical component if it is not 0. */
-function timeText({ l, c }: HybridStamp, clock: ClockKind): string {
+function formatStampTime({ l, c }: HybridStamp, clock: ClockKind): string {
   return `${clock === "lamport" ? l : formatDuration(l)}${c > 0 ? ` + ${c}` : ""}`;
 }
 
 /** Formats counts per node, such as `n1 4, n2 7`, omitting zeros. */
-function countsText(counts: readonly number[], names: NodeNames): string {
+function formatCounts(counts: readonly number[], names: NodeNames): string {
   const shown = counts.flatMap((count, node) => (count === 0 ? [] : [`${names(node)} ${count}`]));
   return shown.length === 0 ? "none" : shown.join(", ");
 }
@@ -79,10 +81,10 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
   switch (message.kind) {
     case "Updates":
       return message.updates.length === 1
-        ? updateText(message.updates[0]!, names)
-        : `${counted(message.updates.length, "update")} of ${originsOf(message.updates).map(names).join(", ")}`;
+        ? formatUpdate(message.updates[0]!, names)
+        : `${pluralize(message.updates.length, "update")} of ${originsOf(message.updates).map(names).join(", ")}`;
     case "Summary":
-      return `has ${countsText(message.delivered, names)}${clockText(message)}`;
+      return `has ${formatCounts(message.delivered, names)}${formatClockReport(message)}`;
     case "Contents":
       return `version ${message.version}: ${message.contents.map(([key]) => key).join(", ")}`;
     case "ContentsReply":
@@ -94,11 +96,11 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
   }
 }
 
-function clockText({ clock }: Summary): string {
+function formatClockReport({ clock }: Summary): string {
   return clock === undefined ? "" : `, and its clock shows ${formatDuration(clock.localUs)}`;
 }
 
-function updateText({ origin, count, key }: Update, names: NodeNames): string {
+function formatUpdate({ origin, count, key }: Update, names: NodeNames): string {
   return `${names(origin)}'s update ${count}, of ${key}`;
 }
 
@@ -108,6 +110,6 @@ function originsOf(updates: readonly Update[]): number[] {
 
 /** Describes a disk cell. A session's cell holds its latest result, and a key's cell holds its content. */
 export function describeCell(cell: string, value: unknown): string {
-  if (cell.startsWith("session ")) return `request ${(value as Answered).id}`;
+  if (cell.startsWith("session ")) return `request ${(value as SessionResult).id}`;
   return cell.startsWith("content ") ? `version ${(value as Stored).version}` : String(value);
 }

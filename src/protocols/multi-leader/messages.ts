@@ -2,7 +2,7 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
-  type MessageLook,
+  type MessageStyle,
   type Value,
 } from "../../runtime/index.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
@@ -63,7 +63,7 @@ export type ReplicaMessage = Updates | Summary | Contents | ContentsReply;
 
 export type AnyMessage = ReplicaMessage | ClientRequest | ClientReply;
 
-export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageLook>> = {
+export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageStyle>> = {
   Updates: { family: "append" },
   Summary: { family: "other" },
   Contents: { family: "append" },

@@ -5,7 +5,7 @@ import type { Context, NodeId, Program } from "../../runtime/index.ts";
 import { onSummary, onUpdates, sendSummary } from "./by-operation.ts";
 import { onContents, onContentsReply, sendContents } from "./by-state.ts";
 import { onRequest } from "./client-requests.ts";
-import { hearClock } from "./clock-limit.ts";
+import { onClockReport } from "./clock-limit.ts";
 import { valuesOfKeys } from "./contents.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
@@ -98,7 +98,7 @@ function onMessage(state: MultiLeaderState, from: NodeId, message: AnyMessage, c
       onUpdates(state, message, ctx);
       break;
     case "Summary":
-      hearClock(state, from, message, ctx);
+      onClockReport(state, from, message, ctx);
       onSummary(state, from, message, ctx);
       break;
     case "Contents":

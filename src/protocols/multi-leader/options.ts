@@ -10,7 +10,10 @@ const DATA = Object.keys(DATA_TYPES) as [DataName, ...DataName[]];
 /** Schema of the `multi-leader` options in a scenario. */
 export const multiLeaderOptions = z
   .strictObject({
-    crdt: z.enum(DATA).default("lww-register").describe("Conflict-free replicated data type (CRDT) that each key holds."),
+    crdt: z
+      .enum(DATA)
+      .default("lww-register")
+      .describe("Conflict-free replicated data type (CRDT) that each key holds."),
     replication: z
       .enum(["state", "operation"])
       .default("operation")
@@ -20,7 +23,9 @@ export const multiLeaderOptions = z
     clock: z
       .enum(CLOCKS)
       .default("physical")
-      .describe("Clock that timestamps writes to determine the last writer. Applies only to `crdt: lww-register`."),
+      .describe(
+        "Clock that timestamps writes to determine the last writer. Applies only to `crdt: lww-register`.",
+      ),
     maxSkew: duration
       .optional()
       .describe(
@@ -28,7 +33,9 @@ export const multiLeaderOptions = z
       ),
     gossipInterval: positiveDuration
       .prefault("50ms")
-      .describe("Time between a replica's gossip rounds. Each round contacts the next peer in round-robin order."),
+      .describe(
+        "Time between a replica's gossip rounds. Each round contacts the next peer in round-robin order.",
+      ),
     bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform(({ gossipInterval, maxSkew, ...rest }) => {

@@ -14,7 +14,7 @@ export interface MultiLeaderState {
   /** The CRDT state of each key. Values are replaced, never mutated. */
   readonly contents: PersistentMap<string, unknown>;
   /** The latest executed request of each session and its result. */
-  readonly sessions: PersistentMap<number, Answered>;
+  readonly sessions: PersistentMap<number, SessionResult>;
   /** The number of updates that originated on this replica. */
   count: number;
   /** The current value of the clock selected by the `clock` option. */
@@ -24,8 +24,8 @@ export interface MultiLeaderState {
   /** The number of gossip rounds so far, used to pick peers in round-robin order. */
   rounds: number;
   readonly storage: Storage;
-  readonly byOperation: ByOperation;
-  readonly byState: ByState;
+  readonly byOperation: OperationBasedState;
+  readonly byState: StateBasedState;
 }
 
 /** The offset between two clocks, in microseconds. Each lead underestimates the true one by a message delay. */
@@ -36,13 +36,13 @@ export interface Lead {
   readonly oursUs: number;
 }
 
-export interface Answered {
+export interface SessionResult {
   readonly id: number;
   readonly value: Value;
 }
 
 /** State for operation-based replication. */
-export interface ByOperation {
+export interface OperationBasedState {
   /** All delivered updates, by origin. The update at index n has count n + 1. */
   readonly logs: AppendList<Update>[];
   /** Updates that arrived before one of their dependencies. */
@@ -50,7 +50,7 @@ export interface ByOperation {
 }
 
 /** State for state-based replication. */
-export interface ByState {
+export interface StateBasedState {
   /** A counter that increases with every change. Any version that has been sent survives a crash. */
   version: number;
   /** The version of the last change to each key. */

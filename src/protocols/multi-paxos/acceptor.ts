@@ -14,7 +14,7 @@ export function onPrepare(
   ctx: Context,
 ): void {
   if (isLower(ballot, state.promised)) {
-    refuse(state, from, ballot, ctx);
+    sendNack(state, from, ballot, ctx);
     return;
   }
   promise(state, from, ballot, ctx);
@@ -25,7 +25,7 @@ export function onPrepare(
 export function onAccept(state: PaxosState, from: NodeId, message: Accept, ctx: Context): void {
   const { ballot, slot, command } = message;
   if (isLower(ballot, state.promised) && !triggersBug(state, "accept-anything")) {
-    refuse(state, from, ballot, ctx);
+    sendNack(state, from, ballot, ctx);
     return;
   }
   promise(state, from, ballot, ctx);
@@ -40,10 +40,10 @@ export function onAccept(state: PaxosState, from: NodeId, message: Accept, ctx: 
 function promise(state: PaxosState, from: NodeId, ballot: Ballot, ctx: Context): void {
   state.round = Math.max(state.round, ballot.round);
   if (isLower(state.promised, ballot)) writePromise(state, ballot, ctx);
-  const isOutbid = state.phase !== "idle" && isLower(state.ballot, ballot);
-  if (isOutbid && state.options.proposers === "distinguished") stepDown(state, from, ctx);
+  const isPreempted = state.phase !== "idle" && isLower(state.ballot, ballot);
+  if (isPreempted && state.options.proposers === "distinguished") stepDown(state, from, ctx);
 }
 
-function refuse({ promised }: PaxosState, to: NodeId, ballot: Ballot, ctx: Context): void {
+function sendNack({ promised }: PaxosState, to: NodeId, ballot: Ballot, ctx: Context): void {
   ctx.send<Nack>(to, { kind: "Nack", ballot, promised });
 }

@@ -7,7 +7,7 @@ import type { PaxosOptions } from "./options.ts";
 import type { PaxosState } from "./state.ts";
 
 /** Maximum number of recent log entries to show. */
-const MOST_CELLS = 12;
+const MAX_CELLS = 12;
 
 export function describe(state: PaxosState, names: NodeNames): NodeDescription {
   const { phase, promised, promisedBy, proposals, pending, log, round } = state;
@@ -19,7 +19,7 @@ export function describe(state: PaxosState, names: NodeNames): NodeDescription {
   return {
     ...roleOf(state),
     rows: [
-      ["promised", ballotText(promised, names)],
+      ["promised", formatBallot(promised, names)],
       ["phase", phaseRows[phase]],
       ["learned", `slots 1 to ${log.length}`],
       ...(pending.length > 0 ? [["wait", `${pending.length} requests`] as const] : []),
@@ -42,44 +42,44 @@ export function roleOf({ phase, ballot, round, options }: PaxosState): Role {
 /** Returns the chosen commands, followed by those that this acceptor has voted for. */
 function cells({ log, accepted }: PaxosState): LogCell[] {
   const chosen: LogCell[] = [];
-  for (let index = Math.max(1, log.length - MOST_CELLS + 1); index <= log.length; index++) {
-    chosen.push({ index, term: 0, label: commandText(valueAt(log, index - 1)!), committed: true });
+  for (let index = Math.max(1, log.length - MAX_CELLS + 1); index <= log.length; index++) {
+    chosen.push({ index, term: 0, label: formatCommand(valueAt(log, index - 1)!), committed: true });
   }
   const voted = Array.from(accepted, ([index, { ballot, command }]) => ({
     index,
     term: ballot.round,
-    label: commandText(command),
+    label: formatCommand(command),
     committed: false,
   })).sort((a, b) => a.index - b.index);
-  return [...chosen, ...voted].slice(-MOST_CELLS);
+  return [...chosen, ...voted].slice(-MAX_CELLS);
 }
 
-function commandText(command: Command): string {
+function formatCommand(command: Command): string {
   return command === null ? "–" : describeRequest(command);
 }
 
-function ballotText({ round, node }: Ballot, names: NodeNames): string {
+function formatBallot({ round, node }: Ballot, names: NodeNames): string {
   return node < 0 ? "nothing" : `ballot ${round} of ${names(node)}`;
 }
 
 export function describeMessage(message: AnyMessage, names: NodeNames): string {
   switch (message.kind) {
     case "Prepare":
-      return `${ballotText(message.ballot, names)}, slots from ${message.from}`;
+      return `${formatBallot(message.ballot, names)}, slots from ${message.from}`;
     case "Promise":
-      return `${ballotText(message.ballot, names)}, ${message.accepted.length} votes before`;
+      return `${formatBallot(message.ballot, names)}, ${message.accepted.length} votes before`;
     case "Accept":
-      return `${ballotText(message.ballot, names)}, slot ${message.slot}: ${commandText(message.command)}`;
+      return `${formatBallot(message.ballot, names)}, slot ${message.slot}: ${formatCommand(message.command)}`;
     case "AcceptReply":
-      return `${ballotText(message.ballot, names)}, slot ${message.slot}`;
+      return `${formatBallot(message.ballot, names)}, slot ${message.slot}`;
     case "Nack":
-      return `has promised ${ballotText(message.promised, names)}`;
+      return `has promised ${formatBallot(message.promised, names)}`;
     case "Chosen":
-      return `slot ${message.slot}: ${message.commands.map(commandText).join(", ")}`;
+      return `slot ${message.slot}: ${message.commands.map(formatCommand).join(", ")}`;
     case "Learn":
       return `from slot ${message.slot}`;
     case "Heartbeat":
-      return `${ballotText(message.ballot, names)}, chosen up to ${message.learned}`;
+      return `${formatBallot(message.ballot, names)}, chosen up to ${message.learned}`;
     case "Request":
       return `${message.f} ${describeRequest(message)}`;
     case "Response":

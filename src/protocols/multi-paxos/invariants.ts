@@ -11,7 +11,7 @@ interface Logs {
   readonly seen: number[];
 }
 
-const oneCommandASlot: Invariant<PaxosState, Logs> = {
+const agreement: Invariant<PaxosState, Logs> = {
   name: "agreement",
   says: "Only a single command is chosen for a slot: whoever has learned of one has learned of the same.",
   source: "Lamport, Paxos Made Simple, §2.1",
@@ -32,7 +32,7 @@ const oneCommandASlot: Invariant<PaxosState, Logs> = {
 };
 
 /** Tracks the highest promise that each node has sent, across crashes. A promise must be durable before it is sent. */
-const promisesHold: Invariant<PaxosState, { readonly spoken: Ballot[] }> = {
+const promiseDurability: Invariant<PaxosState, { readonly spoken: Ballot[] }> = {
   name: "promise-durability",
   says: "What an acceptor has promised, to a proposer that heard of it, it has not forgotten.",
   source: "Lamport, Paxos Made Simple, §2.2, P1a",
@@ -56,7 +56,7 @@ interface Votes {
   readonly seen: PersistentMap<number, Accepted>[];
 }
 
-const votesKeepWhatIsChosen: Invariant<PaxosState, Votes> = {
+const chosenValueStability: Invariant<PaxosState, Votes> = {
   name: "chosen-value-stability",
   says: "If a command is chosen, every vote with a higher ballot is for the same command.",
   source: "Lamport, Paxos Made Simple, §2.2, P2a",
@@ -107,4 +107,4 @@ function countVote({ chosen, votes, replicas }: Votes, slot: number, vote: Accep
   return false;
 }
 
-export const invariants: readonly Invariant[] = [oneCommandASlot, promisesHold, votesKeepWhatIsChosen];
+export const invariants: readonly Invariant[] = [agreement, promiseDurability, chosenValueStability];

@@ -6,13 +6,13 @@ import type { PaxosState } from "./state.ts";
 import { writeChosen } from "./storage.ts";
 
 /** Maximum number of commands in one reply to a lagging node. */
-const MOST_COMMANDS = 64;
+const MAX_COMMANDS = 64;
 
 export function onChosen(state: PaxosState, from: NodeId, { slot, commands }: Chosen, ctx: Context): void {
   learn(state, slot, commands, ctx);
-  const isPartOfMore = commands.length === MOST_COMMANDS;
+  const isFullBatch = commands.length === MAX_COMMANDS;
   const hasGap = state.ahead.size > 0 && slot > state.log.length + 1;
-  if (isPartOfMore || hasGap) ctx.send<Learn>(from, { kind: "Learn", slot: state.log.length + 1 });
+  if (isFullBatch || hasGap) ctx.send<Learn>(from, { kind: "Learn", slot: state.log.length + 1 });
 }
 
 /** Records chosen commands and executes each one as soon as all earlier slots have been executed (§3). */
@@ -25,22 +25,22 @@ export function learn(state: PaxosState, slot: number, commands: readonly Comman
     state.ahead.delete(next);
     state.accepted.delete(next);
     writeChosen(state, command, ctx);
-    if (command !== null) carryOut(state, command, ctx);
+    if (command !== null) execute(state, command, ctx);
   }
 }
 
 /** Executes a command. The node that received the request responds to the client, whichever node proposed it. */
-function carryOut(state: PaxosState, command: Exclude<Command, null>, ctx: Context): void {
-  const answer = executeOnce(state.machine, command);
+function execute(state: PaxosState, command: Exclude<Command, null>, ctx: Context): void {
+  const result = executeOnce(state.machine, command);
   const waiting = state.clients.get(command.session);
-  if (answer === undefined || waiting?.id !== command.id) return;
+  if (result === undefined || waiting?.id !== command.id) return;
   state.clients.delete(command.session);
-  ctx.respond(waiting.client, toResponse(command, answer));
+  ctx.respond(waiting.client, toResponse(command, result));
 }
 
 export function onLearn(state: PaxosState, from: NodeId, { slot }: Learn, ctx: Context): void {
   const commands: Command[] = [];
-  for (let at = slot; at <= state.log.length && commands.length < MOST_COMMANDS; at++)
+  for (let at = slot; at <= state.log.length && commands.length < MAX_COMMANDS; at++)
     commands.push(valueAt(state.log, at - 1)!);
   if (commands.length > 0) ctx.send<Chosen>(from, { kind: "Chosen", slot, commands });
 }

@@ -2,7 +2,7 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
-  type MessageLook,
+  type MessageStyle,
 } from "../../runtime/index.ts";
 import type { Ballot } from "./ballot.ts";
 
@@ -87,7 +87,7 @@ export interface Heartbeat {
 export type PaxosMessage = Prepare | Promise | Accept | AcceptReply | Nack | Chosen | Learn | Heartbeat;
 export type AnyMessage = PaxosMessage | ClientRequest | ClientReply;
 
-export const MESSAGES: Readonly<Record<string, MessageLook>> = {
+export const MESSAGES: Readonly<Record<string, MessageStyle>> = {
   Prepare: { family: "vote" },
   Promise: { family: "vote", reply: true },
   Accept: { family: "append" },

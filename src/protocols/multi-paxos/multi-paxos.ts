@@ -7,7 +7,7 @@ import { onChosen, onLearn } from "./learner.ts";
 import { MESSAGES, sizeBytes, type AnyMessage, type PaxosMessage } from "./messages.ts";
 import type { PaxosOptions } from "./options.ts";
 import {
-  beat,
+  sendHeartbeat,
   noteRole,
   onAcceptReply,
   onHeartbeat,
@@ -130,7 +130,7 @@ function onMessage(state: PaxosState, from: NodeId, message: AnyMessage, ctx: Co
 function onTimer(state: PaxosState, name: string, ctx: Context): void {
   switch (name) {
     case HEARTBEAT:
-      beat(state, ctx);
+      sendHeartbeat(state, ctx);
       return;
     case RESEND:
       onResend(state, ctx);

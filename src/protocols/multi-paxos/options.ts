@@ -51,7 +51,9 @@ export const paxosOptions = z
       .describe("Time between heartbeats from the distinguished proposer."),
     electionTimeout: positiveDurationRange
       .prefault("150ms..300ms")
-      .describe("Time without a heartbeat after which a node tries to become the distinguished proposer. Sampled uniformly from this range."),
+      .describe(
+        "Time without a heartbeat after which a node tries to become the distinguished proposer. Sampled uniformly from this range.",
+      ),
     backoff: distribution
       .prefault("exponential(50ms)")
       .describe("Delay between a rejection and the next attempt. Applies only to `proposers: any`."),

@@ -33,11 +33,11 @@ export function prepare(state: PaxosState, ctx: Context): void {
   writePromise(state, state.ballot, ctx);
   sendWhenDurable(state, ctx.self, toPromise(state, state.ballot, state.log.length + 1), ctx);
   ctx.cancelTimer(RETRY);
-  ask(state, ctx);
+  sendPhase(state, ctx);
 }
 
 /** Sends the current phase's messages to the nodes that have not replied, and schedules a retransmission. */
-function ask(state: PaxosState, ctx: Context): void {
+function sendPhase(state: PaxosState, ctx: Context): void {
   const { ballot } = state;
   if (state.phase === "preparing") {
     const from = state.log.length + 1;
@@ -60,7 +60,7 @@ function isBehind({ log, chosenUpTo }: PaxosState): boolean {
 }
 
 export function onResend(state: PaxosState, ctx: Context): void {
-  if (state.phase === "preparing" || state.proposals.size > 0 || isBehind(state)) ask(state, ctx);
+  if (state.phase === "preparing" || state.proposals.size > 0 || isBehind(state)) sendPhase(state, ctx);
 }
 
 export function onPromise(state: PaxosState, from: NodeId, message: Promise, ctx: Context): void {
@@ -94,7 +94,7 @@ function lead(state: PaxosState, ctx: Context): void {
   const { pending } = state;
   state.pending = [];
   for (const request of pending) if (!isProposed(state, request)) propose(state, request, ctx);
-  if (state.options.proposers === "distinguished") beat(state, ctx);
+  if (state.options.proposers === "distinguished") sendHeartbeat(state, ctx);
 }
 
 function isProposed({ proposals }: PaxosState, request: ClientRequest): boolean {
@@ -103,7 +103,7 @@ function isProposed({ proposals }: PaxosState, request: ClientRequest): boolean 
 
 /** Returns the last slot for which a promise reported a vote. */
 function lastReported(state: PaxosState): number {
-  const last = Array.from(state.reported.keys()).reduce((most, slot) => Math.max(most, slot), 0);
+  const last = Array.from(state.reported.keys()).reduce((highest, slot) => Math.max(highest, slot), 0);
   return last > 0 && state.pending.length > 0 && triggersBug(state, "ignore-accepted") ? 0 : last;
 }
 
@@ -158,25 +158,25 @@ export function stepDown(state: PaxosState, to: NodeId, ctx: Context): void {
   ctx.cancelTimer(HEARTBEAT);
   ctx.cancelTimer(RESEND);
   noteRole(state, ctx);
-  const requests = withoutRepeats([...state.pending, ...unfinished]);
+  const requests = uniqueRequests([...state.pending, ...unfinished]);
   state.pending = [];
   if (state.options.proposers === "distinguished") {
     for (const request of requests) redirect(state, request, ctx);
     armTimeout(state, ctx);
     return;
   }
-  state.pending = requests.filter((request) => isOwn(state, request));
+  state.pending = requests.filter((request) => hasWaitingClient(state, request));
   if (state.pending.length > 0) ctx.setTimer(RETRY, ctx.drawUs(state.options.backoff));
 }
 
 /** Removes no-ops and duplicates. Successive ballots may have proposed the same request in several slots. */
-function withoutRepeats(commands: readonly Command[]): ClientRequest[] {
+function uniqueRequests(commands: readonly Command[]): ClientRequest[] {
   const requests = commands.filter((command) => command !== null);
   return requests.filter((one, index) => requests.findIndex((other) => isSameCommand(one, other)) === index);
 }
 
 /** Returns whether the request's client is still waiting for a response from this node. */
-function isOwn({ clients }: PaxosState, { session, id }: ClientRequest): boolean {
+function hasWaitingClient({ clients }: PaxosState, { session, id }: ClientRequest): boolean {
   return clients.get(session)?.id === id;
 }
 
@@ -195,7 +195,7 @@ function redirect(state: PaxosState, request: ClientRequest, ctx: Context): void
 }
 
 /** Sends the distinguished proposer's heartbeat (§2.4). */
-export function beat(state: PaxosState, ctx: Context): void {
+export function sendHeartbeat(state: PaxosState, ctx: Context): void {
   const message: Heartbeat = { kind: "Heartbeat", ballot: state.ballot, learned: state.log.length };
   for (const peer of ctx.peers) ctx.send(peer, message);
   ctx.setTimer(HEARTBEAT, state.options.heartbeatIntervalUs);

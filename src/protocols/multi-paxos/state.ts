@@ -39,7 +39,7 @@ export interface PaxosState {
   /** Requests that are waiting for phase 1 to complete. */
   pending: ClientRequest[];
   /** The client that is waiting for each session's latest request. */
-  readonly clients: Map<number, Waiting>;
+  readonly clients: Map<number, WaitingClient>;
 
   /** The highest round seen. */
   round: number;
@@ -55,7 +55,7 @@ export interface Proposal {
   readonly acceptedBy: NodeId[];
 }
 
-export interface Waiting {
+export interface WaitingClient {
   readonly id: number;
   readonly client: NodeId;
 }

@@ -7,21 +7,21 @@ import type { ClientRequest, Context, NodeId, Value } from "../../runtime/index.
  * Every duplicate of a request gets the same response, even if it is an abort. A client that receives an abort must be
  * sure that no other copy of the request will be executed.
  */
-export type EndedRequests = PersistentMap<number, Ending>;
+export type FinishedRequests = PersistentMap<number, RequestOutcome>;
 
-export interface Ending {
+export interface RequestOutcome {
   readonly session: number;
   readonly id: number;
   /** The result, or undefined if the request was aborted. */
   readonly value?: Value;
 }
 
-export function remember(ended: EndedRequests, ending: Ending): void {
+export function recordOutcome(ended: FinishedRequests, ending: RequestOutcome): void {
   const known = ended.get(ending.session);
   if (known === undefined || known.id < ending.id) ended.set(ending.session, ending);
 }
 
-export function respond({ session, id, value }: Ending, client: NodeId, ctx: Context): void {
+export function respond({ session, id, value }: RequestOutcome, client: NodeId, ctx: Context): void {
   if (value === undefined) ctx.respond(client, { session, id, outcome: "fail", error: "aborted" });
   else ctx.respond(client, { session, id, outcome: "ok", value });
 }
@@ -30,8 +30,8 @@ export function respond({ session, id, value }: Ending, client: NodeId, ctx: Con
  * Resends the response if the request has already finished. Returns true in that case, or if its session has moved on
  * to a later request.
  */
-export function respondTo(
-  ended: EndedRequests,
+export function respondIfFinished(
+  ended: FinishedRequests,
   { session, id }: ClientRequest,
   client: NodeId,
   ctx: Context,

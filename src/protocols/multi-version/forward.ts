@@ -1,4 +1,4 @@
-import type { ClientRequest, Message, MessageLook, NodeId } from "../../runtime/index.ts";
+import type { ClientRequest, Message, MessageStyle, NodeId } from "../../runtime/index.ts";
 
 /**
  * A request forwarded to the node that executes it, which responds to the client directly.
@@ -12,4 +12,4 @@ export interface Forward extends Message {
   readonly request: ClientRequest;
 }
 
-export const FORWARD: MessageLook = { family: "client" };
+export const FORWARD: MessageStyle = { family: "client" };

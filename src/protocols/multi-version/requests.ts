@@ -20,12 +20,12 @@ export function stepsOf({ f, key, value }: ClientRequest): readonly MicroOperati
 }
 
 /** Returns the result for the client: the steps with reads filled in, or the value for a single-key operation. */
-export function answerOf({ f }: ClientRequest, results: readonly MicroOperation[]): Value {
+export function toClientResult({ f }: ClientRequest, results: readonly MicroOperation[]): Value {
   return f === TRANSACTION ? results : results[0]![2];
 }
 
 /** Returns a copy of the list with `element` appended. */
-export function appended(list: Value, element: Value): Value {
+export function appendElement(list: Value, element: Value): Value {
   if (list === null) return [element];
   return Array.isArray(list) ? [...(list as readonly Value[]), element] : [list, element];
 }

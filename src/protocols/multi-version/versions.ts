@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import { valueText, type Value } from "../../runtime/index.ts";
+import { toCanonicalJson, type Value } from "../../runtime/index.ts";
 
 /** The committed versions of each key, oldest first. Versions that no read can reach are pruned. */
 export type Versions = PersistentMap<string, readonly Version[]>;
@@ -39,6 +39,6 @@ export function describeVersions(list: readonly Version[]): string {
   return list
     .slice(-3)
     .reverse()
-    .map(({ timestamp, value }) => `${valueText(value)} at ${timestamp}`)
+    .map(({ timestamp, value }) => `${toCanonicalJson(value)} at ${timestamp}`)
     .join(", ");
 }

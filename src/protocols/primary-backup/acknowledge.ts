@@ -17,18 +17,18 @@ export function acknowledge(state: PrimaryBackupState, ctx: Context): void {
   const index = Math.min(state.log.durable, backedUpTo(state, ctx));
   if (index <= state.acknowledged || epochAt(state.log, index) !== state.epoch) return;
   if (ctx.traced) ctx.note("commit", `acknowledges ${index}`, index);
-  carryOut(state, index, ctx);
+  applyUpTo(state, index, ctx);
 }
 
 /** Executes entries in order, through `index`. The primary that appended an entry responds to its client. */
-export function carryOut(state: PrimaryBackupState, index: number, ctx: Context): void {
+export function applyUpTo(state: PrimaryBackupState, index: number, ctx: Context): void {
   while (state.acknowledged < index) {
     state.acknowledged++;
     const { epoch, command, client } = entryAt(state.log, state.acknowledged)!;
     if (command === null) continue;
-    const answer = executeOnce(state.machine, command);
-    if (state.role !== "primary" || epoch !== state.epoch || answer === undefined) continue;
-    ctx.respond(client, { ...toResponse(command, answer), token: [epoch, state.acknowledged] });
+    const result = executeOnce(state.machine, command);
+    if (state.role !== "primary" || epoch !== state.epoch || result === undefined) continue;
+    ctx.respond(client, { ...toResponse(command, result), token: [epoch, state.acknowledged] });
   }
 }
 

@@ -1,8 +1,8 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { fallBackOf, fits, replay, store } from "../replicated-log/copying.ts";
+import { resendIndexOf, matchesPrevEntry, replay, store } from "../replicated-log/copying.ts";
 import { lastIndex, sendDurably } from "../replicated-log/log.ts";
 import { triggersBug } from "../bug.ts";
-import { carryOut } from "./acknowledge.ts";
+import { applyUpTo } from "./acknowledge.ts";
 import type { Append, AppendReply } from "./messages.ts";
 import { adoptEpoch, becomeBackup } from "./roles.ts";
 import type { PrimaryBackupState } from "./state.ts";
@@ -10,23 +10,23 @@ import { armFailover } from "./timers.ts";
 
 /** Handles the primary's log entries on a backup. */
 export function onAppend(state: PrimaryBackupState, from: NodeId, message: Append, ctx: Context): void {
-  if (message.epoch < state.epoch && !obeysEarlier(state)) {
+  if (message.epoch < state.epoch && !acceptsEarlierEpoch(state)) {
     ctx.note("fenced", `refuses ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
     // The sender may since have become primary of this epoch. Reply with round 0, so that a round from its earlier
     // epoch confirms nothing.
     reply(state, from, { ...message, round: 0 }, { epoch: state.epoch, success: false, index: 0 }, ctx);
     return;
   }
-  obey(state, from, message, ctx);
+  followPrimary(state, from, message, ctx);
   const { log } = state;
   const { epoch, prevIndex, entries, acknowledged } = message;
-  if (!fits(log, message)) {
-    reply(state, from, message, { epoch, success: false, index: fallBackOf(log, message) }, ctx);
+  if (!matchesPrevEntry(log, message)) {
+    reply(state, from, message, { epoch, success: false, index: resendIndexOf(log, message) }, ctx);
     return;
   }
-  store(log, message, (index) => takeBack(state, index, ctx), ctx);
+  store(log, message, (index) => rollBack(state, index, ctx), ctx);
   const match = prevIndex + entries.length;
-  carryOut(state, Math.min(acknowledged, match), ctx);
+  applyUpTo(state, Math.min(acknowledged, match), ctx);
   reply(state, from, message, { epoch, success: true, index: match }, ctx);
 }
 
@@ -34,11 +34,11 @@ export function onAppend(state: PrimaryBackupState, from: NodeId, message: Appen
  * Returns whether this node accepts entries from an earlier epoch. With fencing, no node does. Without it, a backup
  * follows any primary that it hears from.
  */
-function obeysEarlier(state: PrimaryBackupState): boolean {
+function acceptsEarlierEpoch(state: PrimaryBackupState): boolean {
   return state.role === "backup" && (!state.options.fencing || triggersBug(state, "ignore-epoch"));
 }
 
-function obey(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: Context): void {
+function followPrimary(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: Context): void {
   // A promoted candidate keeps copying the log but does not withdraw, because other nodes may already have deposed this
   // primary in its favor.
   if (state.promotion !== undefined && epoch === state.epoch) return;
@@ -48,7 +48,7 @@ function obey(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: C
 }
 
 /** Rolls back the entries from `index` on. Commands cannot be undone, so the remaining ones are replayed. */
-function takeBack(state: PrimaryBackupState, index: number, ctx: Context): void {
+function rollBack(state: PrimaryBackupState, index: number, ctx: Context): void {
   const count = lastIndex(state.log) - index + 1;
   const lost = Math.max(0, state.acknowledged - index + 1);
   const text = `drops ${count === 1 ? "1 entry" : `${count} entries`} from ${index} on`;

@@ -4,7 +4,7 @@ import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
 import { neededAcks } from "./acknowledge.ts";
 import type { AnyMessage, Append } from "./messages.ts";
 import { roleOf } from "./roles.ts";
-import { NOBODY, type PrimaryBackupState } from "./state.ts";
+import { NO_NODE, type PrimaryBackupState } from "./state.ts";
 
 type Row = readonly [label: string, value: string];
 
@@ -12,7 +12,7 @@ export function describe(state: PrimaryBackupState, names: NodeNames): NodeDescr
   const { epoch, log, acknowledged, machine } = state;
   const rows: Row[] = [
     ["epoch", String(epoch)],
-    ["primary", state.primary === NOBODY ? "nobody" : names(state.primary)],
+    ["primary", state.primary === NO_NODE ? "nobody" : names(state.primary)],
     logRow(log),
     ["acknowledged", `up to ${acknowledged}`],
     ...primaryRows(state, names),

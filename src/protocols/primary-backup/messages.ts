@@ -2,7 +2,7 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
-  type MessageLook,
+  type MessageStyle,
 } from "../../runtime/index.ts";
 import type { Batch } from "../replicated-log/copying.ts";
 
@@ -46,7 +46,7 @@ export interface TakeoverReply {
 
 export type AnyMessage = Append | AppendReply | Takeover | TakeoverReply | ClientRequest | ClientReply;
 
-export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageLook>> = {
+export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageStyle>> = {
   Append: { family: "append" },
   AppendReply: { family: "append", reply: true },
   Takeover: { family: "vote" },

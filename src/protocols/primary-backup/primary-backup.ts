@@ -8,7 +8,7 @@ import { describe, describeCell, describeMessage } from "./describe.ts";
 import { invariants } from "./invariants/index.ts";
 import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
-import { answerConfirmedReads } from "./reads.ts";
+import { serveConfirmedReads } from "./reads.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { onRequest } from "./requests.ts";
 import { roleOf } from "./roles.ts";
@@ -49,7 +49,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     flush(state.log, ctx);
     if (state.role !== "primary") return;
     acknowledge(state, ctx);
-    answerConfirmedReads(state, ctx);
+    serveConfirmedReads(state, ctx);
   },
   onAsk(state, _request, _about, ctx) {
     if (state.role === "primary") return `${ctx.nameOf(ctx.self)} is already the primary`;

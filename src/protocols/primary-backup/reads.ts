@@ -19,20 +19,20 @@ export function onReadAtPrimary(
 ): void {
   state.observed.hasPrimaryRead = true;
   state.waitingReads.push({ client, request, round: 0 });
-  answerConfirmedReads(state, ctx);
+  serveConfirmedReads(state, ctx);
 }
 
 /**
  * Responds to the reads that have been confirmed. Reads that arrive during a confirmation round are batched into the
  * next one.
  */
-export function answerConfirmedReads(state: PrimaryBackupState, ctx: Context): void {
+export function serveConfirmedReads(state: PrimaryBackupState, ctx: Context): void {
   if (state.waitingReads.length === 0 || state.acknowledged < state.firstIndex) return;
   const confirmed = mustConfirm(state) ? confirmedRound(state, ctx) : Infinity;
   const isConfirmed = ({ round }: { round: number }): boolean =>
     confirmed === Infinity || (round > 0 && round <= confirmed);
   for (const { client, request } of state.waitingReads.filter(isConfirmed))
-    answerRead(state, client, request, ctx);
+    serveRead(state, client, request, ctx);
   state.waitingReads = state.waitingReads.filter((read) => !isConfirmed(read));
   if (state.waitingReads.length === 0 || state.waitingReads[0]!.round > 0) return;
   ship(state, ctx);
@@ -40,7 +40,7 @@ export function answerConfirmedReads(state: PrimaryBackupState, ctx: Context): v
 }
 
 /** Serves a read from this node's state machine. */
-export function answerRead(
+export function serveRead(
   { machine, log, acknowledged }: PrimaryBackupState,
   client: NodeId,
   { session, id, key }: ClientRequest,

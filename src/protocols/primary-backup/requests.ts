@@ -1,8 +1,8 @@
 import type { ClientRequest, Context, NodeId, Value } from "../../runtime/index.ts";
 import { append, epochAt } from "../replicated-log/log.ts";
-import { refusalOf } from "../state-machines/key-value.ts";
+import { requestErrorOf } from "../state-machines/key-value.ts";
 import { toResponse } from "../state-machines/sessions.ts";
-import { answerRead, onReadAtPrimary } from "./reads.ts";
+import { serveRead, onReadAtPrimary } from "./reads.ts";
 import { redirect } from "./redirect.ts";
 import { ship } from "./replication.ts";
 import { adoptEpoch, becomeBackup } from "./roles.ts";
@@ -19,14 +19,14 @@ export function onRequest(
   const [epoch, index] = positionOf(request.token);
   if (state.options.fencing && epoch > state.epoch) learnEpoch(state, epoch, ctx);
   if (request.f === "read" && state.role !== "primary") state.observed.hasBackupRead = true;
-  const refusal = refusalOf(request);
+  const refusal = requestErrorOf(request);
   if (refusal !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: refusal });
   } else if (state.role === "primary") {
     if (request.f === "read") onReadAtPrimary(state, from, request, ctx);
     else write(state, from, request, ctx);
   } else if (request.f === "read" && state.options.reads === "any" && hasSeen(state, epoch, index)) {
-    answerRead(state, from, request, ctx);
+    serveRead(state, from, request, ctx);
   } else {
     redirect(state.primary, from, request, ctx);
   }

@@ -2,7 +2,7 @@ import type { Context, NodeId, Role } from "../../runtime/index.ts";
 import { append, lastIndex, writeCell } from "../replicated-log/log.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { redirect } from "./redirect.ts";
-import { NOBODY, ownerOf, type PrimaryBackupState, type Progress } from "./state.ts";
+import { NO_NODE, ownerOf, type PrimaryBackupState, type Progress } from "./state.ts";
 import { armFailover } from "./timers.ts";
 
 export const EPOCH_CELL = "epoch";
@@ -35,7 +35,7 @@ export function adoptEpoch(state: PrimaryBackupState, epoch: number, ctx: Contex
  */
 export function becomePrimary(state: PrimaryBackupState, ctx: Context): void {
   state.firstIndex = lastIndex(state.log) + 1;
-  append(state.log, { epoch: state.epoch, command: null, client: NOBODY }, ctx);
+  append(state.log, { epoch: state.epoch, command: null, client: NO_NODE }, ctx);
   lead(state, ctx);
   ctx.note("failover", `${ctx.nameOf(state.self)} takes over in epoch ${state.epoch}`, state.epoch);
   ctx.note("elected", `takes over in epoch ${state.epoch}`, state.epoch);
@@ -77,7 +77,7 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
   state.primary = primary;
   state.promises = [];
   delete state.promotion;
-  if (primary !== NOBODY) delete state.awaitsSuccessor;
+  if (primary !== NO_NODE) delete state.awaitsSuccessor;
   if (hasChanged) noteRole(state, ctx);
   ctx.cancelTimer("failover");
   armFailover(state, ctx);

@@ -3,7 +3,7 @@ import { createLog, epochAt, flush, lastIndex, type DurableLog } from "../replic
 import { createSessionStore } from "../state-machines/sessions.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 import { becomeBackup, EPOCH_CELL, lead, noteRole } from "./roles.ts";
-import { NOBODY, ownerOf, type PrimaryBackupState } from "./state.ts";
+import { NO_NODE, ownerOf, type PrimaryBackupState } from "./state.ts";
 import { armTakeover } from "./timers.ts";
 
 /**
@@ -29,15 +29,15 @@ export function restart(durable: Durable, ctx: Context, options: PrimaryBackupOp
   const stored = (durable.cells[EPOCH_CELL] as number | undefined) ?? firstEpoch(options, ctx);
   const state = createState(options, log, Math.max(stored, epochAt(log, lastIndex(log))), ctx);
   noteRole(state, ctx);
-  becomeBackup(state, NOBODY, ctx);
+  becomeBackup(state, NO_NODE, ctx);
   if (ownerOf(state.epoch, ctx.replicas) === ctx.self) armTakeover(state, ctx);
   flush(log, ctx);
   return state;
 }
 
 function firstEpoch({ initialPrimary }: PrimaryBackupOptions, ctx: Context): number {
-  const place = ctx.replicas.findIndex((node) => ctx.nameOf(node) === initialPrimary);
-  return Math.max(0, place) + 1;
+  const position = ctx.replicas.findIndex((node) => ctx.nameOf(node) === initialPrimary);
+  return Math.max(0, position) + 1;
 }
 
 function createState(
@@ -54,7 +54,7 @@ function createState(
     role: "backup",
     epoch,
     epochSync: 0,
-    primary: NOBODY,
+    primary: NO_NODE,
     log,
     acknowledged: 0,
     machine: createSessionStore(),

@@ -1,12 +1,12 @@
 import type { ClientRequest, NodeId } from "../../runtime/index.ts";
-import type { CopyProgress } from "../replicated-log/copying.ts";
+import type { ReplicationProgress } from "../replicated-log/copying.ts";
 import type { DurableLog } from "../replicated-log/log.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 
 /** Sentinel for a missing node, such as an unknown primary. */
-export const NOBODY = -1;
+export const NO_NODE = -1;
 
 /** The state of a replica, as plain data. */
 export interface PrimaryBackupState {
@@ -64,7 +64,7 @@ export interface PrimaryBackupState {
 }
 
 /** The primary's view of one backup. */
-export interface Progress extends CopyProgress {
+export interface Progress extends ReplicationProgress {
   /** The latest round that the backup accepted. */
   obeyedRound: number;
   /** Time of the backup's last reply on this node's clock, in microseconds. */
@@ -90,9 +90,9 @@ export function ownerOf(epoch: number, replicas: readonly NodeId[]): NodeId {
 
 /** Returns the first epoch owned by this node after the latest one that it knows. */
 export function nextOwnEpoch({ epoch, self, replicas }: PrimaryBackupState): number {
-  const place = replicas.indexOf(self);
-  const rounds = Math.floor((epoch - 1 - place) / replicas.length) + 1;
-  return rounds * replicas.length + place + 1;
+  const position = replicas.indexOf(self);
+  const rounds = Math.floor((epoch - 1 - position) / replicas.length) + 1;
+  return rounds * replicas.length + position + 1;
 }
 
 export function majorityOf({ replicas }: PrimaryBackupState): number {

@@ -3,7 +3,7 @@ import { epochAt, lastIndex, sendDurably } from "../replicated-log/log.ts";
 import { triggersBug } from "../bug.ts";
 import type { Takeover, TakeoverReply } from "./messages.ts";
 import { adoptEpoch, becomeBackup, becomePrimary, noteRole } from "./roles.ts";
-import { majorityOf, NOBODY, nextOwnEpoch, ownerOf, type PrimaryBackupState } from "./state.ts";
+import { majorityOf, NO_NODE, nextOwnEpoch, ownerOf, type PrimaryBackupState } from "./state.ts";
 import { armTakeover } from "./timers.ts";
 
 /**
@@ -19,7 +19,7 @@ import { armTakeover } from "./timers.ts";
 export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
   state.observed.hasTakeover = true;
   state.role = "candidate";
-  state.primary = NOBODY;
+  state.primary = NO_NODE;
   state.asking = nextOwnEpoch(state);
   state.promises = [];
   noteRole(state, ctx);
@@ -43,14 +43,14 @@ export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Tak
   if (state.promotion === "first" && message.epoch < state.asking) return;
   if (
     message.epoch < state.epoch ||
-    (hasMore(state, message) && !triggersBug(state, "shorter-log-takes-over"))
+    (hasNewerLog(state, message) && !triggersBug(state, "shorter-log-takes-over"))
   ) {
     ctx.send<TakeoverReply>(from, { kind: "TakeoverReply", epoch: state.epoch, granted: false });
     return;
   }
   if (message.epoch > state.epoch) {
     adoptEpoch(state, message.epoch, ctx);
-    becomeBackup(state, NOBODY, ctx);
+    becomeBackup(state, NO_NODE, ctx);
   }
   sendDurably<TakeoverReply>(
     state.log,
@@ -61,7 +61,7 @@ export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Tak
 }
 
 /** Returns whether this log ends in a later epoch than the candidate's, or in the same epoch and is longer. */
-function hasMore({ log }: PrimaryBackupState, other: Takeover): boolean {
+function hasNewerLog({ log }: PrimaryBackupState, other: Takeover): boolean {
   const last = lastIndex(log);
   const epoch = epochAt(log, last);
   return epoch > other.lastEpoch || (epoch === other.lastEpoch && last > other.lastIndex);
@@ -75,9 +75,9 @@ export function onTakeoverReply(
 ): void {
   if (!granted && epoch > state.epoch) {
     adoptEpoch(state, epoch, ctx);
-    becomeBackup(state, NOBODY, ctx);
+    becomeBackup(state, NO_NODE, ctx);
   }
-  if (!isAsking(state)) return;
+  if (!isCollectingPromises(state)) return;
   if (!granted) ctx.note("refused", `${ctx.nameOf(from)} has entries that this log lacks`, state.asking);
   else if (epoch === state.asking && !state.promises.includes(from)) {
     state.promises.push(from);
@@ -85,7 +85,7 @@ export function onTakeoverReply(
   }
 }
 
-function isAsking({ role, epoch, asking }: PrimaryBackupState): boolean {
+function isCollectingPromises({ role, epoch, asking }: PrimaryBackupState): boolean {
   return role === "candidate" && epoch < asking;
 }
 
@@ -111,6 +111,6 @@ export function onFailoverTimeout(state: PrimaryBackupState, ctx: Context): void
     !wasPrimary &&
     state.promotion === undefined
   )
-    becomeBackup(state, NOBODY, ctx);
+    becomeBackup(state, NO_NODE, ctx);
   else startTakeover(state, ctx);
 }

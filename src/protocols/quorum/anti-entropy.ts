@@ -1,11 +1,11 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { hasAllOf, type Copy } from "./copies.ts";
+import { subsumes, type Copy } from "./copies.ts";
 import { childrenOf, DEPTH, digestAt, leafOf, LEAVES } from "./merkle-tree.ts";
 import { copyBytes, type Digests, type KeyedCopy, type Leaves } from "./messages.ts";
 import { homesOf } from "./placement.ts";
 import { treeOf } from "./shared-trees.ts";
 import type { QuorumState } from "./state.ts";
-import { keepCopy, syncWrites } from "./storage.ts";
+import { storeCopy, syncWrites } from "./storage.ts";
 import { armAntiEntropy } from "./timers.ts";
 
 /**
@@ -30,7 +30,7 @@ export function onAntiEntropyTimer(state: QuorumState, ctx: Context): void {
 export function onDigests(state: QuorumState, from: NodeId, message: Digests, ctx: Context): void {
   const { level, places, digests } = message;
   const tree = treeOf(state, from);
-  const differing = places.filter((place, at) => digestAt(tree, level, place) !== digests[at]);
+  const differing = places.filter((index, at) => digestAt(tree, level, index) !== digests[at]);
   if (differing.length === 0) return;
   if (level < DEPTH) sendDigests(state, from, level + 1, differing.flatMap(childrenOf), ctx);
   else sendLeaves(from, differing, entriesIn(state, from, differing), false, ctx);
@@ -38,13 +38,13 @@ export function onDigests(state: QuorumState, from: NodeId, message: Digests, ct
 
 export function onLeaves(state: QuorumState, from: NodeId, message: Leaves, ctx: Context): void {
   const { leaves, entries, isReply } = message;
-  for (const [key, copy] of entries) keepCopy(state, key, copy, ctx, true);
+  for (const [key, copy] of entries) storeCopy(state, key, copy, ctx, true);
   syncWrites(state, ctx);
   if (isReply) return;
   const theirs = new Map<string, Copy>(entries);
   const newer = entriesIn(state, from, leaves).filter(([key, copy]) => {
     const held = theirs.get(key);
-    return held === undefined || !hasAllOf(held, copy);
+    return held === undefined || !subsumes(held, copy);
   });
   if (newer.length > 0) sendLeaves(from, leaves, newer, true, ctx);
 }
@@ -57,7 +57,7 @@ function sendDigests(
   ctx: Context,
 ): void {
   const tree = treeOf(state, to);
-  const digests = places.map((place) => digestAt(tree, level, place));
+  const digests = places.map((index) => digestAt(tree, level, index));
   ctx.send<Digests>(to, { kind: "Digests", level, places, digests });
 }
 

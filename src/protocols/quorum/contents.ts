@@ -11,8 +11,8 @@ import { valueOf } from "./value-of.ts";
 export function contents(state: QuorumState): ReadonlyMap<string, Value> | undefined {
   if (state.hints.size === 0 && !isHome(state.placement, state.self)) return undefined;
   const values = new Map<string, Value>();
-  for (const kept of [state.copies, ...state.hints.values()]) {
-    for (const key of kept.keys()) {
+  for (const byKey of [state.copies, ...state.hints.values()]) {
+    for (const key of byKey.keys()) {
       if (!values.has(key)) values.set(key, valueOf(heldCopy(state, key)!));
     }
   }

@@ -13,7 +13,7 @@ import { entryOf, includes, increment, merge as join, type VectorClock } from ".
  *
  * Invariant: the coordinator that created dot (c, k) held all dots (c, < k) of that key, or versions that superseded
  * them. An entry of `seen` therefore stands for all dots up to it. To preserve this, a coordinator takes a new ID after
- * a restart (see `coordinatorName`).
+ * a restart (see `coordinatorId`).
  */
 export interface Copy {
   /** The versions, ordered by `compareVersions`. Never empty, and has more than one only if siblings are retained. */
@@ -49,15 +49,15 @@ export function isDeleted({ versions }: Copy): boolean {
 }
 
 /** Returns whether `a` subsumes `b`. */
-export function hasAllOf(a: Copy, b: Copy): boolean {
+export function subsumes(a: Copy, b: Copy): boolean {
   if (a.seen.length > 0) return includes(a.seen, b.seen);
   return compareVersions(newestOf(a), newestOf(b)) >= 0;
 }
 
 /** Merges two copies. If one subsumes the other, returns that same object. */
 export function mergeCopies(a: Copy, b: Copy, keepSiblings: boolean): Copy {
-  if (hasAllOf(a, b)) return a;
-  if (hasAllOf(b, a)) return b;
+  if (subsumes(a, b)) return a;
+  if (subsumes(b, a)) return b;
   const versions = [
     ...a.versions.filter((version) => !isSuperseded(version, b)),
     ...b.versions.filter((version) => !isDotOf(version, a) && !isSuperseded(version, a)),
@@ -91,8 +91,8 @@ export function dottedCopy(
   const seen = increment(held === undefined ? context : join(held.seen, context), coordinator);
   const version: Version = { ...write, dot: entryOf(seen, coordinator) };
   if (!keepSiblings || held === undefined) return { versions: [version], seen };
-  const beside = held.versions.filter((other) => other.dot > entryOf(context, other.coordinator));
-  return { versions: [...beside, version].sort(compareVersions), seen };
+  const siblings = held.versions.filter((other) => other.dot > entryOf(context, other.coordinator));
+  return { versions: [...siblings, version].sort(compareVersions), seen };
 }
 
 /** Returns whether the other copy has seen the version and no longer holds it. */

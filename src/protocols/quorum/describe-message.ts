@@ -1,4 +1,4 @@
-import { valueText, type NodeNames } from "../../runtime/index.ts";
+import { toCanonicalJson, type NodeNames } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { Copy } from "./copies.ts";
 import { OWN_COPY, type AnyMessage } from "./messages.ts";
@@ -7,18 +7,18 @@ import { OWN_COPY, type AnyMessage } from "./messages.ts";
 export function describeMessage(message: AnyMessage, names: NodeNames): string {
   switch (message.kind) {
     case "Write":
-      return `${message.key} ${valuesText(message.copy)}${message.hintFor === OWN_COPY ? "" : `, for ${names(message.hintFor)}`}`;
+      return `${message.key} ${formatValues(message.copy)}${message.hintFor === OWN_COPY ? "" : `, for ${names(message.hintFor)}`}`;
     case "WriteReply":
       return "kept";
     case "Read":
       return `${message.key} ?`;
     case "ReadReply":
-      return message.copy === null ? "nothing" : valuesText(message.copy);
+      return message.copy === null ? "nothing" : formatValues(message.copy);
     case "Repair":
-      return `${message.key} ${valuesText(message.copy)}`;
+      return `${message.key} ${formatValues(message.copy)}`;
     case "Handoff":
     case "HandoffReply":
-      return message.entries.map(([key, copy]) => `${key} ${valuesText(copy)}`).join(", ");
+      return message.entries.map(([key, copy]) => `${key} ${formatValues(copy)}`).join(", ");
     case "Digests":
       return `level ${message.level}, ${message.places.length} of the tree`;
     case "Leaves":
@@ -32,6 +32,6 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
   }
 }
 
-function valuesText({ versions }: Copy): string {
-  return versions.map(({ value }) => valueText(value)).join(" and ");
+function formatValues({ versions }: Copy): string {
+  return versions.map(({ value }) => toCanonicalJson(value)).join(" and ");
 }

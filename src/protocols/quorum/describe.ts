@@ -1,5 +1,5 @@
-import { counted } from "../../base/index.ts";
-import { valueText, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
+import { pluralize } from "../../base/index.ts";
+import { toCanonicalJson, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
 import { newestOf, type Copy } from "./copies.ts";
 import type { QuorumState } from "./state.ts";
 import { HINT_CELL } from "./storage.ts";
@@ -7,7 +7,7 @@ import { HINT_CELL } from "./storage.ts";
 type Row = readonly [label: string, value: string];
 
 /** Maximum number of keys, and of hints, to list. */
-const MOST_KEYS = 16;
+const MAX_KEYS = 16;
 
 /** Describes a node for the inspector: its copies, hints, suspected peers and clock. */
 export function describe(state: QuorumState, names: NodeNames): NodeDescription {
@@ -15,24 +15,24 @@ export function describe(state: QuorumState, names: NodeNames): NodeDescription 
   const rows: Row[] = [["quorum", `n ${options.n}, r ${options.r}, w ${options.w}`]];
   if (options.versions === "lamport") rows.push(["Lamport clock", String(state.clock)]);
   if (suspects.size > 0) rows.push(["unreachable", Array.from(suspects, names).join(" ")]);
-  if (pending.size > 0) rows.push(["coordinates", operationsText(pending.size)]);
+  if (pending.size > 0) rows.push(["coordinates", formatOperationCount(pending.size)]);
   if (storage.outbox.length > 0)
-    rows.push(["waiting for the disk", counted(storage.outbox.length, "message")]);
+    rows.push(["waiting for the disk", pluralize(storage.outbox.length, "message")]);
   return { rows: [...rows, ...hintRows(state, names), ...keyRows(state, names)] };
 }
 
 export function describeCell(cell: string, value: unknown): string {
   if (typeof value === "number") return String(value);
   if (value === null) return `${cell}: ${cell.startsWith(HINT_CELL) ? "handed over" : "forgotten"}`;
-  return valuesText(value as Copy);
+  return formatValues(value as Copy);
 }
 
 function hintRows(state: QuorumState, names: NodeNames): Row[] {
   const rows: Row[] = [];
-  for (const [owner, kept] of state.hints) {
-    for (const [key, copy] of kept) {
-      if (rows.length === MOST_KEYS) return rows;
-      rows.push([`hint for ${names(owner)}`, `${key} ${copyText(copy, state, names)}`]);
+  for (const [owner, ownerHints] of state.hints) {
+    for (const [key, copy] of ownerHints) {
+      if (rows.length === MAX_KEYS) return rows;
+      rows.push([`hint for ${names(owner)}`, `${key} ${formatCopy(copy, state, names)}`]);
     }
   }
   return rows;
@@ -41,29 +41,29 @@ function hintRows(state: QuorumState, names: NodeNames): Row[] {
 function keyRows(state: QuorumState, names: NodeNames): Row[] {
   const rows: Row[] = [];
   for (const [key, copy] of state.copies) {
-    if (rows.length === MOST_KEYS) return [...rows, ["…", `${state.copies.size} keys in all`]];
-    rows.push([`key ${key}`, copyText(copy, state, names)]);
+    if (rows.length === MAX_KEYS) return [...rows, ["…", `${state.copies.size} keys in all`]];
+    rows.push([`key ${key}`, formatCopy(copy, state, names)]);
   }
   return rows;
 }
 
 /** Formats a copy's values with either their timestamp and coordinator or their version vector. */
-function copyText(copy: Copy, { options, placement }: QuorumState, names: NodeNames): string {
+function formatCopy(copy: Copy, { options, placement }: QuorumState, names: NodeNames): string {
   const nameOf = (coordinator: number): string =>
     names(placement.nodes[coordinator % placement.nodes.length]!);
   const { time, coordinator } = newestOf(copy);
   if (options.versions === "vector") {
     const seen = copy.seen.flatMap((count, other) => (count === 0 ? [] : `${nameOf(other)}:${count}`));
-    return `${valuesText(copy)}, has seen ${seen.join(" ")}`;
+    return `${formatValues(copy)}, has seen ${seen.join(" ")}`;
   }
   const at = options.versions === "lamport" ? String(time) : `${time / 1_000_000} s`;
-  return `${valuesText(copy)}, by ${nameOf(coordinator)} at ${at}`;
+  return `${formatValues(copy)}, by ${nameOf(coordinator)} at ${at}`;
 }
 
-function valuesText({ versions }: Copy): string {
-  return versions.map(({ value }) => (value === null ? "deleted" : valueText(value))).join(" and ");
+function formatValues({ versions }: Copy): string {
+  return versions.map(({ value }) => (value === null ? "deleted" : toCanonicalJson(value))).join(" and ");
 }
 
-function operationsText(count: number): string {
+function formatOperationCount(count: number): string {
   return count === 1 ? "1 operation" : `${count} operations`;
 }

@@ -1,22 +1,22 @@
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { hasAllOf } from "./copies.ts";
+import { subsumes } from "./copies.ts";
 import type { Handoff, HandoffReply, KeyedCopy } from "./messages.ts";
 import type { QuorumState } from "./state.ts";
 import { dropHint, syncWrites } from "./storage.ts";
 import { armHandoff } from "./timers.ts";
 
 /** Maximum number of hints in one message. */
-const MOST_ENTRIES = 64;
+const MAX_ENTRIES = 64;
 
 /**
  * Performs hinted handoff (§4.6). A fallback replica periodically sends its hints to their owner, and deletes them once
  * the owner has persisted them.
  */
 export function onHandoffTimer(state: QuorumState, ctx: Context): void {
-  for (const [owner, kept] of state.hints) {
+  for (const [owner, hinted] of state.hints) {
     const entries: KeyedCopy[] = [];
-    for (const entry of kept) if (entries.push(entry) === MOST_ENTRIES) break;
+    for (const entry of hinted) if (entries.push(entry) === MAX_ENTRIES) break;
     ctx.send<Handoff>(owner, { kind: "Handoff", entries });
   }
   armHandoff(state, ctx);
@@ -30,12 +30,12 @@ export function onHandoffReply(
 ): void {
   let dropped = 0;
   for (const [key, copy] of entries) {
-    const kept = state.hints.get(owner)?.get(key);
-    if (kept === undefined || !hasAllOf(copy, kept)) continue;
+    const hinted = state.hints.get(owner)?.get(key);
+    if (hinted === undefined || !subsumes(copy, hinted)) continue;
     dropHint(state, owner, key, ctx);
     dropped++;
   }
   if (dropped > 0)
-    ctx.note("handoff", `hands off ${counted(dropped, "key")} to ${ctx.nameOf(owner)}`, dropped);
+    ctx.note("handoff", `hands off ${pluralize(dropped, "key")} to ${ctx.nameOf(owner)}`, dropped);
   syncWrites(state, ctx);
 }

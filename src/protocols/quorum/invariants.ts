@@ -1,6 +1,6 @@
 import { PersistentMap } from "../../base/index.ts";
 import type { Invariant } from "../../runtime/index.ts";
-import { hasAllOf, type Copy } from "./copies.ts";
+import { subsumes, type Copy } from "./copies.ts";
 import type { QuorumState } from "./state.ts";
 
 /** Each node's copy of each key at the previous check. */
@@ -9,7 +9,7 @@ interface Held {
 }
 
 /** Holds only between restarts, because a restart loses versions that were not yet durable. */
-const versionsNeverGoBack: Invariant<QuorumState, Held> = {
+const monotonicVersions: Invariant<QuorumState, Held> = {
   name: "monotonic-versions",
   says: "What a replica holds of a key is never replaced by something that does not know as much, but for a deletion that it forgets.",
   source: "DeCandia et al. 2007, §4.4",
@@ -23,10 +23,10 @@ const versionsNeverGoBack: Invariant<QuorumState, Held> = {
       return undefined;
     }
     byNode[node]!.set(changedKey, copy);
-    if (before === undefined || hasAllOf(copy, before)) return undefined;
+    if (before === undefined || subsumes(copy, before)) return undefined;
     return `an older version of ${changedKey} took the place of a newer one`;
   },
   onRestart: ({ byNode }, node) => byNode[node]!.clear(),
 };
 
-export const invariants: readonly Invariant[] = [versionsNeverGoBack];
+export const invariants: readonly Invariant[] = [monotonicVersions];

@@ -2,7 +2,7 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
-  type MessageLook,
+  type MessageStyle,
   type NodeId,
 } from "../../runtime/index.ts";
 import type { Copy } from "./copies.ts";
@@ -91,7 +91,7 @@ export type ReplicaMessage =
 
 export type AnyMessage = ReplicaMessage | ClientRequest | ClientReply;
 
-export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageLook>> = {
+export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageStyle>> = {
   Write: { family: "append" },
   WriteReply: { family: "append", reply: true },
   Read: { family: "vote" },

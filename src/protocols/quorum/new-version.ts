@@ -1,14 +1,14 @@
 import type { Context, WrittenValue } from "../../runtime/index.ts";
 import { receiveLamport } from "../timestamps/lamport.ts";
 import { dottedCopy, newestOf, stampedCopy, type Copy } from "./copies.ts";
-import { coordinatorName, type QuorumState } from "./state.ts";
+import { coordinatorId, type QuorumState } from "./state.ts";
 import type { KeyContext } from "./session-token.ts";
 
 /**
  * Tolerance for a clock reading at or before the last version's time, in microseconds. A larger gap means that the
  * clock was stepped back, and the new reading is used as is.
  */
-const SAME_MOMENT_US = 1_000;
+const CLOCK_TOLERANCE_US = 1_000;
 
 /** Creates the copy that the coordinator sends to the replicas for a client's write. */
 export function newVersion(
@@ -19,7 +19,7 @@ export function newVersion(
   ctx: Context,
 ): Copy {
   const { versions, conflicts } = state.options;
-  const coordinator = coordinatorName(state);
+  const coordinator = coordinatorId(state);
   if (versions !== "vector")
     return stampedCopy({ value, operationId }, nextTime(state, context.time, ctx), coordinator);
   const held = state.copies.get(key);
@@ -36,6 +36,6 @@ export function newVersion(
 function nextTime(state: QuorumState, after: number, ctx: Context): number {
   if (state.options.versions === "lamport") return (state.clock = receiveLamport(state.clock, after));
   const now = ctx.localTime();
-  const isSameMoment = now <= state.clock && now > state.clock - SAME_MOMENT_US;
-  return (state.clock = Math.max(isSameMoment ? state.clock + 1 : now, after + 1));
+  const isWithinTolerance = now <= state.clock && now > state.clock - CLOCK_TOLERANCE_US;
+  return (state.clock = Math.max(isWithinTolerance ? state.clock + 1 : now, after + 1));
 }

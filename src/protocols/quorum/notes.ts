@@ -1,4 +1,4 @@
-import { valueText, type Context } from "../../runtime/index.ts";
+import { toCanonicalJson, type Context } from "../../runtime/index.ts";
 import type { Copy } from "./copies.ts";
 
 /** Annotates a write that created siblings because its client had not seen all of the coordinator's versions. */
@@ -6,7 +6,7 @@ export function noteSiblings(key: string, { versions }: Copy, ctx: Context): voi
   if (versions.length === 1) return;
   ctx.note(
     "conflict",
-    `${key}: a write stands beside others, keeps ${valuesText(versions)}`,
+    `${key}: a write stands beside others, keeps ${formatValues(versions)}`,
     versions.length,
   );
 }
@@ -23,11 +23,11 @@ export function noteConflict(
   const lost = merged.versions.length === 1 ? ", the last write wins" : "";
   ctx.note(
     "conflict",
-    `${key}: concurrent writes, keeps ${valuesText(merged.versions)}${lost}`,
+    `${key}: concurrent writes, keeps ${formatValues(merged.versions)}${lost}`,
     merged.versions.length,
   );
 }
 
-function valuesText(versions: Copy["versions"]): string {
-  return versions.map(({ value }) => valueText(value)).join(" and ");
+function formatValues(versions: Copy["versions"]): string {
+  return versions.map(({ value }) => toCanonicalJson(value)).join(" and ");
 }

@@ -10,10 +10,10 @@ const CONFLICTS = ["lww", "siblings"] as const;
 const BUGS = ["none", "ack-before-write", "newest-by-arrival"] as const;
 
 /** Maximum total number of ring points, summed over every node's copy of the ring. */
-const MOST_POINTS = 1_000_000;
+const MAX_RING_POINTS = 1_000_000;
 
 /** Maximum replication factor. An operation tracks its replies in a bitmask. */
-const MOST_COPIES = 30;
+const MAX_REPLICATION_FACTOR = 30;
 
 export interface QuorumOptions {
   /** The replication factor `n`, the read quorum `r` and the write quorum `w`, with 1 ≤ r, w ≤ n. */
@@ -40,14 +40,24 @@ export interface QuorumOptions {
 /** Schema of the `quorum` options in a scenario. */
 export const quorumOptions = z
   .strictObject({
-    n: wholeNumber(1, MOST_COPIES).prefault(3).describe("Replication factor: the number of replicas that store each key."),
-    r: wholeNumber(1, MOST_COPIES).prefault(2).describe("Read quorum: the number of replicas that a read waits for."),
-    w: wholeNumber(1, MOST_COPIES).prefault(2).describe("Write quorum: the number of replicas that a write waits for."),
+    n: wholeNumber(1, MAX_REPLICATION_FACTOR)
+      .prefault(3)
+      .describe("Replication factor: the number of replicas that store each key."),
+    r: wholeNumber(1, MAX_REPLICATION_FACTOR)
+      .prefault(2)
+      .describe("Read quorum: the number of replicas that a read waits for."),
+    w: wholeNumber(1, MAX_REPLICATION_FACTOR)
+      .prefault(2)
+      .describe("Write quorum: the number of replicas that a write waits for."),
     placement: z
       .enum(PLACEMENTS)
       .default("ring")
-      .describe("How the replicas of a key are chosen. With `ring`, they are the next `n` nodes on a consistent hash ring. With `first`, they are always the first `n` nodes."),
-    virtualNodes: wholeNumber(1, 1_000).prefault(16).describe("Number of points that each node has on the hash ring."),
+      .describe(
+        "How the replicas of a key are chosen. With `ring`, they are the next `n` nodes on a consistent hash ring. With `first`, they are always the first `n` nodes.",
+      ),
+    virtualNodes: wholeNumber(1, 1_000)
+      .prefault(16)
+      .describe("Number of points that each node has on the hash ring."),
     versions: z
       .enum(VERSIONS)
       .default("physical")
@@ -64,7 +74,12 @@ export const quorumOptions = z
       .boolean()
       .default(true)
       .describe("Whether a read sends the newest version to replicas that returned an older one."),
-    sloppy: z.boolean().default(false).describe("Whether to use sloppy quorums, in which fallbacks for unreachable replicas count toward `r` and `w`."),
+    sloppy: z
+      .boolean()
+      .default(false)
+      .describe(
+        "Whether to use sloppy quorums, in which fallbacks for unreachable replicas count toward `r` and `w`.",
+      ),
     hintedHandoff: z
       .boolean()
       .default(false)
@@ -121,13 +136,13 @@ export function quorumProblems(
       accepted: [`1 to ${n}`],
     });
   }
-  const mostPoints = Math.floor(MOST_POINTS / (replicas.length * replicas.length));
-  if (placement === "ring" && virtualNodes > mostPoints) {
+  const maxPoints = Math.floor(MAX_RING_POINTS / (replicas.length * replicas.length));
+  if (placement === "ring" && virtualNodes > maxPoints) {
     problems.push({
       option: "virtualNodes",
       problem: `${replicas.length} nodes with ${virtualNodes} points each make too large a ring`,
       found: String(virtualNodes),
-      accepted: mostPoints === 0 ? ["placement: first"] : [`1 to ${mostPoints}`, "placement: first"],
+      accepted: maxPoints === 0 ? ["placement: first"] : [`1 to ${maxPoints}`, "placement: first"],
     });
   }
   if (conflicts === "siblings" && versions !== "vector") {

@@ -29,8 +29,8 @@ export function createPlacement(
   const ring: { point: number; owner: NodeId }[] = [];
   if (placement === "ring") {
     for (const owner of nodes) {
-      for (let place = 0; place < virtualNodes; place++) {
-        ring.push({ point: hashText(`${nameOf(owner)}#${place}`), owner });
+      for (let virtualNode = 0; virtualNode < virtualNodes; virtualNode++) {
+        ring.push({ point: hashText(`${nameOf(owner)}#${virtualNode}`), owner });
       }
     }
     ring.sort((a, b) => a.point - b.point || a.owner - b.owner);

@@ -1,19 +1,19 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { hasAllOf, mergeWith } from "./copies.ts";
+import { subsumes, mergeWith } from "./copies.ts";
 import type { Read, ReadReply, Repair } from "./messages.ts";
 import { homesOf } from "./placement.ts";
-import { contextOf, knowsContext, tokenAfter } from "./session-token.ts";
+import { contextOf, coversContext, tokenAfter } from "./session-token.ts";
 import {
   beginOperation,
-  chooseStandIns,
+  chooseFallbacks,
   endOperation,
-  markAnswered,
+  markReplied,
   slotOf,
   suspectSilent,
-  waitOnceMore,
+  extendTimeout,
 } from "./slots.ts";
 import type { PendingRead, QuorumState } from "./state.ts";
-import { heldCopy, keepCopy, syncWrites } from "./storage.ts";
+import { heldCopy, storeCopy, syncWrites } from "./storage.ts";
 import { valueOf } from "./value-of.ts";
 
 /** Starts a `get` (§4.5). It queries all home replicas and returns the newest of the first r replies. */
@@ -37,7 +37,7 @@ export function startRead(state: QuorumState, from: NodeId, request: ClientReque
   };
   const operation = beginOperation(state, pending, ctx);
   for (const home of pending.homes) sendRead(state, operation, key, home, ctx);
-  if (state.suspects.size > 0) askStandIns(state, operation, pending, ctx);
+  if (state.suspects.size > 0) readFromFallbacks(state, operation, pending, ctx);
 }
 
 export function onReadReply(
@@ -49,10 +49,10 @@ export function onReadReply(
   const pending = state.pending.get(operation);
   if (pending?.kind !== "read") return;
   const slot = slotOf(pending, from);
-  if (slot < 0 || !markAnswered(pending, slot)) return;
+  if (slot < 0 || !markReplied(pending, slot)) return;
   pending.merged = mergeWith(pending.merged, copy, state.options.conflicts === "siblings");
   pending.replies.push({ node: from, copy });
-  if (!pending.isDone && isEnough(state, pending)) answer(pending, ctx);
+  if (!pending.isDone && hasReadQuorum(state, pending)) respond(pending, ctx);
   if (pending.answers === pending.homes.length) finish(state, operation, pending, ctx);
 }
 
@@ -67,19 +67,19 @@ export function onReadTimeout(
   ctx: Context,
 ): void {
   suspectSilent(state, pending);
-  if (!pending.isDone && !pending.isLate && askStandIns(state, operation, pending, ctx)) {
-    waitOnceMore(state, operation, pending, ctx);
+  if (!pending.isDone && !pending.isLate && readFromFallbacks(state, operation, pending, ctx)) {
+    extendTimeout(state, operation, pending, ctx);
     return;
   }
   finish(state, operation, pending, ctx);
 }
 
 /** Returns whether there are r replies and their merge is at least as new as the session's context. */
-function isEnough({ options }: QuorumState, { answers, token, key, merged }: PendingRead): boolean {
-  return answers >= options.r && knowsContext(merged, contextOf(token, key));
+function hasReadQuorum({ options }: QuorumState, { answers, token, key, merged }: PendingRead): boolean {
+  return answers >= options.r && coversContext(merged, contextOf(token, key));
 }
 
-function answer(pending: PendingRead, ctx: Context): void {
+function respond(pending: PendingRead, ctx: Context): void {
   const { client, session, id, key, token, merged } = pending;
   pending.isDone = true;
   const value = merged === undefined ? null : valueOf(merged);
@@ -100,18 +100,23 @@ function finish(state: QuorumState, operation: number, pending: PendingRead, ctx
 function repair(state: QuorumState, { key, merged, replies, homes }: PendingRead, ctx: Context): void {
   if (merged === undefined) return;
   for (const { node, copy } of replies) {
-    if ((copy !== null && hasAllOf(copy, merged)) || !homes.includes(node)) continue;
+    if ((copy !== null && subsumes(copy, merged)) || !homes.includes(node)) continue;
     ctx.note("read-repair", `${key}: ${ctx.nameOf(node)} was stale`, node);
-    if (node === state.self) keepCopy(state, key, merged, ctx, true);
+    if (node === state.self) storeCopy(state, key, merged, ctx, true);
     else ctx.send<Repair>(node, { kind: "Repair", key, copy: merged });
   }
   syncWrites(state, ctx);
 }
 
 /** Queries fallbacks for suspected home replicas if the quorum is sloppy. Returns whether any were queried. */
-function askStandIns(state: QuorumState, operation: number, pending: PendingRead, ctx: Context): boolean {
+function readFromFallbacks(
+  state: QuorumState,
+  operation: number,
+  pending: PendingRead,
+  ctx: Context,
+): boolean {
   if (!state.options.sloppy) return false;
-  const slots = chooseStandIns(state, pending);
+  const slots = chooseFallbacks(state, pending);
   for (const slot of slots) sendRead(state, operation, pending.key, pending.standIns[slot]!, ctx);
   return slots.length > 0;
 }

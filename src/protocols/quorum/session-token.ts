@@ -16,18 +16,18 @@ export interface KeyContext {
   readonly isDeleted?: true;
 }
 
-const NOTHING: KeyContext = { time: 0, coordinator: -1, seen: [] };
+const EMPTY_CONTEXT: KeyContext = { time: 0, coordinator: -1, seen: [] };
 
 export function contextOf(token: Value | undefined, key: string): KeyContext {
-  if (token === undefined || token === null) return NOTHING;
+  if (token === undefined || token === null) return EMPTY_CONTEXT;
   return Object.hasOwn(token as object, key)
     ? (token as unknown as Readonly<Record<string, KeyContext>>)[key]!
-    : NOTHING;
+    : EMPTY_CONTEXT;
 }
 
 /** Returns whether `copy` is at least as new as everything that the session has seen. */
-export function knowsContext(copy: Copy | undefined, context: KeyContext): boolean {
-  if (context === NOTHING) return true;
+export function coversContext(copy: Copy | undefined, context: KeyContext): boolean {
+  if (context === EMPTY_CONTEXT) return true;
   if (copy === undefined) return context.isDeleted === true;
   if (context.seen.length > 0) return includes(copy.seen, context.seen);
   const { time, coordinator } = newestOf(copy);

@@ -1,6 +1,6 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { preferenceList } from "./placement.ts";
-import { countOf, NOBODY, operationNumber, type Pending, type QuorumState } from "./state.ts";
+import { countOf, NO_NODE, operationNumber, type Pending, type QuorumState } from "./state.ts";
 import { OPERATION_TIMER } from "./timers.ts";
 
 /**
@@ -24,7 +24,7 @@ export function endOperation(state: QuorumState, operation: number, ctx: Context
 }
 
 /** Restarts the timer, giving the fallback replicas a full timeout. */
-export function waitOnceMore(state: QuorumState, operation: number, pending: Pending, ctx: Context): void {
+export function extendTimeout(state: QuorumState, operation: number, pending: Pending, ctx: Context): void {
   if (!state.pending.has(operation)) return;
   pending.isLate = true;
   ctx.setTimer(OPERATION_TIMER, state.options.timeoutUs, countOf(operation));
@@ -37,7 +37,7 @@ export function slotOf({ homes, standIns }: Pending, node: NodeId): number {
 }
 
 /** Records a reply. Returns false if the slot was already filled. */
-export function markAnswered(pending: Pending, slot: number): boolean {
+export function markReplied(pending: Pending, slot: number): boolean {
   if ((pending.answered & (1 << slot)) !== 0) return false;
   pending.answered |= 1 << slot;
   pending.answers++;
@@ -54,8 +54,8 @@ function openSlots({ homes, answered }: Pending): number[] {
 /** Marks the nodes that did not reply as suspected. */
 export function suspectSilent(state: QuorumState, pending: Pending): void {
   for (const slot of openSlots(pending)) {
-    const asked = [pending.homes[slot]!, pending.standIns[slot] ?? NOBODY];
-    for (const node of asked) if (node !== NOBODY && node !== state.self) state.suspects.add(node);
+    const contacted = [pending.homes[slot]!, pending.standIns[slot] ?? NO_NODE];
+    for (const node of contacted) if (node !== NO_NODE && node !== state.self) state.suspects.add(node);
   }
 }
 
@@ -63,19 +63,19 @@ export function suspectSilent(state: QuorumState, pending: Pending): void {
  * Assigns a fallback to each open slot whose home replica is suspected, using the next unsuspected nodes in the
  * preference list. Returns the slots that got one.
  */
-export function chooseStandIns(state: QuorumState, pending: Pending): number[] {
+export function chooseFallbacks(state: QuorumState, pending: Pending): number[] {
   const { placement, suspects, self } = state;
   const chosen: number[] = [];
   let others: NodeId[] | undefined;
   for (const slot of openSlots(pending)) {
     if (!suspects.has(pending.homes[slot]!)) continue;
     others ??= preferenceList(placement, pending.key, placement.nodes.length).slice(placement.n);
-    const standIn = others.find(
+    const fallback = others.find(
       (node) => (node === self || !suspects.has(node)) && !pending.standIns.includes(node),
     );
-    if (standIn === undefined) break;
-    if (pending.standIns.length === 0) pending.standIns = pending.homes.map(() => NOBODY);
-    pending.standIns[slot] = standIn;
+    if (fallback === undefined) break;
+    if (pending.standIns.length === 0) pending.standIns = pending.homes.map(() => NO_NODE);
+    pending.standIns[slot] = fallback;
     chosen.push(slot);
   }
   return chosen;

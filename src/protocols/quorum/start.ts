@@ -56,6 +56,6 @@ function createState(
 }
 
 function latestTime({ copies, hints }: Pick<QuorumState, "copies" | "hints">): number {
-  const all = [copies, ...hints.values()].flatMap((kept) => Array.from(kept.values()));
+  const all = [copies, ...hints.values()].flatMap((byKey) => Array.from(byKey.values()));
   return all.reduce((latest, copy) => Math.max(latest, newestOf(copy).time), 0);
 }

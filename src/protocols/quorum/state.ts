@@ -85,27 +85,27 @@ export interface Storage extends SyncQueue {
   outbox: { readonly sync: number; readonly to: NodeId; readonly message: WriteReply | HandoffReply }[];
 }
 
-export const NOBODY = -1;
+export const NO_NODE = -1;
 
 /** Upper bound on the operations that a node coordinates between restarts. It also fits in a timer key. */
-const OPERATIONS = 0x40000000;
+const OPERATIONS_PER_INCARNATION = 0x40000000;
 
 /**
  * Returns an operation number that is unique across restarts, so that a reply from before a crash cannot match a later
  * operation.
  */
 export function operationNumber({ incarnation }: QuorumState, count: number): number {
-  return incarnation * OPERATIONS + count;
+  return incarnation * OPERATIONS_PER_INCARNATION + count;
 }
 
 export function countOf(operation: number): number {
-  return operation % OPERATIONS;
+  return operation % OPERATIONS_PER_INCARNATION;
 }
 
 /**
  * Returns the ID under which this node creates versions. It changes on every restart, because a restart loses versions
  * that were not yet durable.
  */
-export function coordinatorName({ self, incarnation, placement }: QuorumState): number {
+export function coordinatorId({ self, incarnation, placement }: QuorumState): number {
   return placement.nodes.indexOf(self) + incarnation * placement.nodes.length;
 }

@@ -23,7 +23,7 @@ export function createStorage(): Storage {
 }
 
 /** Merges `copy` into this node's own copy of the key. */
-export function keepCopy(state: QuorumState, key: string, copy: Copy, ctx: Context, isRepair = false): void {
+export function storeCopy(state: QuorumState, key: string, copy: Copy, ctx: Context, isRepair = false): void {
   const { copies, options } = state;
   const held = copies.get(key);
   const newest = mergeWith(held, copy, options.conflicts === "siblings")!;
@@ -64,31 +64,31 @@ function noteLoser(
   { key, isRepair }: { readonly key: string; readonly isRepair: boolean },
   ctx: Context,
 ): void {
-  const [old, fresh, kept] = [held, copy, merged].map(newestOf) as [Version, Version, Version];
+  const [old, fresh, stored] = [held, copy, merged].map(newestOf) as [Version, Version, Version];
   if (old.operationId === fresh.operationId) return;
-  if (kept === old) ctx.noteDiscard(key, fresh, old);
+  if (stored === old) ctx.noteDiscard(key, fresh, old);
   else if (isRepair) ctx.noteDiscard(key, old, fresh);
 }
 
 /** Merges `copy` into the hint that this node holds for `owner`. */
-export function keepHint(state: QuorumState, owner: NodeId, key: string, copy: Copy, ctx: Context): void {
-  let kept = state.hints.get(owner);
-  if (kept === undefined) state.hints.set(owner, (kept = new PersistentMap<string, Copy>()));
-  if (state.hints.size === 1 && kept.size === 0) armHandoff(state, ctx);
-  const held = kept.get(key);
+export function storeHint(state: QuorumState, owner: NodeId, key: string, copy: Copy, ctx: Context): void {
+  let stored = state.hints.get(owner);
+  if (stored === undefined) state.hints.set(owner, (stored = new PersistentMap<string, Copy>()));
+  if (state.hints.size === 1 && stored.size === 0) armHandoff(state, ctx);
+  const held = stored.get(key);
   const merged = mergeWith(held, copy, state.options.conflicts === "siblings")!;
   observe(state, copy);
   if (merged === held) return;
-  kept.set(key, merged);
+  stored.set(key, merged);
   ctx.note("hint", `keeps ${key} for ${ctx.nameOf(owner)}`, owner);
   writeCell(state, hintCell(owner, key, ctx), merged, ctx);
 }
 
 /** Deletes a hint that its owner has stored. */
 export function dropHint(state: QuorumState, owner: NodeId, key: string, ctx: Context): void {
-  const kept = state.hints.get(owner);
-  if (kept?.delete(key) !== true) return;
-  if (kept.size === 0) state.hints.delete(owner);
+  const stored = state.hints.get(owner);
+  if (stored?.delete(key) !== true) return;
+  if (stored.size === 0) state.hints.delete(owner);
   writeCell(state, hintCell(owner, key, ctx), null, ctx);
 }
 
@@ -96,7 +96,8 @@ export function dropHint(state: QuorumState, owner: NodeId, key: string, ctx: Co
 export function heldCopy({ copies, hints, options }: QuorumState, key: string): Copy | undefined {
   let held = copies.get(key);
   if (hints.size === 0) return held;
-  for (const kept of hints.values()) held = mergeWith(held, kept.get(key), options.conflicts === "siblings");
+  for (const stored of hints.values())
+    held = mergeWith(held, stored.get(key), options.conflicts === "siblings");
   return held;
 }
 

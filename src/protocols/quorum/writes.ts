@@ -7,21 +7,21 @@ import { homesOf } from "./placement.ts";
 import { contextOf, tokenAfter } from "./session-token.ts";
 import {
   beginOperation,
-  chooseStandIns,
+  chooseFallbacks,
   endOperation,
-  markAnswered,
+  markReplied,
   slotOf,
   suspectSilent,
-  waitOnceMore,
+  extendTimeout,
 } from "./slots.ts";
-import { NOBODY, type PendingWrite, type QuorumState } from "./state.ts";
-import { acknowledgeLater, isDurable, keepCopy, keepHint, syncWrites } from "./storage.ts";
+import { NO_NODE, type PendingWrite, type QuorumState } from "./state.ts";
+import { acknowledgeLater, isDurable, storeCopy, storeHint, syncWrites } from "./storage.ts";
 
 /**
  * Maximum number of siblings, bounded because every message about a key carries all of them. A write that would exceed
  * it is redirected rather than failed, because another copy of the request may have succeeded.
  */
-const MOST_SIBLINGS = 100;
+const MAX_SIBLINGS = 100;
 
 /** Starts a `put` (§4.5). It sends a new version to all home replicas and responds after w acknowledgments. */
 export function startWrite(state: QuorumState, from: NodeId, request: ClientRequest, ctx: Context): void {
@@ -32,7 +32,7 @@ export function startWrite(state: QuorumState, from: NodeId, request: ClientRequ
     return;
   }
   const copy = newVersion(state, key, request, contextOf(token, key), ctx);
-  if (copy.versions.length > MOST_SIBLINGS) {
+  if (copy.versions.length > MAX_SIBLINGS) {
     ctx.respond(from, { session, id, outcome: "redirect" });
     return;
   }
@@ -55,7 +55,7 @@ export function startWrite(state: QuorumState, from: NodeId, request: ClientRequ
   };
   const operation = beginOperation(state, pending, ctx);
   for (const home of homes) sendWrite(state, operation, pending, home, OWN_COPY, ctx);
-  if (state.suspects.size > 0) askStandIns(state, operation, pending, ctx);
+  if (state.suspects.size > 0) writeToFallbacks(state, operation, pending, ctx);
 }
 
 export function onWriteReply(
@@ -70,10 +70,10 @@ export function onWriteReply(
   if (slot < 0) return;
   if (pending.homes[slot] !== from && !state.options.sloppy) {
     // The fallback stores the hint, but only home replicas count toward a strict quorum.
-    pending.standIns[slot] = NOBODY;
+    pending.standIns[slot] = NO_NODE;
     return;
   }
-  if (!markAnswered(pending, slot)) return;
+  if (!markReplied(pending, slot)) return;
   if (!pending.isDone && pending.answers >= state.options.w) acknowledge(pending, ctx);
   if (pending.answers === pending.homes.length) endOperation(state, operation, ctx);
 }
@@ -89,8 +89,9 @@ export function onWriteTimeout(
   ctx: Context,
 ): void {
   suspectSilent(state, pending);
-  if (pending.isLate || !askStandIns(state, operation, pending, ctx)) endOperation(state, operation, ctx);
-  else waitOnceMore(state, operation, pending, ctx);
+  if (pending.isLate || !writeToFallbacks(state, operation, pending, ctx))
+    endOperation(state, operation, ctx);
+  else extendTimeout(state, operation, pending, ctx);
 }
 
 function acknowledge(pending: PendingWrite, ctx: Context): void {
@@ -100,10 +101,15 @@ function acknowledge(pending: PendingWrite, ctx: Context): void {
 }
 
 /** Sends the write to fallbacks for suspected home replicas. Returns whether any were found. */
-function askStandIns(state: QuorumState, operation: number, pending: PendingWrite, ctx: Context): boolean {
+function writeToFallbacks(
+  state: QuorumState,
+  operation: number,
+  pending: PendingWrite,
+  ctx: Context,
+): boolean {
   const { sloppy, hintedHandoff } = state.options;
   if (!sloppy && !hintedHandoff) return false;
-  const slots = chooseStandIns(state, pending);
+  const slots = chooseFallbacks(state, pending);
   for (const slot of slots) {
     sendWrite(state, operation, pending, pending.standIns[slot]!, pending.homes[slot]!, ctx);
   }
@@ -127,8 +133,8 @@ function sendWrite(
     return;
   }
   const reply: WriteReply = { kind: "WriteReply", operation };
-  if (hintFor === OWN_COPY) keepCopy(state, key, copy, ctx);
-  else keepHint(state, hintFor, key, copy, ctx);
+  if (hintFor === OWN_COPY) storeCopy(state, key, copy, ctx);
+  else storeHint(state, hintFor, key, copy, ctx);
   if (isDurable(state)) onWriteReply(state, state.self, reply, ctx);
   else acknowledgeLater(state, state.self, reply);
   syncWrites(state, ctx);

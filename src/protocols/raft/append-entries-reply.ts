@@ -7,7 +7,7 @@ import { beginReadRound } from "./reads.ts";
 import { sendEntriesTo } from "./replication.ts";
 import { becomeFollower } from "./roles.ts";
 import { confirmRounds } from "./rounds.ts";
-import { NOBODY, type Progress, type RaftState } from "./state.ts";
+import { NO_NODE, type Progress, type RaftState } from "./state.ts";
 import { syncWrites } from "./storage.ts";
 import { finishTransfer } from "./transfer.ts";
 
@@ -19,7 +19,7 @@ export function onAppendEntriesReply(
   ctx: Context,
 ): void {
   if (message.term > state.currentTerm) {
-    becomeFollower(state, message.term, NOBODY, ctx);
+    becomeFollower(state, message.term, NO_NODE, ctx);
     syncWrites(state, ctx);
     return;
   }
@@ -27,7 +27,7 @@ export function onAppendEntriesReply(
   const progress = state.progress[from]!;
   progress.isActive = true;
   if (message.success) onAccepted(state, from, progress, message, ctx);
-  else if (isFresh(progress, message)) goBack(state, from, progress, message, ctx);
+  else if (isFresh(progress, message)) decreaseNextIndex(state, from, progress, message, ctx);
   if (message.round > progress.ackedRound) {
     progress.ackedRound = message.round;
     confirmRounds(state, ctx);
@@ -72,7 +72,7 @@ function isFresh(
  * Lowers `nextIndex` after a rejection (§5.3): to just past the conflicting term if this log has that term, otherwise
  * to the follower's first index of it. It always stays above `matchIndex`.
  */
-function goBack(
+function decreaseNextIndex(
   state: RaftState,
   from: NodeId,
   progress: Progress,
@@ -81,8 +81,8 @@ function goBack(
 ): void {
   let nextIndex = conflictIndex;
   if (conflictTerm > 0) {
-    const behindTerm = firstIndexOfTerm(state.log, conflictTerm + 1);
-    if (termAt(state.log, behindTerm - 1) === conflictTerm) nextIndex = behindTerm;
+    const afterTerm = firstIndexOfTerm(state.log, conflictTerm + 1);
+    if (termAt(state.log, afterTerm - 1) === conflictTerm) nextIndex = afterTerm;
   }
   progress.nextIndex = Math.max(progress.matchIndex + 1, Math.min(nextIndex, progress.nextIndex));
   progress.isProbing = true;

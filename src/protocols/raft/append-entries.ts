@@ -5,7 +5,7 @@ import { firstIndexOfTerm, lastIndex, termAt } from "./log.ts";
 import type { AppendEntries, AppendEntriesReply } from "./messages.ts";
 import { becomeFollower } from "./roles.ts";
 import type { RaftState } from "./state.ts";
-import { sendAfter, syncWrites, writeCut, writeEntry } from "./storage.ts";
+import { sendAfter, syncWrites, writeTruncation, writeEntry } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
 
 /** Handles the AppendEntries RPC on a follower (Figure 2). */
@@ -13,10 +13,10 @@ export function onAppendEntries(state: RaftState, from: NodeId, message: AppendE
   if (message.term < state.currentTerm) {
     // The sender may since have become leader of this term. Reply with round 0, so that a round from its earlier term
     // confirms nothing.
-    refuse(state, from, { ...message, round: 0 }, 0, 0, ctx);
+    reject(state, from, { ...message, round: 0 }, 0, 0, ctx);
     return;
   }
-  hearLeader(state, from, message.term, ctx);
+  recordLeaderContact(state, from, message.term, ctx);
   const { log } = state;
   const { prevLogIndex, prevLogTerm } = message;
   const term = termAt(log, prevLogIndex);
@@ -25,7 +25,7 @@ export function onAppendEntries(state: RaftState, from: NodeId, message: AppendE
     const isShort = term < 0;
     const conflictIndex = isShort ? lastIndex(log) + 1 : firstIndexOfTerm(log, term);
     syncWrites(state, ctx);
-    refuse(state, from, message, isShort ? 0 : term, conflictIndex, ctx);
+    reject(state, from, message, isShort ? 0 : term, conflictIndex, ctx);
     return;
   }
   storeEntries(state, message, ctx);
@@ -39,7 +39,7 @@ export function onAppendEntries(state: RaftState, from: NodeId, message: AppendE
 }
 
 /** Records contact from the leader of the current or a later term (§5.2). */
-function hearLeader(state: RaftState, from: NodeId, term: number, ctx: Context): void {
+function recordLeaderContact(state: RaftState, from: NodeId, term: number, ctx: Context): void {
   if (term > state.currentTerm || state.role !== "follower") becomeFollower(state, term, from, ctx);
   if (state.leaderId !== from || state.heardTerm !== term) {
     state.leaderId = from;
@@ -57,11 +57,12 @@ function storeEntries(state: RaftState, { prevLogIndex, entries }: AppendEntries
     const index = prevLogIndex + 1 + offset;
     const held = termAt(state.log, index);
     if (held === entry.term) continue;
-    if (held >= 0) writeCut(state, index, ctx);
+    if (held >= 0) writeTruncation(state, index, ctx);
     writeEntry(state, entry, ctx);
   }
   const next = prevLogIndex + entries.length + 1;
-  if (next <= lastIndex(state.log) && triggersBug(state, "cut-by-late-append")) writeCut(state, next, ctx);
+  if (next <= lastIndex(state.log) && triggersBug(state, "cut-by-late-append"))
+    writeTruncation(state, next, ctx);
 }
 
 /**
@@ -85,7 +86,7 @@ function acknowledge(
   sendAfter(state, sync, from, createReply(state, message, true, durable, 0, 0), ctx);
 }
 
-function refuse(
+function reject(
   state: RaftState,
   from: NodeId,
   message: AppendEntries,

@@ -1,10 +1,10 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { refusalOf } from "../state-machines/key-value.ts";
+import { requestErrorOf } from "../state-machines/key-value.ts";
 import { toResponse } from "../state-machines/sessions.ts";
-import { answerRead, redirect } from "./pending-reads.ts";
+import { serveRead, redirect } from "./pending-reads.ts";
 import { onLinearizableRead } from "./reads.ts";
 import { sendEntries } from "./replication.ts";
-import { NOBODY, type RaftState } from "./state.ts";
+import { NO_NODE, type RaftState } from "./state.ts";
 import { syncWrites, writeEntry } from "./storage.ts";
 
 /**
@@ -13,16 +13,16 @@ import { syncWrites, writeEntry } from "./storage.ts";
  */
 export function onRequest(state: RaftState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
-  const refusal = refusalOf(request);
+  const refusal = requestErrorOf(request);
   if (refusal !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: refusal });
   } else if (request.f === "read" && state.options.reads === "local") {
-    answerRead(state, from, request, ctx);
+    serveRead(state, from, request, ctx);
   } else if (state.role !== "leader") {
     redirect(state.leaderId, from, request, ctx);
   } else if (request.f === "read" && state.options.reads !== "log") {
     onLinearizableRead(state, from, request, ctx);
-  } else if (state.transferTo !== NOBODY) {
+  } else if (state.transferTo !== NO_NODE) {
     redirect(state.transferTo, from, request, ctx);
   } else {
     append(state, from, request, ctx);

@@ -6,7 +6,7 @@ import { entryAt, termAt, type Entry } from "./log.ts";
 import type { RaftState } from "./state.ts";
 
 /** Updates the leader's own `matchIndex` from its disk, which may be slower than the followers' (thesis §10.2.1). */
-export function countOwnDisk(state: RaftState, ctx: Context): void {
+export function updateOwnMatchIndex(state: RaftState, ctx: Context): void {
   state.progress[ctx.self]!.matchIndex = state.storage.durableIndex;
 }
 
@@ -67,7 +67,7 @@ export function commitUpTo(state: RaftState, index: number, ctx: Context): void 
  */
 function apply(state: RaftState, entry: Entry, ctx: Context): void {
   if (entry.command === null) return;
-  const answer = executeOnce(state.machine, entry.command);
+  const result = executeOnce(state.machine, entry.command);
   const isOurs = state.role === "leader" && entry.term === state.currentTerm;
-  if (isOurs && answer !== undefined) ctx.respond(entry.client, toResponse(entry.command, answer));
+  if (isOurs && result !== undefined) ctx.respond(entry.client, toResponse(entry.command, result));
 }

@@ -1,15 +1,15 @@
-import { counted } from "../../base/index.ts";
-import { valueText, type LogCell, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
+import { pluralize } from "../../base/index.ts";
+import { toCanonicalJson, type LogCell, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import { entryAt, firstIndex, lastIndex } from "./log.ts";
-import { NOBODY, type RaftState } from "./state.ts";
+import { NO_NODE, type RaftState } from "./state.ts";
 import type { StoredVote } from "./storage.ts";
 
 type Row = readonly [label: string, value: string];
 
 /** Maximum number of recent log entries, and of keys, to show. */
-const MOST_CELLS = 64;
-const MOST_KEYS = 16;
+const MAX_CELLS = 64;
+const MAX_KEYS = 16;
 
 /**
  * Describes a replica for the inspector: the state of Figure 2 under the paper's names, followed by state specific to
@@ -35,11 +35,11 @@ function commonRows(state: RaftState, names: NodeNames): Row[] {
     ["leader", nameOf(state.leaderId, names)],
     ["commitIndex", String(state.commitIndex)],
     ["lastApplied", String(state.lastApplied)],
-    ["log", `${entriesText(lastIndex(log))}, durable to ${storage.durableIndex}`],
+    ["log", `${formatEntryCount(lastIndex(log))}, durable to ${storage.durableIndex}`],
   ];
   if (votes.length > 0) rows.push(["votes", votes.map(names).join(" ")]);
   if (storage.outbox.length > 0)
-    rows.push(["waiting for the disk", counted(storage.outbox.length, "message")]);
+    rows.push(["waiting for the disk", pluralize(storage.outbox.length, "message")]);
   return rows;
 }
 
@@ -54,15 +54,15 @@ function leaderRows(state: RaftState, names: NodeNames): Row[] {
   if (reading.waiting.length > 0)
     rows.push(["reads waiting", `${reading.waiting.length}, round ${reading.round}`]);
   if (options.reads === "lease") rows.push(["lease until", `${reading.leaseEndUs / 1000} ms on its clock`]);
-  if (transferTo !== NOBODY) rows.push(["hands over to", names(transferTo)]);
+  if (transferTo !== NO_NODE) rows.push(["hands over to", names(transferTo)]);
   return rows;
 }
 
 function keyRows({ machine }: RaftState): Row[] {
   const rows: Row[] = [];
   for (const [key, value] of machine.store) {
-    if (rows.length === MOST_KEYS) return [...rows, ["…", `${machine.store.size} keys in all`]];
-    rows.push([`key ${key}`, valueText(value)]);
+    if (rows.length === MAX_KEYS) return [...rows, ["…", `${machine.store.size} keys in all`]];
+    rows.push([`key ${key}`, toCanonicalJson(value)]);
   }
   return rows;
 }
@@ -70,7 +70,7 @@ function keyRows({ machine }: RaftState): Row[] {
 function logCells({ log, commitIndex }: RaftState): LogCell[] {
   const cells: LogCell[] = [];
   const last = lastIndex(log);
-  for (let index = Math.max(firstIndex(log), last - MOST_CELLS + 1); index <= last; index++) {
+  for (let index = Math.max(firstIndex(log), last - MAX_CELLS + 1); index <= last; index++) {
     const { term, command } = entryAt(log, index)!;
     const label = command === null ? "–" : describeRequest(command);
     cells.push({ index, term, label, committed: index <= commitIndex });
@@ -79,9 +79,9 @@ function logCells({ log, commitIndex }: RaftState): LogCell[] {
 }
 
 function nameOf(node: number, names: NodeNames): string {
-  return node === NOBODY ? "nobody" : names(node);
+  return node === NO_NODE ? "nobody" : names(node);
 }
 
-function entriesText(count: number): string {
+function formatEntryCount(count: number): string {
   return count === 1 ? "1 entry" : `${count} entries`;
 }

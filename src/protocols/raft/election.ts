@@ -1,12 +1,12 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { majorityOf, otherVotersOf } from "./configuration.ts";
-import { hearsLeader, isSticky } from "./leader-contact.ts";
+import { hasLeaderContact, isSticky } from "./leader-contact.ts";
 import { becomeLeader } from "./leadership.ts";
 import { isUpToDate, lastIndex, lastTerm } from "./log.ts";
 import type { RequestVote, RequestVoteReply } from "./messages.ts";
 import { becomeFollower, setRole } from "./roles.ts";
-import { NOBODY, type RaftState } from "./state.ts";
+import { NO_NODE, type RaftState } from "./state.ts";
 import { sendAfter, syncWrites, writeVote } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
 
@@ -16,14 +16,14 @@ export function startElection(state: RaftState, isTransfer: boolean, ctx: Contex
   state.votedFor = ctx.self;
   state.votes = [];
   state.isTransferElection = isTransfer;
-  setRole(state, "candidate", NOBODY, ctx);
+  setRole(state, "candidate", NO_NODE, ctx);
   resetElectionTimer(state, ctx);
   writeVote(state, ctx);
   syncWrites(state, ctx, state.options.candidateSync);
 }
 
 /** Counts the candidate's own vote and requests the others, if a completed fsync has made that vote durable. */
-export function askForVotes(state: RaftState, ctx: Context): void {
+export function requestVotes(state: RaftState, ctx: Context): void {
   const { role, votes, storage } = state;
   if (role !== "candidate" || votes.length > 0 || storage.voteSync > storage.completed) return;
   state.sentVote = { term: state.currentTerm, candidate: ctx.self };
@@ -42,8 +42,8 @@ export function askForVotes(state: RaftState, ctx: Context): void {
 export function onRequestVote(state: RaftState, from: NodeId, message: RequestVote, ctx: Context): void {
   // A node in contact with a leader neither votes nor adopts the term, except for a leadership transfer (thesis
   // §4.2.3).
-  const isDisturbed = isSticky(state) && !message.isTransfer && hearsLeader(state, ctx);
-  if (message.term > state.currentTerm && !isDisturbed) becomeFollower(state, message.term, NOBODY, ctx);
+  const isDisruptive = isSticky(state) && !message.isTransfer && hasLeaderContact(state, ctx);
+  if (message.term > state.currentTerm && !isDisruptive) becomeFollower(state, message.term, NO_NODE, ctx);
   const granted = message.term === state.currentTerm && canVoteFor(state, from, message);
   if (granted) {
     resetElectionTimer(state, ctx);
@@ -63,7 +63,7 @@ export function onRequestVote(state: RaftState, from: NodeId, message: RequestVo
  * its log is up-to-date (§5.4.1).
  */
 function canVoteFor(state: RaftState, candidate: NodeId, message: RequestVote): boolean {
-  if (state.votedFor !== NOBODY && state.votedFor !== candidate) return false;
+  if (state.votedFor !== NO_NODE && state.votedFor !== candidate) return false;
   return (
     isUpToDate(state.log, message.lastLogTerm, message.lastLogIndex) || triggersBug(state, "skip-log-check")
   );
@@ -76,7 +76,7 @@ export function onRequestVoteReply(
   ctx: Context,
 ): void {
   if (message.term > state.currentTerm) {
-    becomeFollower(state, message.term, NOBODY, ctx);
+    becomeFollower(state, message.term, NO_NODE, ctx);
     syncWrites(state, ctx);
   } else if (message.granted && message.term === state.currentTerm && state.role === "candidate") {
     countVote(state, from, ctx);

@@ -1,8 +1,8 @@
 import type { Context } from "../../runtime/index.ts";
 import { majorityOf } from "./configuration.ts";
 import { becomeFollower } from "./roles.ts";
-import { NOBODY, type RaftState } from "./state.ts";
-import { countedUs } from "./ticks.ts";
+import { NO_NODE, type RaftState } from "./state.ts";
+import { elapsedInTicksUs } from "./ticks.ts";
 import { setTimer } from "./timers.ts";
 
 /** A time before any clock reading, meaning that the node has not heard from a leader. */
@@ -20,9 +20,9 @@ export function isSticky(state: RaftState): boolean {
  * Returns whether the node has heard from a current leader within the minimum election timeout. Always true for the
  * leader itself (thesis §4.2.3).
  */
-export function hearsLeader(state: RaftState, ctx: Context): boolean {
+export function hasLeaderContact(state: RaftState, ctx: Context): boolean {
   if (state.role === "leader") return true;
-  const sinceUs = countedUs(state, state.heardLeaderUs, ctx.localTime());
+  const sinceUs = elapsedInTicksUs(state, state.heardLeaderUs, ctx.localTime());
   return sinceUs >= 0 && sinceUs < state.options.electionTimeoutUs[0];
 }
 
@@ -34,6 +34,6 @@ export function onCheckQuorum(state: RaftState, ctx: Context): void {
     if (progress.isActive) active++;
     progress.isActive = false;
   }
-  if (active < majorityOf(ctx)) becomeFollower(state, state.currentTerm, NOBODY, ctx);
+  if (active < majorityOf(ctx)) becomeFollower(state, state.currentTerm, NO_NODE, ctx);
   else setTimer(state, "check-quorum", state.options.electionTimeoutUs[0], ctx);
 }

@@ -1,10 +1,10 @@
 import type { Context } from "../../runtime/index.ts";
 import { votersOf } from "./configuration.ts";
 import { lastIndex, lastTerm } from "./log.ts";
-import { createReading } from "./pending-reads.ts";
+import { createReadState } from "./pending-reads.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { setRole } from "./roles.ts";
-import { NOBODY, type Progress, type RaftState } from "./state.ts";
+import { NO_NODE, type Progress, type RaftState } from "./state.ts";
 import { syncWrites, writeEntry } from "./storage.ts";
 import { setTimer } from "./timers.ts";
 
@@ -16,16 +16,16 @@ import { setTimer } from "./timers.ts";
 export function becomeLeader(state: RaftState, ctx: Context): void {
   setRole(state, "leader", ctx.self, ctx);
   state.votes = [];
-  state.transferTo = NOBODY;
+  state.transferTo = NO_NODE;
   state.progress = [];
   const next = lastIndex(state.log) + 1;
   for (const node of votersOf(ctx)) state.progress[node] = createProgress(next);
   state.progress[ctx.self]!.matchIndex = state.storage.durableIndex;
-  state.reading = createReading();
+  state.reading = createReadState();
   ctx.cancelTimer("election");
   if (state.options.checkQuorum) setTimer(state, "check-quorum", state.options.electionTimeoutUs[0], ctx);
   if (lastTerm(state.log) !== state.currentTerm) {
-    writeEntry(state, { term: state.currentTerm, command: null, client: NOBODY }, ctx);
+    writeEntry(state, { term: state.currentTerm, command: null, client: NO_NODE }, ctx);
   }
   sendHeartbeats(state, ctx);
   syncWrites(state, ctx);

@@ -71,7 +71,7 @@ export function appendTo(log: Log, entry: Entry): void {
 }
 
 /** Removes the entry at `index` and all that follow it. */
-export function cut(log: Log, index: number): void {
+export function truncateFrom(log: Log, index: number): void {
   truncate(log.entries, index - log.baseIndex - 1);
   log.cuts++;
   log.cutFrom = index;

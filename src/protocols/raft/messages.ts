@@ -2,7 +2,7 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
-  type MessageLook,
+  type MessageStyle,
 } from "../../runtime/index.ts";
 import type { Entry } from "./log.ts";
 
@@ -89,7 +89,7 @@ export type RaftMessage =
 
 export type AnyMessage = RaftMessage | ClientRequest | ClientReply;
 
-export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageLook>> = {
+export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageStyle>> = {
   RequestVote: { family: "vote" },
   RequestVoteReply: { family: "vote", reply: true },
   RequestPreVote: { family: "vote" },

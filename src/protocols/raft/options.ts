@@ -59,13 +59,13 @@ export interface RaftOptions {
   readonly bug: (typeof BUGS)[number];
 }
 
-const SHARE = /^\d*\.?\d+%$/;
+const PERCENTAGE = /^\d*\.?\d+%$/;
 
 /** A percentage of the minimum election timeout, such as `50%`, which scales with that timeout in a sweep. */
-const shareOfTimeout = z
+const percentOfTimeout = z
   .unknown()
   .transform((value, context): { share: number } => {
-    if (typeof value === "string" && SHARE.test(value) && Number.parseFloat(value) > 0)
+    if (typeof value === "string" && PERCENTAGE.test(value) && Number.parseFloat(value) > 0)
       return { share: Number(value.slice(0, -1)) / 100 };
     const params = { found: JSON.stringify(value), accepted: ["50%"] };
     context.addIssue({
@@ -75,7 +75,7 @@ const shareOfTimeout = z
     });
     return z.NEVER;
   })
-  .meta({ type: "string", pattern: SHARE.source, title: "a share", forms: ["50%"] });
+  .meta({ type: "string", pattern: PERCENTAGE.source, title: "a share", forms: ["50%"] });
 
 /** Schema of the `raft` options in a scenario. */
 export const raftOptions = z
@@ -84,9 +84,11 @@ export const raftOptions = z
       .prefault("150ms..300ms")
       .describe("Minimum and maximum election timeout. Each timeout is sampled uniformly from this range."),
     heartbeatInterval: z
-      .union([positiveDuration, shareOfTimeout])
+      .union([positiveDuration, percentOfTimeout])
       .prefault("50ms")
-      .describe("Time between the leader's heartbeats, as a duration or a percentage of the minimum election timeout."),
+      .describe(
+        "Time between the leader's heartbeats, as a duration or a percentage of the minimum election timeout.",
+      ),
     disconnectTimeout: durationRange
       .optional()
       .describe(
@@ -101,7 +103,9 @@ export const raftOptions = z
     preVote: z
       .boolean()
       .default(false)
-      .describe("Whether a candidate first checks that it can win before it starts an election (PreVote, thesis §9.6)."),
+      .describe(
+        "Whether a candidate first checks that it can win before it starts an election (PreVote, thesis §9.6).",
+      ),
     checkQuorum: z
       .boolean()
       .default(false)
@@ -111,18 +115,26 @@ export const raftOptions = z
     reads: z
       .enum(READS)
       .default("read-index")
-      .describe("How reads are served. `read-index`, `lease` and `log` are linearizable. `local` may return stale values."),
+      .describe(
+        "How reads are served. `read-index`, `lease` and `log` are linearizable. `local` may return stale values.",
+      ),
     clockDriftBound: z
       .number()
       .min(1)
       .default(1)
-      .describe("Assumed maximum ratio between the rates of any two clocks. The lease duration is divided by this factor."),
+      .describe(
+        "Assumed maximum ratio between the rates of any two clocks. The lease duration is divided by this factor.",
+      ),
     voteSync: distribution
       .optional()
       .describe(
         "Latency of the fsync that persists a vote for another candidate. It starts after any fsync in flight. Default: `disk.fsyncLatency`.",
       ),
-    candidateSync: distribution.optional().describe("Latency of the fsync that persists a candidate's vote for itself. It starts after any fsync in flight. Default: `disk.fsyncLatency`."),
+    candidateSync: distribution
+      .optional()
+      .describe(
+        "Latency of the fsync that persists a candidate's vote for itself. It starts after any fsync in flight. Default: `disk.fsyncLatency`.",
+      ),
     initialLog: z
       .array(wholeNumber(0, 100_000))
       .default([])
@@ -141,7 +153,7 @@ export const raftOptions = z
   });
 
 /** Maximum total number of entries in all initial logs, which take about 60 MB. */
-const MOST_INITIAL_ENTRIES = 1_000_000;
+const MAX_INITIAL_ENTRIES = 1_000_000;
 
 /** Validates the options against each other and the replica names. */
 export function raftProblems(options: RaftOptions, replicas: readonly string[]): readonly OptionProblem[] {
@@ -156,12 +168,12 @@ export function raftProblems(options: RaftOptions, replicas: readonly string[]):
     });
   }
   const entries = initialLog.reduce((sum, length) => sum + length, 0);
-  if (entries > MOST_INITIAL_ENTRIES) {
+  if (entries > MAX_INITIAL_ENTRIES) {
     problems.push({
       option: "initialLog",
       problem: `the logs have ${entries} entries together`,
       found: `${entries} entries`,
-      accepted: [`at most ${MOST_INITIAL_ENTRIES} entries together`],
+      accepted: [`at most ${MAX_INITIAL_ENTRIES} entries together`],
     });
   }
   if (initialLeader === undefined) return problems;

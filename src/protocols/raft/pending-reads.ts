@@ -1,13 +1,13 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { readKey } from "../state-machines/key-value.ts";
-import { NOBODY, type RaftState, type Reading } from "./state.ts";
+import { NO_NODE, type RaftState, type ReadState } from "./state.ts";
 
-export function createReading(): Reading {
+export function createReadState(): ReadState {
   return { waiting: [], round: 0, leaseRound: 0, leaseRoundStartUs: 0, leaseEndUs: 0, isLeaseBarred: false };
 }
 
 /** Serves a read from this node's state machine. */
-export function answerRead(state: RaftState, client: NodeId, request: ClientRequest, ctx: Context): void {
+export function serveRead(state: RaftState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const value = readKey(state.machine.store, request.key);
   ctx.respond(client, { session: request.session, id: request.id, outcome: "ok", value });
 }
@@ -15,7 +15,7 @@ export function answerRead(state: RaftState, client: NodeId, request: ClientRequ
 /** Redirects a client, naming the leader if it is known (§8). */
 export function redirect(leaderId: NodeId, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
-  if (leaderId === NOBODY) ctx.respond(client, { session, id, outcome: "redirect" });
+  if (leaderId === NO_NODE) ctx.respond(client, { session, id, outcome: "redirect" });
   else ctx.respond(client, { session, id, outcome: "redirect", leader: leaderId });
 }
 

@@ -1,11 +1,11 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { majorityOf, otherVotersOf } from "./configuration.ts";
 import { startElection } from "./election.ts";
-import { hearsLeader } from "./leader-contact.ts";
+import { hasLeaderContact } from "./leader-contact.ts";
 import { isUpToDate, lastIndex, lastTerm } from "./log.ts";
 import type { RequestPreVote, RequestPreVoteReply } from "./messages.ts";
 import { becomeFollower, setRole } from "./roles.ts";
-import { NOBODY, type RaftState } from "./state.ts";
+import { NO_NODE, type RaftState } from "./state.ts";
 import { sendAfter, syncWrites } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
 
@@ -15,7 +15,7 @@ import { resetElectionTimer } from "./timers.ts";
  */
 export function startPreVote(state: RaftState, ctx: Context): void {
   state.votes = [];
-  setRole(state, "pre-candidate", NOBODY, ctx);
+  setRole(state, "pre-candidate", NO_NODE, ctx);
   resetElectionTimer(state, ctx);
   const message: RequestPreVote = {
     kind: "RequestPreVote",
@@ -36,7 +36,7 @@ export function onRequestPreVote(
   const granted =
     message.term > state.currentTerm &&
     isUpToDate(state.log, message.lastLogTerm, message.lastLogIndex) &&
-    !hearsLeader(state, ctx);
+    !hasLeaderContact(state, ctx);
   const reply: RequestPreVoteReply = {
     kind: "RequestPreVoteReply",
     term: state.currentTerm,
@@ -53,7 +53,7 @@ export function onRequestPreVoteReply(
   ctx: Context,
 ): void {
   if (message.term > state.currentTerm) {
-    becomeFollower(state, message.term, NOBODY, ctx);
+    becomeFollower(state, message.term, NO_NODE, ctx);
     syncWrites(state, ctx);
     return;
   }

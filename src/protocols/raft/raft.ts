@@ -5,10 +5,10 @@ import { onAppendEntriesReply } from "./append-entries-reply.ts";
 import { onAppendEntries } from "./append-entries.ts";
 import { canonical } from "./canonical.ts";
 import { onRequest } from "./client-requests.ts";
-import { advanceCommitIndex, countOwnDisk } from "./commit.ts";
+import { advanceCommitIndex, updateOwnMatchIndex } from "./commit.ts";
 import { describeMessage } from "./describe-message.ts";
 import { describe, describeCell } from "./describe.ts";
-import { askForVotes, onRequestVote, onRequestVoteReply, startElection } from "./election.ts";
+import { requestVotes, onRequestVote, onRequestVoteReply, startElection } from "./election.ts";
 import { checkAll, invariants } from "./invariants/index.ts";
 import { onCheckQuorum } from "./leader-contact.ts";
 import { onDisconnect } from "./leader-lost.ts";
@@ -149,8 +149,8 @@ function onTimer(state: RaftState, name: string, ctx: Context): void {
 
 function onDisk(state: RaftState, sync: number, ctx: Context): void {
   onSyncCompleted(state, sync, ctx);
-  if (state.role === "candidate") askForVotes(state, ctx);
+  if (state.role === "candidate") requestVotes(state, ctx);
   if (state.role !== "leader") return;
-  countOwnDisk(state, ctx);
+  updateOwnMatchIndex(state, ctx);
   if (advanceCommitIndex(state, ctx)) beginReadRound(state, ctx);
 }

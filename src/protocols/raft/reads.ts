@@ -1,6 +1,6 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { majorityOf } from "./configuration.ts";
-import { answerRead } from "./pending-reads.ts";
+import { serveRead } from "./pending-reads.ts";
 import { sendRound } from "./replication.ts";
 import { confirmRounds, hasCommittedInTerm } from "./rounds.ts";
 import type { RaftState } from "./state.ts";
@@ -16,7 +16,7 @@ export function onLinearizableRead(
   ctx: Context,
 ): void {
   if (holdsLease(state, ctx)) {
-    answerRead(state, from, request, ctx);
+    serveRead(state, from, request, ctx);
     return;
   }
   state.reading.waiting.push({ client: from, request, round: 0 });

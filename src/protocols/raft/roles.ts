@@ -1,6 +1,6 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { redirectReads } from "./pending-reads.ts";
-import { NOBODY, type RaftRole, type RaftState } from "./state.ts";
+import { NO_NODE, type RaftRole, type RaftState } from "./state.ts";
 import { writeVote } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
 
@@ -23,10 +23,10 @@ export function becomeFollower(state: RaftState, term: number, leaderId: NodeId,
   const isNewTerm = term > state.currentTerm;
   if (isNewTerm) {
     state.currentTerm = term;
-    state.votedFor = NOBODY;
+    state.votedFor = NO_NODE;
     writeVote(state, ctx);
   }
-  if (state.role === "leader") giveUpLeadership(state, leaderId, ctx);
+  if (state.role === "leader") stepDown(state, leaderId, ctx);
   if (isNewTerm || state.role !== "follower") setRole(state, "follower", leaderId, ctx);
   state.leaderId = leaderId;
   state.votes = [];
@@ -37,12 +37,12 @@ export function becomeFollower(state: RaftState, term: number, leaderId: NodeId,
  * Clears the leader's state. Appended requests get no response, because this node cannot know whether another leader
  * will commit them. Pending reads have no side effects, so their clients are redirected.
  */
-function giveUpLeadership(state: RaftState, leaderId: NodeId, ctx: Context): void {
+function stepDown(state: RaftState, leaderId: NodeId, ctx: Context): void {
   ctx.cancelTimer("heartbeat");
   ctx.cancelTimer("check-quorum");
   ctx.cancelTimer("transfer");
   redirectReads(state, leaderId, ctx);
   state.progress = [];
-  state.transferTo = NOBODY;
+  state.transferTo = NO_NODE;
   resetElectionTimer(state, ctx);
 }

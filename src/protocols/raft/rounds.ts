@@ -2,7 +2,7 @@ import { dropFirst } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
 import { otherVotersOf, majorityOf } from "./configuration.ts";
 import { termAt } from "./log.ts";
-import { answerRead } from "./pending-reads.ts";
+import { serveRead } from "./pending-reads.ts";
 import type { RaftState } from "./state.ts";
 
 /**
@@ -36,11 +36,11 @@ export function hasCommittedInTerm(state: RaftState): boolean {
 /** Serves the reads of every confirmed round and extends the lease. Called after a follower replies. */
 export function confirmRounds(state: RaftState, ctx: Context): void {
   const { reading } = state;
-  if (reading.leaseRound > 0 && isConfirmed(state, reading.leaseRound, ctx)) prolongLease(state);
+  if (reading.leaseRound > 0 && isConfirmed(state, reading.leaseRound, ctx)) extendLease(state);
   let done = 0;
   for (const { round, client, request } of reading.waiting) {
     if (round === 0 || !isConfirmed(state, round, ctx)) break;
-    answerRead(state, client, request, ctx);
+    serveRead(state, client, request, ctx);
     done++;
   }
   if (done > 0) dropFirst(reading.waiting, done);
@@ -56,7 +56,7 @@ function isConfirmed(state: RaftState, round: number, ctx: Context): boolean {
  * Extends the lease. A node that has replied withholds its vote for the minimum election timeout (thesis §6.4.1). With
  * ticks, the first tick may come immediately, so the lease is one tick shorter.
  */
-function prolongLease({ reading, options }: RaftState): void {
+function extendLease({ reading, options }: RaftState): void {
   const { electionTimeoutUs, tickUs = 0, clockDriftBound } = options;
   reading.leaseEndUs = reading.leaseRoundStartUs + (electionTimeoutUs[0] - tickUs) / clockDriftBound;
   reading.leaseRound = 0;

@@ -6,9 +6,9 @@ import { isSticky, NEVER_US } from "./leader-contact.ts";
 import { becomeLeader } from "./leadership.ts";
 import { createLog, lastIndex, type Entry } from "./log.ts";
 import type { RaftOptions } from "./options.ts";
-import { createReading } from "./pending-reads.ts";
+import { createReadState } from "./pending-reads.ts";
 import { noteRole } from "./roles.ts";
-import { NOBODY, type RaftState } from "./state.ts";
+import { NO_NODE, type RaftState } from "./state.ts";
 import { createStorage, LOG_FILE, VOTE_CELL, type StoredVote } from "./storage.ts";
 import { drawTickPhase } from "./ticks.ts";
 import { resetElectionTimer } from "./timers.ts";
@@ -19,9 +19,9 @@ import { resetElectionTimer } from "./timers.ts";
 export function formatDisk(options: RaftOptions, ctx: Context): Durable {
   const leader = initialLeaderOf(options, ctx);
   const length = options.initialLog[ctx.index] ?? 0;
-  const isPastTerm1 = leader !== NOBODY || options.initialLog.some((other) => other > 0);
+  const isPastTerm1 = leader !== NO_NODE || options.initialLog.some((other) => other > 0);
   const vote: StoredVote = { currentTerm: isPastTerm1 ? 1 : 0, votedFor: leader };
-  const entry: Entry = { term: 1, command: null, client: NOBODY };
+  const entry: Entry = { term: 1, command: null, client: NO_NODE };
   const entries = createAppendList<unknown>();
   for (let index = 0; index < length; index++) pushTo(entries, entry);
   return { cells: { [VOTE_CELL]: vote }, files: { [LOG_FILE]: entries } };
@@ -31,7 +31,7 @@ export function formatDisk(options: RaftOptions, ctx: Context): Durable {
 export function start(options: RaftOptions, ctx: Context): RaftState {
   const state = createState(options, formatDisk(options, ctx), ctx);
   state.leaderId = initialLeaderOf(options, ctx);
-  if (state.leaderId !== NOBODY) state.heardTerm = state.currentTerm;
+  if (state.leaderId !== NO_NODE) state.heardTerm = state.currentTerm;
   if (state.leaderId === ctx.self) {
     becomeLeader(state, ctx);
     return state;
@@ -44,7 +44,7 @@ export function start(options: RaftOptions, ctx: Context): RaftState {
 /** Restores a node from disk as a follower after a crash. */
 export function restart(durable: Durable, ctx: Context, options: RaftOptions): RaftState {
   const state = createState(options, durable, ctx);
-  if (state.votedFor !== NOBODY && triggersBug(state, "forget-vote-on-restart")) state.votedFor = NOBODY;
+  if (state.votedFor !== NO_NODE && triggersBug(state, "forget-vote-on-restart")) state.votedFor = NO_NODE;
   // Just before the crash, the node may have promised a leaseholder not to vote (thesis §6.4.1).
   if (isSticky(state)) state.heardLeaderUs = ctx.intervalStart();
   noteRole(state, ctx);
@@ -61,9 +61,9 @@ function createState(options: RaftOptions, durable: Durable, ctx: Context): Raft
     observed: {},
     ...drawTickPhase(options, ctx),
     role: "follower",
-    leaderId: NOBODY,
+    leaderId: NO_NODE,
     currentTerm: vote?.currentTerm ?? 0,
-    votedFor: vote?.votedFor ?? NOBODY,
+    votedFor: vote?.votedFor ?? NO_NODE,
     log,
     storage: createStorage(lastIndex(log)),
     commitIndex: 0,
@@ -71,16 +71,16 @@ function createState(options: RaftOptions, durable: Durable, ctx: Context): Raft
     machine: createSessionStore(),
     votes: [],
     isTransferElection: false,
-    sentVote: { term: 0, candidate: NOBODY },
+    sentVote: { term: 0, candidate: NO_NODE },
     heardLeaderUs: NEVER_US,
     heardTerm: 0,
     progress: [],
-    reading: createReading(),
-    transferTo: NOBODY,
+    reading: createReadState(),
+    transferTo: NO_NODE,
   };
 }
 
 function initialLeaderOf({ initialLeader }: RaftOptions, ctx: Context): number {
-  if (initialLeader === undefined) return NOBODY;
-  return ctx.replicas.find((node) => ctx.nameOf(node) === initialLeader) ?? NOBODY;
+  if (initialLeader === undefined) return NO_NODE;
+  return ctx.replicas.find((node) => ctx.nameOf(node) === initialLeader) ?? NO_NODE;
 }

@@ -8,7 +8,7 @@ import type { RaftOptions } from "./options.ts";
 export type RaftRole = "follower" | "pre-candidate" | "candidate" | "leader";
 
 /** Sentinel for a missing node in `votedFor` and `leaderId`. */
-export const NOBODY = -1;
+export const NO_NODE = -1;
 
 /** The state of a replica, as plain data: that of Figure 2 plus the extensions from the thesis. */
 export interface RaftState {
@@ -49,7 +49,7 @@ export interface RaftState {
 
   /** Replication progress by node. Empty unless this node is the leader, whose own entry tracks its disk. */
   progress: Progress[];
-  reading: Reading;
+  reading: ReadState;
   /** The target of the leadership transfer in progress. */
   transferTo: NodeId;
 }
@@ -74,7 +74,7 @@ export interface Progress {
 }
 
 /** Pending linearizable reads, and the heartbeat rounds and lease that confirm leadership (thesis §6.4). */
-export interface Reading {
+export interface ReadState {
   /** Pending reads, in arrival order. */
   waiting: PendingRead[];
   /** The number of heartbeat rounds started in this term. */

@@ -1,5 +1,5 @@
 import { coveringSync, syncNext, type Context, type Distribution, type NodeId } from "../../runtime/index.ts";
-import { appendTo, cut, lastIndex, type Entry } from "./log.ts";
+import { appendTo, truncateFrom, lastIndex, type Entry } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
 import type { RaftState, Storage } from "./state.ts";
 import { resetElectionTimer } from "./timers.ts";
@@ -51,9 +51,9 @@ export function writeEntry(state: RaftState, entry: Entry, ctx: Context): void {
 }
 
 /** Truncates the log from `index` on, in memory and on disk. */
-export function writeCut(state: RaftState, index: number, ctx: Context): void {
+export function writeTruncation(state: RaftState, index: number, ctx: Context): void {
   const { log, storage } = state;
-  cut(log, index);
+  truncateFrom(log, index);
   ctx.disk.truncate(LOG_FILE, index - log.baseIndex - 1);
   storage.durableIndex = Math.min(storage.durableIndex, index - 1);
   storage.syncingIndex = Math.min(storage.syncingIndex, index - 1);
@@ -92,16 +92,16 @@ export function onSyncCompleted(state: RaftState, sync: number, ctx: Context): v
 
 function sendDeferred(state: RaftState, ctx: Context): void {
   const { outbox, completed } = state.storage;
-  let kept = 0;
+  let remaining = 0;
   for (const deferred of outbox) {
-    if (deferred.sync > completed) outbox[kept++] = deferred;
+    if (deferred.sync > completed) outbox[remaining++] = deferred;
     else if (deferred.message.term === state.currentTerm) send(state, deferred.to, deferred.message, ctx);
   }
-  while (outbox.length > kept) outbox.pop();
+  while (outbox.length > remaining) outbox.pop();
 }
 
 function send(state: RaftState, to: NodeId, message: RaftMessage, ctx: Context): void {
-  if (message.kind === "RequestVoteReply" && message.granted) onVoteLeaves(state, message.term, to, ctx);
+  if (message.kind === "RequestVoteReply" && message.granted) onVoteSent(state, message.term, to, ctx);
   ctx.send(to, message);
 }
 
@@ -110,7 +110,7 @@ function send(state: RaftState, to: NodeId, message: RaftMessage, ctx: Context):
  * does not count. With slow disks and a narrow timeout range, this determines how many consecutive elections fail
  * (Figure 16).
  */
-function onVoteLeaves(state: RaftState, term: number, candidate: NodeId, ctx: Context): void {
+function onVoteSent(state: RaftState, term: number, candidate: NodeId, ctx: Context): void {
   state.sentVote = { term, candidate };
   if (state.role === "follower") resetElectionTimer(state, ctx);
 }

@@ -27,14 +27,14 @@ export function drawTickPhase({ tickUs }: RaftOptions, ctx: Context): Pick<RaftS
 }
 
 /** Returns the time between two clock readings as the process counts it, in whole ticks. */
-export function countedUs(state: RaftState, fromUs: number, toUs: number): number {
+export function elapsedInTicksUs(state: RaftState, fromUs: number, toUs: number): number {
   const { tickUs } = state.options;
   if (tickUs === undefined) return toUs - fromUs;
   return (ticksAt(state, tickUs, toUs) - ticksAt(state, tickUs, fromUs)) * tickUs;
 }
 
 /** Returns the time until this process has counted `delayUs`, which is rounded down to whole ticks. */
-export function untilCountedUs(state: RaftState, delayUs: number, ctx: Context): number {
+export function tickAlignedDelayUs(state: RaftState, delayUs: number, ctx: Context): number {
   const { tickUs } = state.options;
   if (tickUs === undefined) return delayUs;
   const nowUs = ctx.localTime();

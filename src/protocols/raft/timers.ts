@@ -1,6 +1,6 @@
 import type { Context } from "../../runtime/index.ts";
 import type { RaftState } from "./state.ts";
-import { untilCountedUs } from "./ticks.ts";
+import { tickAlignedDelayUs } from "./ticks.ts";
 
 /** The names of a replica's timers. */
 export const TIMERS = ["election", "heartbeat", "check-quorum", "transfer"] as const;
@@ -12,7 +12,7 @@ export function setTimer(
   delayUs: number,
   ctx: Context,
 ): void {
-  ctx.setTimer(name, untilCountedUs(state, delayUs, ctx));
+  ctx.setTimer(name, tickAlignedDelayUs(state, delayUs, ctx));
 }
 
 /** Restarts the election timer with a new random timeout, so that split votes do not repeat (§5.2). */

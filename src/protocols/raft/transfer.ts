@@ -3,7 +3,7 @@ import { startElection } from "./election.ts";
 import { lastIndex } from "./log.ts";
 import type { TimeoutNow } from "./messages.ts";
 import { sendEntriesTo } from "./replication.ts";
-import { NOBODY, type RaftState } from "./state.ts";
+import { NO_NODE, type RaftState } from "./state.ts";
 import { setTimer } from "./timers.ts";
 
 /**
@@ -32,7 +32,7 @@ export function finishTransfer(state: RaftState, ctx: Context): void {
 }
 
 export function onTransferTimeout(state: RaftState): void {
-  state.transferTo = NOBODY;
+  state.transferTo = NO_NODE;
 }
 
 export function onTimeoutNow(state: RaftState, message: TimeoutNow, ctx: Context): void {

@@ -2,7 +2,7 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
-  type MessageLook,
+  type MessageStyle,
   type NodeId,
 } from "../../runtime/index.ts";
 
@@ -63,7 +63,7 @@ export type ManagementMessage = Ping | Pong | Info | InfoReply | ReplicaOf;
 
 export type RedisMessage = Sync | Commands | Close | ManagementMessage | ClientRequest | ClientReply;
 
-export const MANAGEMENT_MESSAGES: Readonly<Record<ManagementMessage["kind"], MessageLook>> = {
+export const MANAGEMENT_MESSAGES: Readonly<Record<ManagementMessage["kind"], MessageStyle>> = {
   Ping: { family: "other" },
   Pong: { family: "other", reply: true },
   Info: { family: "other" },
@@ -71,7 +71,7 @@ export const MANAGEMENT_MESSAGES: Readonly<Record<ManagementMessage["kind"], Mes
   ReplicaOf: { family: "vote" },
 };
 
-export const REDIS_MESSAGES: Readonly<Record<RedisMessage["kind"], MessageLook>> = {
+export const REDIS_MESSAGES: Readonly<Record<RedisMessage["kind"], MessageStyle>> = {
   Sync: { family: "append", reply: true },
   Commands: { family: "append" },
   Close: { family: "other" },

@@ -19,7 +19,9 @@ export const redisOptions = z
       ),
     maxLag: duration
       .prefault("10s")
-      .describe("Maximum age of an acknowledgment that counts toward `minReplicas`. 0 disables that check. Corresponds to `min-replicas-max-lag` in Redis."),
+      .describe(
+        "Maximum age of an acknowledgment that counts toward `minReplicas`. 0 disables that check. Corresponds to `min-replicas-max-lag` in Redis.",
+      ),
   })
   .transform(({ maxLag, ...rest }): RedisOptions => ({ maxLagUs: maxLag, ...rest }));
 

@@ -10,7 +10,7 @@ import {
 import { valueAt, valuesOf } from "../../base/index.ts";
 import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
 import { keyRows } from "../replicated-log/describe-log.ts";
-import { readKey, refusalOf, type Outcome } from "../state-machines/key-value.ts";
+import { readKey, requestErrorOf, type Outcome } from "../state-machines/key-value.ts";
 import { REDIS_MESSAGES, type InfoReply, type Pong, type RedisMessage } from "./messages.ts";
 import type { RedisOptions } from "./options.ts";
 import {
@@ -24,7 +24,7 @@ import {
   sendSync,
   write,
 } from "./replication.ts";
-import { createRedisState, drawHistory, isPrimary, type RedisState } from "./state.ts";
+import { createRedisState, randomReplicationId, isPrimary, type RedisState } from "./state.ts";
 
 /**
  * Redis-style asynchronous replication. The primary responds without waiting for its replicas. There are no elections:
@@ -83,7 +83,7 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
 
 function start(options: RedisOptions, ctx: Context): RedisState {
   const state = createRedisState(options, ctx);
-  if (isPrimary(state)) state.history = drawHistory(ctx);
+  if (isPrimary(state)) state.history = randomReplicationId(ctx);
   else sendSync(state, ctx);
   ctx.setTimer("cron", CRON_US);
   noteRole(state, ctx);
@@ -126,7 +126,7 @@ function onMessage(state: RedisState, from: NodeId, message: RedisMessage, ctx: 
 /** Handles a client request. A replica serves reads from its own data and redirects writes to its primary. */
 function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, f, key } = request;
-  const refusal = refusalOf(request);
+  const refusal = requestErrorOf(request);
   if (refusal !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: refusal });
   } else if (f === "read") {
@@ -137,11 +137,11 @@ function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx:
     state.hasRejectedWrite = true;
     ctx.respond(from, { session, id, outcome: failureOutcome(request), error: "too-few-replicas" });
   } else {
-    const answer: Outcome = { outcome: "ok", value: null };
-    write(state, request, answer, ctx);
+    const result: Outcome = { outcome: "ok", value: null };
+    write(state, request, result, ctx);
     // Redis does not deduplicate, so a retried `cas` can fail because an earlier attempt succeeded.
-    const outcome = answer.outcome === "ok" ? "ok" : failureOutcome(request);
-    ctx.respond(from, { session, id, outcome, value: answer.value, executesRetries: true });
+    const outcome = result.outcome === "ok" ? "ok" : failureOutcome(request);
+    ctx.respond(from, { session, id, outcome, value: result.value, executesRetries: true });
   }
 }
 

@@ -2,22 +2,22 @@ import { createAppendList, pushTo, valuesOf } from "../../base/index.ts";
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { createKeyValue, execute, type Outcome } from "../state-machines/key-value.ts";
 import type { Close, Commands, ReplicaOf, Sync } from "./messages.ts";
-import { drawHistory, isPrimary, type RedisState } from "./state.ts";
+import { randomReplicationId, isPrimary, type RedisState } from "./state.ts";
 
 /** Interval at which a replica reports its offset (`replicationCron` in Redis). */
 export const CRON_US = 1_000_000;
 
 /** Executes a write and sends it to every replica, without waiting for acknowledgments. */
-export function write(state: RedisState, request: ClientRequest, answer: Outcome, ctx: Context): void {
+export function write(state: RedisState, request: ClientRequest, result: Outcome, ctx: Context): void {
   const { history } = state;
   const from = state.log.length;
-  carryOut(state, request, answer);
+  applyWrite(state, request, result);
   for (const { node } of state.copies)
     ctx.send<Commands>(node, { kind: "Commands", history, follows: history, from, commands: [request] });
 }
 
-function carryOut(state: RedisState, request: ClientRequest, answer: Outcome): void {
-  execute(state.data, request, answer);
+function applyWrite(state: RedisState, request: ClientRequest, result: Outcome): void {
+  execute(state.data, request, result);
   pushTo(state.log, request);
 }
 
@@ -32,23 +32,23 @@ export function sendSync({ primary, history, log }: RedisState, ctx: Context): v
  */
 export function onSync(state: RedisState, from: NodeId, { history, offset }: Sync, ctx: Context): void {
   if (!isPrimary(state) && !state.isLinked) return;
-  hearCopy(state, from, offset, ctx);
+  recordReplicaOffset(state, from, offset, ctx);
   const { log, before } = state;
-  const goesOn =
+  const isPartial =
     (history === state.history && offset <= log.length) ||
     (history === before.history && offset <= before.offset);
-  const start = goesOn ? offset : 0;
+  const start = isPartial ? offset : 0;
   if (history === state.history && start === log.length) return;
   ctx.send<Commands>(from, {
     kind: "Commands",
     history: state.history,
-    follows: goesOn ? history : 0,
+    follows: isPartial ? history : 0,
     from: start,
     commands: valuesOf(log, start),
   });
 }
 
-function hearCopy({ copies }: RedisState, node: NodeId, offset: number, ctx: Context): void {
+function recordReplicaOffset({ copies }: RedisState, node: NodeId, offset: number, ctx: Context): void {
   const known = copies.find((copy) => copy.node === node);
   const heardUs = ctx.intervalStart();
   if (known === undefined) copies.push({ node, offset, heardUs });
@@ -66,7 +66,7 @@ export function onClose(state: RedisState, replica: NodeId): void {
 export function onCommands(state: RedisState, from: NodeId, message: Commands, ctx: Context): void {
   const { history, follows, from: start, commands } = message;
   if (from !== state.primary || isPrimary(state)) return;
-  if (follows === 0) forget(state, ctx);
+  if (follows === 0) discardData(state, ctx);
   else if (follows !== state.history) return;
   if (start > state.log.length) {
     sendSync(state, ctx);
@@ -76,12 +76,12 @@ export function onCommands(state: RedisState, from: NodeId, message: Commands, c
   if (isNew) for (const { node } of state.copies) ctx.send(node, message);
   state.history = history;
   state.isLinked = true;
-  const answer: Outcome = { outcome: "ok", value: null };
-  for (const command of commands.slice(state.log.length - start)) carryOut(state, command, answer);
+  const result: Outcome = { outcome: "ok", value: null };
+  for (const command of commands.slice(state.log.length - start)) applyWrite(state, command, result);
 }
 
 /** Discards all data for a full resynchronization, including writes that no other node has. */
-function forget(state: RedisState, ctx: Context): void {
+function discardData(state: RedisState, ctx: Context): void {
   const { length } = state.log;
   if (length > 0)
     ctx.note("discards", `discards its ${length} writes for those of ${ctx.nameOf(state.primary)}`, length);
@@ -111,7 +111,7 @@ export function onReplicaOf(state: RedisState, { primary, epoch }: ReplicaOf, ct
   state.isLinked = false;
   if (isPrimary(state)) {
     state.before = { history: state.history, offset: state.log.length };
-    state.history = drawHistory(ctx);
+    state.history = randomReplicationId(ctx);
     ctx.note("elected", `is made primary, configuration ${epoch}`, epoch);
   } else {
     sendSync(state, ctx);

@@ -26,11 +26,11 @@ export interface RedisState {
   /** Whether this replica has received data from its current primary. Only then does it serve replicas of its own. */
   isLinked: boolean;
   /** This node's replicas, in the order in which they connected. */
-  copies: Copy[];
+  copies: ConnectedReplica[];
 }
 
 /** A primary's view of one replica. */
-export interface Copy {
+export interface ConnectedReplica {
   readonly node: NodeId;
   offset: number;
   /** Time of the replica's last report on this node's clock, in microseconds. */
@@ -58,6 +58,6 @@ export function isPrimary({ primary, self }: RedisState): boolean {
 }
 
 /** Returns a random nonzero replication ID. As in Redis, collisions are assumed not to occur. */
-export function drawHistory(ctx: Context): number {
+export function randomReplicationId(ctx: Context): number {
   return 1 + Math.floor(ctx.random() * 0x7fff_fffe);
 }

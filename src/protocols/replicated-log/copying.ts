@@ -25,7 +25,7 @@ export interface Batch {
 }
 
 /** The sender's view of one receiver's log. Invariant: 0 ≤ match < next ≤ lastIndex + 1. */
-export interface CopyProgress {
+export interface ReplicationProgress {
   /** The last index that matches the sender's log and is durable. */
   match: number;
   /** The next index to send. */
@@ -34,11 +34,11 @@ export interface CopyProgress {
   backRound: number;
 }
 
-const MOST_ENTRIES = 64;
+const MAX_BATCH_ENTRIES = 64;
 
 /** Returns the entries from `next` through `last`, limited to one message. */
 export function batchFrom(log: DurableLog, next: number, last: number): Batch {
-  const count = Math.min(MOST_ENTRIES, last - next + 1);
+  const count = Math.min(MAX_BATCH_ENTRIES, last - next + 1);
   return {
     prevIndex: next - 1,
     prevEpoch: epochAt(log, next - 1),
@@ -46,7 +46,7 @@ export function batchFrom(log: DurableLog, next: number, last: number): Batch {
   };
 }
 
-export function countStored(progress: CopyProgress, index: number): void {
+export function advanceProgress(progress: ReplicationProgress, index: number): void {
   progress.match = Math.max(progress.match, index);
   progress.next = Math.max(progress.next, progress.match + 1);
 }
@@ -55,7 +55,12 @@ export function countStored(progress: CopyProgress, index: number): void {
  * Handles a rejected batch by rewinding to `index`. Returns true if the caller should resend in `nextRound`, or false
  * if the rejection is stale. `match` may decrease, because another node may have truncated the receiver's log.
  */
-export function goBack(progress: CopyProgress, round: number, index: number, nextRound: number): boolean {
+export function rewindProgress(
+  progress: ReplicationProgress,
+  round: number,
+  index: number,
+  nextRound: number,
+): boolean {
   if (round < progress.backRound) return false;
   progress.match = Math.min(progress.match, index - 1);
   progress.next = index;
@@ -63,12 +68,12 @@ export function goBack(progress: CopyProgress, round: number, index: number, nex
   return true;
 }
 
-export function fits(log: DurableLog, { prevIndex, prevEpoch }: Batch): boolean {
+export function matchesPrevEntry(log: DurableLog, { prevIndex, prevEpoch }: Batch): boolean {
   return epochAt(log, prevIndex) === prevEpoch;
 }
 
 /** Returns the index to resend from: the end of this log, or the start of the mismatched epoch. */
-export function fallBackOf(log: DurableLog, { prevIndex }: Batch): number {
+export function resendIndexOf(log: DurableLog, { prevIndex }: Batch): number {
   if (prevIndex > lastIndex(log)) return lastIndex(log) + 1;
   const epoch = epochAt(log, prevIndex);
   let index = prevIndex;

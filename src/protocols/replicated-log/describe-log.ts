@@ -1,18 +1,18 @@
 import { take } from "../../base/index.ts";
-import { valueText, type LogCell } from "../../runtime/index.ts";
+import { toCanonicalJson, type LogCell } from "../../runtime/index.ts";
 import { describeRequest, type KeyValue } from "../state-machines/key-value.ts";
 import { entryAt, lastIndex, type DurableLog } from "./log.ts";
 
 type Row = readonly [label: string, value: string];
 
 /** Maximum number of recent log entries, and of keys, to show. */
-const MOST_CELLS = 64;
-const MOST_KEYS = 16;
+const MAX_CELLS = 64;
+const MAX_KEYS = 16;
 
 /** Returns the most recent entries for the inspector. Those up to `committed` are marked as committed. */
 export function logCells(log: DurableLog, committed: number): LogCell[] {
   const last = lastIndex(log);
-  const first = Math.max(1, last - MOST_CELLS + 1);
+  const first = Math.max(1, last - MAX_CELLS + 1);
   return Array.from({ length: last - first + 1 }, (_, offset) => {
     const index = first + offset;
     const { epoch, command } = entryAt(log, index)!;
@@ -28,6 +28,6 @@ export function logRow(log: DurableLog): Row {
 
 /** Returns inspector rows for the store's keys and values, up to a limit. */
 export function keyRows(store: KeyValue): Row[] {
-  const rows = take(store, MOST_KEYS).map(([key, value]): Row => [`key ${key}`, valueText(value)]);
-  return store.size > MOST_KEYS ? [...rows, ["…", `${store.size} keys in all`]] : rows;
+  const rows = take(store, MAX_KEYS).map(([key, value]): Row => [`key ${key}`, toCanonicalJson(value)]);
+  return store.size > MAX_KEYS ? [...rows, ["…", `${store.size} keys in all`]] : rows;
 }

@@ -1,13 +1,20 @@
 import { createAppendList, pushTo, valueAt, type AppendList } from "../../base/index.ts";
 import type { Invariant } from "../../runtime/index.ts";
-import { beginScan, createLogScan, forgetScan, isScanned, type CutLog, type LogScan } from "./log-scan.ts";
+import {
+  beginScan,
+  createLogScan,
+  resetScan,
+  isScanned,
+  type TruncatableLog,
+  type LogScan,
+} from "./log-scan.ts";
 
 /**
  * Accessors that let the invariant read a protocol's log. Indexes start at 1, and a term identifies a period of
  * leadership.
  */
 export interface LogReader<S, E> {
-  logOf(state: S): CutLog;
+  logOf(state: S): TruncatableLog;
   lastIndex(state: S): number;
   entryAt(state: S, index: number): E;
   termOf(entry: E): number;
@@ -53,7 +60,7 @@ export function createLogMatching<S, E>(
       }
       return undefined;
     },
-    onRestart: ({ scan }, node) => forgetScan(scan, node),
+    onRestart: ({ scan }, node) => resetScan(scan, node),
   };
 }
 

@@ -9,7 +9,7 @@ export interface LogScan {
 }
 
 /** A log that records its number of truncations and the first index removed by the latest one. */
-export interface CutLog {
+export interface TruncatableLog {
   readonly cuts: number;
   readonly cutFrom: number;
 }
@@ -19,23 +19,23 @@ export function createLogScan(nodes: number): LogScan {
 }
 
 /** Returns whether the log is unchanged since the last scan. `length` is its last index. */
-export function isScanned(scan: LogScan, { cuts }: CutLog, length: number, node: number): boolean {
+export function isScanned(scan: LogScan, { cuts }: TruncatableLog, length: number, node: number): boolean {
   return scan.length[node] === length && scan.cuts[node] === cuts;
 }
 
 /**
  * Returns the first unchecked index and marks the whole log as checked. Assumes that a handler truncates at most once.
  */
-export function beginScan(scan: LogScan, log: CutLog, length: number, node: number): number {
-  const kept =
+export function beginScan(scan: LogScan, log: TruncatableLog, length: number, node: number): number {
+  const checked =
     scan.cuts[node] === log.cuts ? scan.length[node]! : Math.min(scan.length[node]!, log.cutFrom - 1);
   scan.length[node] = length;
   scan.cuts[node] = log.cuts;
-  return kept + 1;
+  return checked + 1;
 }
 
 /** Resets a node's scan after its log has been reloaded from disk. */
-export function forgetScan(scan: LogScan, node: number): void {
+export function resetScan(scan: LogScan, node: number): void {
   scan.length[node] = 0;
   scan.cuts[node] = 0;
 }

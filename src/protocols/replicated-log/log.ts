@@ -41,13 +41,13 @@ export interface DurableLog extends SyncQueue {
   durable: number;
   /** The value of `durable` once the fsync in flight completes. */
   syncing: number;
-  held: Held[];
+  held: DeferredMessage[];
   /** The number of truncations so far, and the first index removed by the latest one. */
   cuts: number;
   cutFrom: number;
 }
 
-interface Held {
+interface DeferredMessage {
   readonly sync: number;
   readonly to: NodeId;
   readonly message: Message;
@@ -96,7 +96,7 @@ export function commandsOf({ entries }: DurableLog): readonly (ClientRequest | n
 }
 
 /** Compacts the first `count` entries into their resulting state, in memory and on disk. */
-export function fold(log: DurableLog, count: number, result: unknown, ctx: Context): void {
+export function compactLog(log: DurableLog, count: number, result: unknown, ctx: Context): void {
   foldList(log.entries, count, result);
   ctx.disk.fold(FILE, count, result);
 }

@@ -1,4 +1,4 @@
-import { valueText, type ClientRequest } from "../../runtime/index.ts";
+import { toCanonicalJson, type ClientRequest } from "../../runtime/index.ts";
 
 /** Returns whether two requests are equal. Copies are usually the same object, but a checkpoint may separate them. */
 export function isSameRequest(one: ClientRequest | null, other: ClientRequest | null): boolean {
@@ -9,6 +9,6 @@ export function isSameRequest(one: ClientRequest | null, other: ClientRequest | 
     one.id === other.id &&
     one.f === other.f &&
     one.key === other.key &&
-    valueText(one.value) === valueText(other.value)
+    toCanonicalJson(one.value) === toCanonicalJson(other.value)
   );
 }

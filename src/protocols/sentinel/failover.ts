@@ -1,11 +1,11 @@
-import type { Named } from "../../rpc/index.ts";
+import type { DiscoveryUpdate } from "../../rpc/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
 import type { ReplicaOf } from "../redis/messages.ts";
 import type { AskDown, AskDownReply, Hello } from "./messages.ts";
 import {
   isPrimaryDown,
   majorityOf,
-  NOBODY,
+  NO_NODE,
   quorumOf,
   watchedNode,
   type Failover,
@@ -13,10 +13,10 @@ import {
 } from "./state.ts";
 
 /** Intervals from sentinel.c, in microseconds. */
-const ASK_US = 1_000_000;
+const QUERY_INTERVAL_US = 1_000_000;
 const HELLO_US = 2_000_000;
 /** How long a reply from another sentinel remains valid. */
-const ANSWER_US = 5 * ASK_US;
+const REPLY_VALIDITY_US = 5 * QUERY_INTERVAL_US;
 /** Maximum random delay added before a sentinel that voted for another starts its own failover. */
 const DESYNC_US = 1_000_000;
 const ELECTION_US = 10_000_000;
@@ -26,32 +26,37 @@ export function manageFailover(state: SentinelState, ctx: Context): void {
   const nowUs = ctx.localTime();
   const isDown = isPrimaryDown(state);
   if (isDown) state.observed.hasPrimaryDown = true;
-  if (isDown && state.failover === undefined && nowUs >= state.waitsUntilUs && isAgreed(state, nowUs)) {
+  if (
+    isDown &&
+    state.failover === undefined &&
+    nowUs >= state.waitsUntilUs &&
+    isObjectivelyDown(state, nowUs)
+  ) {
     state.epoch++;
     state.observed.hasFailover = true;
-    state.failover = { step: "ask", epoch: state.epoch, startedUs: nowUs, replica: NOBODY };
+    state.failover = { step: "ask", epoch: state.epoch, startedUs: nowUs, replica: NO_NODE };
     state.waitsUntilUs = nowUs + 2 * state.options.failoverTimeoutUs;
     const primary = ctx.nameOf(state.primary);
     ctx.note("odown", `${quorumOf(state)} watchers agree that ${primary} is down`, state.epoch);
-    askOthers(state, true, ctx);
+    querySentinels(state, true, ctx);
   }
-  if (state.failover !== undefined) takeStep(state, state.failover, nowUs, ctx);
-  if (isDown) askOthers(state, false, ctx);
-  if (nowUs - state.helloUs > HELLO_US) sayHello(state, ctx);
+  if (state.failover !== undefined) advanceFailover(state, state.failover, nowUs, ctx);
+  if (isDown) querySentinels(state, false, ctx);
+  if (nowUs - state.helloUs > HELLO_US) sendHello(state, ctx);
 }
 
 /** Returns whether a quorum of sentinels considers the primary down, which makes it objectively down (ODOWN). */
-function isAgreed(state: SentinelState, nowUs: number): boolean {
+function isObjectivelyDown(state: SentinelState, nowUs: number): boolean {
   const agreeing = state.others.filter(
-    ({ isDown, answeredUs }) => isDown && nowUs - answeredUs <= ANSWER_US,
+    ({ isDown, answeredUs }) => isDown && nowUs - answeredUs <= REPLY_VALIDITY_US,
   ).length;
   return agreeing + 1 >= quorumOf(state);
 }
 
-function askOthers({ others, primary, epoch }: SentinelState, wantsVote: boolean, ctx: Context): void {
+function querySentinels({ others, primary, epoch }: SentinelState, wantsVote: boolean, ctx: Context): void {
   const nowUs = ctx.localTime();
   for (const other of others) {
-    if (!wantsVote && nowUs - other.askedUs < ASK_US) continue;
+    if (!wantsVote && nowUs - other.askedUs < QUERY_INTERVAL_US) continue;
     other.askedUs = nowUs;
     ctx.send<AskDown>(other.node, { kind: "AskDown", primary, epoch, wantsVote });
   }
@@ -92,17 +97,18 @@ export function onAskDownReply(
     Object.assign(other, { isDown, vote: node, voteEpoch, answeredUs: ctx.localTime() });
 }
 
-function takeStep(state: SentinelState, failover: Failover, nowUs: number, ctx: Context): void {
+function advanceFailover(state: SentinelState, failover: Failover, nowUs: number, ctx: Context): void {
   const { epoch, startedUs } = failover;
   switch (failover.step) {
     case "ask":
       vote(state, state.self, epoch, ctx);
       if (countVotes(state, epoch) >= Math.max(majorityOf(state), quorumOf(state))) failover.step = "choose";
-      else if (nowUs - startedUs > Math.min(ELECTION_US, state.options.failoverTimeoutUs)) giveUp(state, ctx);
+      else if (nowUs - startedUs > Math.min(ELECTION_US, state.options.failoverTimeoutUs))
+        abortFailover(state, ctx);
       return;
     case "choose":
       failover.replica = bestReplica(state);
-      if (failover.replica === NOBODY) giveUp(state, ctx);
+      if (failover.replica === NO_NODE) abortFailover(state, ctx);
       else failover.step = "promote";
       return;
     case "promote":
@@ -111,7 +117,7 @@ function takeStep(state: SentinelState, failover: Failover, nowUs: number, ctx: 
       return;
     case "wait":
       if (watchedNode(state, failover.replica)!.primary === failover.replica) finish(state, failover, ctx);
-      else if (nowUs - startedUs > state.options.failoverTimeoutUs) giveUp(state, ctx);
+      else if (nowUs - startedUs > state.options.failoverTimeoutUs) abortFailover(state, ctx);
   }
 }
 
@@ -125,10 +131,10 @@ function bestReplica({ watched, primary }: SentinelState): NodeId {
   const candidates = watched.filter(({ node, isDown }) => node !== primary && !isDown);
   let best = candidates[0];
   for (const one of candidates) if (one.offset > best!.offset) best = one;
-  return best?.node ?? NOBODY;
+  return best?.node ?? NO_NODE;
 }
 
-function giveUp(state: SentinelState, ctx: Context): void {
+function abortFailover(state: SentinelState, ctx: Context): void {
   state.failover = undefined;
   ctx.note("aborted", "gives up the failover");
 }
@@ -143,10 +149,10 @@ function finish(state: SentinelState, { replica, epoch }: Failover, ctx: Context
     if (node !== replica && node !== old && !isDown)
       ctx.send<ReplicaOf>(node, { kind: "ReplicaOf", primary: replica, epoch });
   adopt(state, replica, epoch, ctx);
-  sayHello(state, ctx);
+  sendHello(state, ctx);
 }
 
-function sayHello(state: SentinelState, ctx: Context): void {
+function sendHello(state: SentinelState, ctx: Context): void {
   const { epoch, primary, configuration, others } = state;
   state.helloUs = ctx.localTime();
   for (const { node } of others) ctx.send<Hello>(node, { kind: "Hello", epoch, primary, configuration });
@@ -171,15 +177,15 @@ export function adopt(state: SentinelState, primary: NodeId, configuration: numb
     one.roleSinceUs = ctx.localTime();
     one.reportedUs = -1;
   }
-  for (const client of state.subscribers) tellClient(state, client, ctx);
+  for (const client of state.subscribers) notifyClient(state, client, ctx);
   ctx.note("named", `names ${ctx.nameOf(primary)} as the primary`, configuration);
 }
 
 export function onSubscribe(state: SentinelState, client: NodeId, ctx: Context): void {
   if (!state.subscribers.includes(client)) state.subscribers.push(client);
-  tellClient(state, client, ctx);
+  notifyClient(state, client, ctx);
 }
 
-function tellClient({ primary, configuration }: SentinelState, client: NodeId, ctx: Context): void {
-  ctx.send<Named>(client, { kind: "Named", node: primary, configuration });
+function notifyClient({ primary, configuration }: SentinelState, client: NodeId, ctx: Context): void {
+  ctx.send<DiscoveryUpdate>(client, { kind: "Named", node: primary, configuration });
 }

@@ -1,5 +1,5 @@
-import { DIRECTORY_MESSAGES, type Named, type Subscribe } from "../../rpc/index.ts";
-import type { MessageLook, NodeId } from "../../runtime/index.ts";
+import { DISCOVERY_MESSAGES, type DiscoveryUpdate, type Subscribe } from "../../rpc/index.ts";
+import type { MessageStyle, NodeId } from "../../runtime/index.ts";
 import { MANAGEMENT_MESSAGES, type ManagementMessage } from "../redis/messages.ts";
 
 /** A query to another sentinel for whether the primary is down. A candidate also uses it to request a vote. */
@@ -26,12 +26,18 @@ export interface Hello {
   readonly configuration: number;
 }
 
-export type SentinelMessage = AskDown | AskDownReply | Hello | ManagementMessage | Subscribe | Named;
+export type SentinelMessage =
+  | AskDown
+  | AskDownReply
+  | Hello
+  | ManagementMessage
+  | Subscribe
+  | DiscoveryUpdate;
 
-export const SENTINEL_MESSAGES: Readonly<Record<SentinelMessage["kind"], MessageLook>> = {
+export const SENTINEL_MESSAGES: Readonly<Record<SentinelMessage["kind"], MessageStyle>> = {
   AskDown: { family: "vote" },
   AskDownReply: { family: "vote", reply: true },
   Hello: { family: "other" },
   ...MANAGEMENT_MESSAGES,
-  ...DIRECTORY_MESSAGES,
+  ...DISCOVERY_MESSAGES,
 };

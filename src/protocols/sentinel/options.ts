@@ -13,11 +13,7 @@ export interface SentinelOptions {
 /** Schema of the `sentinel` options in a scenario, with the defaults of sentinel.conf. */
 export const sentinelOptions = z
   .strictObject({
-    monitor: z
-      .string()
-      .min(1)
-      .default("store")
-      .describe("System to monitor, by its key under `services`."),
+    monitor: z.string().min(1).default("store").describe("System to monitor, by its key under `services`."),
     downAfter: positiveDuration
       .prefault("30s")
       .describe(

@@ -4,7 +4,7 @@ import { manageFailover, onAskDown, onAskDownReply, onHello, onSubscribe } from 
 import { SENTINEL_MESSAGES, type SentinelMessage } from "./messages.ts";
 import type { SentinelOptions } from "./options.ts";
 import { createSentinelState, isPrimaryDown, type SentinelState, watchedNode } from "./state.ts";
-import { onGone, onPong, onReport, watchStore } from "./watch.ts";
+import { onConnectionLost, onPong, onReport, watchStore } from "./watch.ts";
 
 /**
  * Redis Sentinel. Sentinels ping the nodes of a store, agree that the primary is down, elect a leader, promote a
@@ -20,7 +20,7 @@ export const sentinel: Program<SentinelState, SentinelMessage, SentinelOptions> 
   init: start,
   onRestart: (_durable, ctx, options) => start(options, ctx),
   onMessage,
-  onDisconnect: (state, peer) => onGone(state, peer),
+  onDisconnect: (state, peer) => onConnectionLost(state, peer),
   onTimer(state, _name, ctx) {
     watchStore(state, ctx);
     manageFailover(state, ctx);

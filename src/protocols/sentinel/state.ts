@@ -8,9 +8,9 @@ export interface SentinelState {
   /** Observations used only by `untriggeredOptions`. */
   readonly observed: { hasPrimaryDown?: true; hasFailover?: true; hasMisconfiguredReplica?: true };
   /** The nodes of the monitored system. */
-  readonly watched: Watched[];
+  readonly watched: MonitoredNode[];
   /** The other sentinels. */
-  readonly others: Other[];
+  readonly others: PeerSentinel[];
   /** The primary that this sentinel advertises, and the epoch of the configuration that assigned it. */
   primary: NodeId;
   configuration: number;
@@ -26,7 +26,7 @@ export interface SentinelState {
 }
 
 /** A sentinel's view of one monitored node. */
-export interface Watched {
+export interface MonitoredNode {
   readonly node: NodeId;
   pingedUs: number;
   /** Send time of the oldest unanswered ping, or −1 if there is none. */
@@ -44,7 +44,7 @@ export interface Watched {
 }
 
 /** The last reply from another sentinel. */
-export interface Other {
+export interface PeerSentinel {
   readonly node: NodeId;
   askedUs: number;
   answeredUs: number;
@@ -61,7 +61,7 @@ export interface Failover {
   replica: NodeId;
 }
 
-export const NOBODY = -1;
+export const NO_NODE = -1;
 
 export function createSentinelState(options: SentinelOptions, ctx: Context): SentinelState {
   const nodes = ctx.resolve(options.monitor);
@@ -87,13 +87,13 @@ export function createSentinelState(options: SentinelOptions, ctx: Context): Sen
       askedUs: -Infinity,
       answeredUs: -Infinity,
       isDown: false,
-      vote: NOBODY,
+      vote: NO_NODE,
       voteEpoch: 0,
     })),
-    primary: nodes[0] ?? NOBODY,
+    primary: nodes[0] ?? NO_NODE,
     configuration: 0,
     epoch: 0,
-    vote: { node: NOBODY, epoch: 0 },
+    vote: { node: NO_NODE, epoch: 0 },
     helloUs: nowUs,
     waitsUntilUs: 0,
     failover: undefined,
@@ -101,7 +101,7 @@ export function createSentinelState(options: SentinelOptions, ctx: Context): Sen
   };
 }
 
-export function watchedNode({ watched }: SentinelState, node: NodeId): Watched | undefined {
+export function watchedNode({ watched }: SentinelState, node: NodeId): MonitoredNode | undefined {
   return watched.find((one) => one.node === node);
 }
 

@@ -9,7 +9,7 @@ export interface SingleNodeOptions {
   readonly snapshotEvery?: number | undefined;
 }
 
-const publishes = z.strictObject({
+const cdcOptions = z.strictObject({
   to: z.string().min(1).describe("System that receives the changes, by its key under `services`."),
   pollInterval: positiveDuration
     .optional()
@@ -24,8 +24,8 @@ export const singleNodeOptions = z.strictObject({
       z
         .string()
         .min(1)
-        .transform((to): z.output<typeof publishes> => ({ to })),
-      publishes,
+        .transform((to): z.output<typeof cdcOptions> => ({ to })),
+      cdcOptions,
     ])
     .optional()
     .describe(
@@ -38,7 +38,9 @@ export const singleNodeOptions = z.strictObject({
     ),
   replayTime: positiveDuration
     .optional()
-    .describe("Time to replay one logged command after a restart, as in event sourcing. Default: replay takes no time."),
+    .describe(
+      "Time to replay one logged command after a restart, as in event sourcing. Default: replay takes no time.",
+    ),
   snapshotEvery: wholeNumber(1)
     .optional()
     .describe(
@@ -46,8 +48,8 @@ export const singleNodeOptions = z.strictObject({
     ),
 }) satisfies z.ZodType<SingleNodeOptions>;
 
-export function singleNodeCalls({ cdc: told }: SingleNodeOptions): readonly SystemCall[] {
-  return told === undefined ? [] : [{ at: ["cdc"], system: told.to, only: "writes" }];
+export function singleNodeCalls({ cdc: target }: SingleNodeOptions): readonly SystemCall[] {
+  return target === undefined ? [] : [{ at: ["cdc"], system: target.to, only: "writes" }];
 }
 
 export function singleNodeProblems({

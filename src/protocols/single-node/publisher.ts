@@ -1,5 +1,11 @@
 import { PersistentMap } from "../../base/index.ts";
-import { callFor, createDownstream, RESENT, type Answered, type Downstream } from "../../rpc/index.ts";
+import {
+  callDownstream,
+  createDownstream,
+  RETRY_CONTEXT,
+  type DownstreamResult,
+  type Downstream,
+} from "../../rpc/index.ts";
 import type { Context, Durable, Operation } from "../../runtime/index.ts";
 import { entryAt, flush, writeCell, type DurableLog } from "../replicated-log/log.ts";
 
@@ -26,7 +32,7 @@ export interface Publisher {
 
 const CELL = "published";
 /** Delay before retrying a failed call, in microseconds. */
-const PAUSE_US = 100_000;
+const RETRY_DELAY_US = 100_000;
 
 export function createPublisher(
   { to, pollInterval }: { readonly to: string; readonly pollInterval?: number | undefined },
@@ -74,9 +80,9 @@ export function publishNext(publisher: Publisher, log: DurableLog, applied: numb
     return;
   }
   publisher.isCalling = true;
-  const origin = publisher.firstSentUs === undefined ? undefined : RESENT;
+  const origin = publisher.firstSentUs === undefined ? undefined : RETRY_CONTEXT;
   publisher.firstSentUs ??= ctx.monotonicTime();
-  callFor(
+  callDownstream(
     publisher.downstream,
     { index: 0 },
     0,
@@ -88,7 +94,7 @@ export function publishNext(publisher: Publisher, log: DurableLog, applied: numb
 
 export function onPublished(
   publisher: Publisher,
-  { call }: Answered,
+  { call }: DownstreamResult,
   log: DurableLog,
   applied: number,
   ctx: Context,
@@ -97,7 +103,7 @@ export function onPublished(
   // A compare-and-set that fails its comparison has no error and counts as delivered.
   if (call.type === "info" || call.error !== undefined) {
     publisher.isOverdue = true;
-    ctx.setTimer("publish", PAUSE_US);
+    ctx.setTimer("publish", RETRY_DELAY_US);
     return;
   }
   markPublished(publisher, log, ctx);

@@ -1,13 +1,13 @@
 import { clone, PersistentMap } from "../../base/index.ts";
 import {
-  CALLER_TIMERS,
+  RPC_TIMERS,
   createWindow,
   findOriginal,
-  onDownstreamAnswer,
+  onDownstreamResponse,
   onDownstreamDisconnect,
   onDownstreamTimer,
-  remember,
-  type Answered,
+  addIdempotencyKey,
+  type DownstreamResult,
   type DeduplicationWindow,
 } from "../../rpc/index.ts";
 import {
@@ -30,12 +30,12 @@ import {
   createLog,
   entryAt,
   flush,
-  fold,
+  compactLog,
   onFlushed,
   sendDurably,
   type DurableLog,
 } from "../replicated-log/log.ts";
-import { readKey, refusalOf } from "../state-machines/key-value.ts";
+import { readKey, requestErrorOf } from "../state-machines/key-value.ts";
 import { executeOnce, toResponse, type SessionStore } from "../state-machines/sessions.ts";
 import type { SingleNodeOptions } from "./options.ts";
 import {
@@ -48,7 +48,7 @@ import {
 } from "./publisher.ts";
 
 /** The number of commands between log compactions, which occur only if the old entries are no longer needed. */
-const FOLD_EVERY = 1_024;
+const COMPACT_EVERY = 1_024;
 
 /** The state of a replica, as plain data. The first replica holds all data, and the others redirect to it. */
 export interface SingleNodeState {
@@ -88,20 +88,20 @@ const hasOutbox = (options: unknown): boolean => (options as SingleNodeOptions).
 export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, SingleNodeOptions> = {
   name: "single-node",
   messages: CLIENT_MESSAGES,
-  timers: ["publish", ...CALLER_TIMERS],
+  timers: ["publish", ...RPC_TIMERS],
   init: (options, ctx) => start(createLog(), options, ctx),
   onRestart: (durable: Durable, ctx, options) => start(createLog(durable), options, ctx, durable),
   onMessage(state, from, message, ctx) {
     if (isReplaying(state, ctx)) state.replaying!.ignoredUntilUs = ctx.monotonicTime() + 1;
     else if (message.kind === "Request") onRequest(state, from, message, ctx);
     else if (state.publisher !== undefined)
-      onTold(state, onDownstreamAnswer(state.publisher.downstream, from, message, ctx), ctx);
+      onPublishResult(state, onDownstreamResponse(state.publisher.downstream, from, message, ctx), ctx);
   },
   onTimer(state, name, ctx, key) {
     const { publisher } = state;
     if (publisher === undefined) return;
     if (name !== "publish") {
-      onTold(state, onDownstreamTimer(publisher.downstream, name, key, ctx), ctx);
+      onPublishResult(state, onDownstreamTimer(publisher.downstream, name, key, ctx), ctx);
       return;
     }
     if (publisher.pollIntervalUs !== undefined) ctx.setTimer("publish", publisher.pollIntervalUs);
@@ -109,8 +109,8 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     publishNext(publisher, state.log, state.applied, ctx);
   },
   onDisconnect(state, peer, _reason, ctx) {
-    for (const told of onDownstreamDisconnect(state.publisher?.downstream ?? [], peer, ctx))
-      onTold(state, told, ctx);
+    for (const published of onDownstreamDisconnect(state.publisher?.downstream ?? [], peer, ctx))
+      onPublishResult(state, published, ctx);
   },
   onDisk(state, sync, ctx) {
     onFlushed(state.log, sync, ctx);
@@ -216,17 +216,17 @@ function isReplaying({ replaying }: SingleNodeState, ctx: Context): boolean {
 }
 
 /** Handles the completion of a call that publishes a change, whether or not it succeeded. */
-function onTold(
+function onPublishResult(
   { publisher, log, applied }: SingleNodeState,
-  told: Answered | undefined,
+  published: DownstreamResult | undefined,
   ctx: Context,
 ): void {
-  if (told !== undefined) onPublished(publisher!, told, log, applied, ctx);
+  if (published !== undefined) onPublished(publisher!, published, log, applied, ctx);
 }
 
 function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, key } = request;
-  const refusal = refusalOf(request);
+  const refusal = requestErrorOf(request);
   if (refusal !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: refusal });
   } else if (state.self !== state.server) {
@@ -264,7 +264,7 @@ function isDuplicate(
   if (original !== undefined) return original.session !== session || original.id !== id;
   if (id <= (loggedIds!.get(session) ?? machine.sessions.get(session)?.id ?? 0)) return false;
   loggedIds!.set(session, id);
-  if (f === "write") remember(window, request, ctx.localTime(), ctx.disk);
+  if (f === "write") addIdempotencyKey(window, request, ctx.localTime(), ctx.disk);
   return false;
 }
 
@@ -274,8 +274,8 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
   if (ctx.traced && state.applied < log.durable) ctx.note("commit", `commits ${log.durable}`, log.durable);
   for (; state.applied < log.durable; state.applied++) {
     const { command, client } = entryAt(log, state.applied + 1)!;
-    const answer = executeOnce(machine, command!);
-    if (answer !== undefined) ctx.respond(client, toResponse(command!, answer));
+    const result = executeOnce(machine, command!);
+    if (result !== undefined) ctx.respond(client, toResponse(command!, result));
   }
   const { publisher } = state;
   if (publisher !== undefined && publisher.pollIntervalUs === undefined)
@@ -283,7 +283,8 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
   const folded = log.entries.fold?.count ?? 0;
   // A publisher still needs the unpublished entries.
   const isFoldable = !ctx.keepsPast && publisher === undefined;
-  if (isFoldable && state.applied >= folded + FOLD_EVERY) fold(log, state.applied, clone(machine), ctx);
+  if (isFoldable && state.applied >= folded + COMPACT_EVERY)
+    compactLog(log, state.applied, clone(machine), ctx);
 }
 
 function roleOf({ self, server }: SingleNodeState): string {
@@ -292,12 +293,12 @@ function roleOf({ self, server }: SingleNodeState): string {
 
 function describe(state: SingleNodeState): NodeDescription {
   const { log, applied, machine, publisher } = state;
-  const told =
+  const published =
     publisher === undefined ? [] : [["published", `${publisher.published} of ${applied}`] as const];
   const rows = [
     logRow(log),
     ["writes applied", String(applied)] as const,
-    ...told,
+    ...published,
     ...keyRows(machine.store),
   ];
   return { role: roleOf(state), term: 0, rows, log: logCells(log, applied) };

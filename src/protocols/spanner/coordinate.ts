@@ -1,17 +1,17 @@
 import {
-  keyText,
+  toKeyString,
   type ClientRequest,
   type Context,
   type MicroOperation,
   type NodeId,
 } from "../../runtime/index.ts";
-import { respondTo } from "../multi-version/ended-requests.ts";
-import { appended, stepsOf, unsupported } from "../multi-version/requests.ts";
+import { respondIfFinished } from "../multi-version/ended-requests.ts";
+import { appendElement, stepsOf, unsupported } from "../multi-version/requests.ts";
 import type { LockReply, Wounded } from "./messages.ts";
 import { nextId, shardOf } from "./placement.ts";
-import { beginReading } from "./read-only.ts";
-import type { Coordinated, SpannerState } from "./state.ts";
-import { tell } from "./tell.ts";
+import { beginReadOnly } from "./read-only.ts";
+import type { CoordinatedTransaction, SpannerState } from "./state.ts";
+import { sendMessage } from "./tell.ts";
 import { abort, prepare } from "./two-phase-commit.ts";
 
 /**
@@ -27,17 +27,17 @@ export function onRequest(state: SpannerState, from: NodeId, request: ClientRequ
   }
   const firstWrite = steps.find(([f]) => f !== "r");
   if (firstWrite === undefined) {
-    beginReading(state, from, request, steps, ctx);
+    beginReadOnly(state, from, request, steps, ctx);
     return;
   }
-  const leader = shardOf(state, keyText(firstWrite[1]));
-  if (leader !== state.self) tell(state, leader, { kind: "Forward", client: from, request }, ctx);
-  else if (!respondTo(state.ended, request, from, ctx) && !isUnderWay(state, request)) {
+  const leader = shardOf(state, toKeyString(firstWrite[1]));
+  if (leader !== state.self) sendMessage(state, leader, { kind: "Forward", client: from, request }, ctx);
+  else if (!respondIfFinished(state.ended, request, from, ctx) && !isInFlight(state, request)) {
     begin(state, from, request, steps, ctx);
   }
 }
 
-function isUnderWay({ coordinated }: SpannerState, { session, id }: ClientRequest): boolean {
+function isInFlight({ coordinated }: SpannerState, { session, id }: ClientRequest): boolean {
   for (const { request } of coordinated.values())
     if (request.session === session && request.id >= id) return true;
   return false;
@@ -50,7 +50,7 @@ function begin(
   steps: readonly MicroOperation[],
   ctx: Context,
 ): void {
-  const transaction: Coordinated = {
+  const transaction: CoordinatedTransaction = {
     id: nextId(state, ctx.localTime()),
     number: ++state.numbers,
     client,
@@ -70,12 +70,12 @@ function begin(
 }
 
 /** Executes steps until one needs a lock. Writes are buffered on the coordinator until commit (§4.2.1). */
-function execute(state: SpannerState, transaction: Coordinated, ctx: Context): void {
+function execute(state: SpannerState, transaction: CoordinatedTransaction, ctx: Context): void {
   const { steps, results } = transaction;
   while (results.length < steps.length) {
     const result = resultOf(transaction, steps[results.length]!);
     if (result === undefined) {
-      askForLock(state, transaction, steps[results.length]!, ctx);
+      requestLock(state, transaction, steps[results.length]!, ctx);
       return;
     }
     results.push(result);
@@ -88,30 +88,30 @@ function execute(state: SpannerState, transaction: Coordinated, ctx: Context): v
  * the list and writes a longer one.
  */
 function resultOf(
-  { seen, writes }: Coordinated,
+  { seen, writes }: CoordinatedTransaction,
   [f, name, value]: MicroOperation,
 ): MicroOperation | undefined {
-  const key = keyText(name);
+  const key = toKeyString(name);
   const known = writes.get(key) ?? seen.get(key);
   if (f === "w") writes.set(key, value);
   else if (known === undefined) return undefined;
   else if (f === "r") return ["r", name, known];
-  else writes.set(key, appended(known, value));
+  else writes.set(key, appendElement(known, value));
   return [f, name, value];
 }
 
-function askForLock(
+function requestLock(
   state: SpannerState,
-  transaction: Coordinated,
+  transaction: CoordinatedTransaction,
   [f, name]: MicroOperation,
   ctx: Context,
 ): void {
   const { id, results, touched } = transaction;
-  const key = keyText(name);
+  const key = toKeyString(name);
   const shard = shardOf(state, key);
   if (!touched.includes(shard)) touched.push(shard);
   const mode = f === "r" ? "shared" : "exclusive";
-  tell(state, shard, { kind: "Lock", id, step: results.length, key, mode }, ctx);
+  sendMessage(state, shard, { kind: "Lock", id, step: results.length, key, mode }, ctx);
 }
 
 /**
@@ -126,7 +126,7 @@ export function onLockReply(
 ): void {
   const transaction = state.coordinated.get(id);
   if (transaction === undefined) {
-    tell(state, from, { kind: "Abort", id }, ctx);
+    sendMessage(state, from, { kind: "Abort", id }, ctx);
   } else if (transaction.phase === "executing" && transaction.results.length === step) {
     transaction.seen.set(key, value);
     execute(state, transaction, ctx);

@@ -1,5 +1,10 @@
 import { formatDuration, take } from "../../base/index.ts";
-import { transactionText, valueText, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
+import {
+  formatTransactionSteps,
+  toCanonicalJson,
+  type NodeDescription,
+  type NodeNames,
+} from "../../runtime/index.ts";
 import { describeLock } from "../locks/lock-table.ts";
 import { describeClientMessage } from "../multi-version/requests.ts";
 import { describeVersions } from "../multi-version/versions.ts";
@@ -9,7 +14,7 @@ import type { SpannerState } from "./state.ts";
 
 type Row = readonly [label: string, value: string];
 
-const MOST_ROWS = 12;
+const MAX_ROWS = 12;
 
 /**
  * Describes a node for the inspector: its shard and the transactions that it coordinates. Times are in microseconds on
@@ -29,35 +34,35 @@ export function describe(state: SpannerState, names: NodeNames): NodeDescription
       ...coordinatedRows(state, names),
       ...partRows(state, names),
       ...lockRows(state, names),
-      ...take(shard.versions, MOST_ROWS).map(([key, list]): Row => [`key ${key}`, describeVersions(list)]),
+      ...take(shard.versions, MAX_ROWS).map(([key, list]): Row => [`key ${key}`, describeVersions(list)]),
     ],
   };
 }
 
 function coordinatedRows(state: SpannerState, names: NodeNames): Row[] {
-  return take(state.coordinated.values(), MOST_ROWS).map(({ id, phase, request, timestamp }): Row => {
+  return take(state.coordinated.values(), MAX_ROWS).map(({ id, phase, request, timestamp }): Row => {
     const at = timestamp === 0 ? "" : ` at ${timestamp}`;
-    return [idText(state, id, names), `${transactionText(request.value, false)}: ${phase}${at}`];
+    return [formatId(state, id, names), `${formatTransactionSteps(request.value, false)}: ${phase}${at}`];
   });
 }
 
 function partRows(state: SpannerState, names: NodeNames): Row[] {
-  return take(state.shard.parts.values(), MOST_ROWS).map(({ id, phase, writes, timestamp }): Row => {
+  return take(state.shard.parts.values(), MAX_ROWS).map(({ id, phase, writes, timestamp }): Row => {
     const at = timestamp === 0 ? "" : ` at ${timestamp}`;
-    return [`${idText(state, id, names)} here`, [`${phase}${at}`, ...writes.map(writeText)].join(", ")];
+    return [`${formatId(state, id, names)} here`, [`${phase}${at}`, ...writes.map(formatWrite)].join(", ")];
   });
 }
 
 function lockRows(state: SpannerState, names: NodeNames): Row[] {
   const { locks } = state.shard;
-  return take(locks.locks.keys(), MOST_ROWS).map((key): Row => [
+  return take(locks.locks.keys(), MAX_ROWS).map((key): Row => [
     `lock ${key}`,
-    describeLock(locks, key, (owner) => idText(state, owner, names)),
+    describeLock(locks, key, (owner) => formatId(state, owner, names)),
   ]);
 }
 
 /** Formats a transaction ID as its coordinator and its start time on that node's clock, such as `n1@105200`. */
-function idText(state: SpannerState, id: number, names: NodeNames): string {
+function formatId(state: SpannerState, id: number, names: NodeNames): string {
   return `${names(coordinatorOf(state, id))}@${Math.floor(id / state.replicas.length)}`;
 }
 
@@ -71,30 +76,30 @@ export function describeMessage(message: AnyMessage): string {
     case "Lock":
       return `${message.key}, ${message.mode}`;
     case "LockReply":
-      return `${message.key} = ${valueText(message.value)}`;
+      return `${message.key} = ${toCanonicalJson(message.value)}`;
     case "Wounded":
       return message.why;
     case "Prepare":
-      return prepareText(message.reads, message.writes);
+      return formatPrepare(message.reads, message.writes);
     case "Prepared":
     case "Commit":
       return `at ${message.timestamp}`;
     case "Read":
       return `${message.keys.join(" ")} at ${message.timestamp}`;
     case "ReadReply":
-      return message.values.map(writeText).join(", ");
+      return message.values.map(formatWrite).join(", ");
     case "Committed":
     case "Abort":
       return "";
   }
 }
 
-function prepareText(reads: readonly string[], writes: readonly Write[]): string {
+function formatPrepare(reads: readonly string[], writes: readonly Write[]): string {
   const read = reads.length === 0 ? [] : [`read ${reads.join(" ")}`];
-  const written = writes.length === 0 ? [] : [`writes ${writes.map(writeText).join(", ")}`];
+  const written = writes.length === 0 ? [] : [`writes ${writes.map(formatWrite).join(", ")}`];
   return [...read, ...written].join("; ");
 }
 
-function writeText([key, value]: Write): string {
-  return `${key} ${valueText(value)}`;
+function formatWrite([key, value]: Write): string {
+  return `${key} ${toCanonicalJson(value)}`;
 }

@@ -1,5 +1,5 @@
 import {
-  followSync,
+  queueUntilSynced,
   takeSynced,
   type ClientRequest,
   type Context,
@@ -15,10 +15,10 @@ import type { Write } from "./messages.ts";
  * At most one fsync is in flight, and records written in the meantime are batched into the next. A record can specify a
  * step to run once it is durable.
  */
-export type LogState = SyncedSteps<Due>;
+export type LogState = SyncedSteps<DeferredStep>;
 
 /** A step to run once a record is durable. */
-export interface Due {
+export interface DeferredStep {
   readonly what: "prepared" | "applied" | "decided" | "aborted";
   readonly id: number;
 }
@@ -53,20 +53,24 @@ export type LogRecord =
  * Appends a record and runs `due` once it is durable. Without `due`, no fsync is issued, because losing the record only
  * causes extra messages.
  */
-export function append(log: LogState, record: LogRecord, due: Due | undefined, ctx: Context): void {
+export function append(log: LogState, record: LogRecord, due: DeferredStep | undefined, ctx: Context): void {
   ctx.disk.append(LOG_FILE, record);
   if (due === undefined) return;
-  followSync(log, due, ctx, tokenOf);
+  queueUntilSynced(log, due, ctx, tokenOf);
 }
 
 /** Returns whether the given step is still waiting for its record to become durable. */
-export function isDue({ unsynced, syncing }: LogState, what: Due["what"], id: number): boolean {
-  const isIt = (due: Due): boolean => due.id === id && due.what === what;
-  return unsynced.some(isIt) || syncing.some(isIt);
+export function isStepPending(
+  { unsynced, syncing }: LogState,
+  what: DeferredStep["what"],
+  id: number,
+): boolean {
+  const matches = (due: DeferredStep): boolean => due.id === id && due.what === what;
+  return unsynced.some(matches) || syncing.some(matches);
 }
 
 /** Handles a completed fsync and returns the steps that were waiting for it. */
-export function onSynced(log: LogState, ctx: Context): readonly Due[] {
+export function onSynced(log: LogState, ctx: Context): readonly DeferredStep[] {
   return takeSynced(log, ctx, tokenOf);
 }
 

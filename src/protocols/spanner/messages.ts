@@ -2,7 +2,7 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
-  type MessageLook,
+  type MessageStyle,
   type Value,
 } from "../../runtime/index.ts";
 import type { LockMode } from "../locks/lock-table.ts";
@@ -104,7 +104,7 @@ export type SpannerMessage =
 
 export type AnyMessage = SpannerMessage | ClientRequest | ClientReply;
 
-export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageLook>> = {
+export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageStyle>> = {
   Forward: FORWARD,
   Prepare: { family: "vote" },
   Prepared: { family: "vote", reply: true },

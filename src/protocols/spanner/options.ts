@@ -27,7 +27,9 @@ export const spannerOptions = z
     commitWait: z
       .boolean()
       .default(true)
-      .describe("Whether a commit is acknowledged only after its timestamp has definitely passed (Spanner paper, §4.1.2)."),
+      .describe(
+        "Whether a commit is acknowledged only after its timestamp has definitely passed (Spanner paper, §4.1.2).",
+      ),
     placement: z
       .enum(PLACEMENT)
       .default("letter")

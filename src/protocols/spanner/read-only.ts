@@ -1,19 +1,19 @@
 import {
-  keyText,
+  toKeyString,
   type ClientRequest,
   type Context,
   type MicroOperation,
   type NodeId,
 } from "../../runtime/index.ts";
-import { answerOf } from "../multi-version/requests.ts";
+import { toClientResult } from "../multi-version/requests.ts";
 import type { ReadReply } from "./messages.ts";
 import { groupByShard } from "./placement.ts";
-import type { Reader, SpannerState } from "./state.ts";
-import { tell } from "./tell.ts";
+import type { ReadOnlyTransaction, SpannerState } from "./state.ts";
+import { sendMessage } from "./tell.ts";
 import { timeAt } from "./two-phase-commit.ts";
 
 /** Starts a read-only transaction, which reads all shards at this node's `TT.now().latest` (§4.2.2). */
-export function beginReading(
+export function beginReadOnly(
   state: SpannerState,
   client: NodeId,
   request: ClientRequest,
@@ -23,13 +23,14 @@ export function beginReading(
   const number = ++state.numbers;
   const shards = groupByShard(
     state,
-    steps.map(([, key]) => keyText(key)),
+    steps.map(([, key]) => toKeyString(key)),
   );
   const timestamp = timeAt(state, ctx).latest;
   const missing = Array.from(shards.keys());
   state.readers.set(number, { client, request, steps, timestamp, values: new Map(), missing });
   ctx.setTimer("give-up", state.options.timeoutUs, number);
-  for (const [shard, keys] of shards) tell(state, shard, { kind: "Read", number, timestamp, keys }, ctx);
+  for (const [shard, keys] of shards)
+    sendMessage(state, shard, { kind: "Read", number, timestamp, keys }, ctx);
 }
 
 export function onReadReply(
@@ -45,11 +46,11 @@ export function onReadReply(
   if (reader.missing.length > 0) return;
   ctx.cancelTimer("give-up", number);
   state.readers.delete(number);
-  answer(reader, ctx);
+  respondToReader(reader, ctx);
 }
 
-function answer({ client, request, steps, values }: Reader, ctx: Context): void {
+function respondToReader({ client, request, steps, values }: ReadOnlyTransaction, ctx: Context): void {
   const { session, id } = request;
-  const results = steps.map(([, key]): MicroOperation => ["r", key, values.get(keyText(key))!]);
-  ctx.respond(client, { session, id, outcome: "ok", value: answerOf(request, results) });
+  const results = steps.map(([, key]): MicroOperation => ["r", key, values.get(toKeyString(key))!]);
+  ctx.respond(client, { session, id, outcome: "ok", value: toClientResult(request, results) });
 }

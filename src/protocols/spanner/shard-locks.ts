@@ -6,11 +6,11 @@ import type { Lock } from "./messages.ts";
 import { coordinatorOf } from "./placement.ts";
 import { serveReads } from "./snapshot-reads.ts";
 import type { Participation, SpannerState } from "./state.ts";
-import { tell } from "./tell.ts";
+import { sendMessage } from "./tell.ts";
 
 /** Handles a transaction's request to lock and read a key. */
 export function onLock(state: SpannerState, { id, key, mode, step }: Lock, ctx: Context): void {
-  const part = partOf(state, id, ctx);
+  const part = getOrCreateParticipation(state, id, ctx);
   if (part.phase !== "locking") return;
   part.wanted = { key, mode, step };
   const { granted, wounded } = acquire(state.shard.locks, key, id, mode);
@@ -21,16 +21,16 @@ export function onLock(state: SpannerState, { id, key, mode, step }: Lock, ctx: 
 /**
  * Returns the shard's record of a transaction, creating it if needed. A new transaction must prepare within `timeout`.
  */
-export function partOf(state: SpannerState, id: number, ctx: Context): Participation {
+export function getOrCreateParticipation(state: SpannerState, id: number, ctx: Context): Participation {
   const known = state.shard.parts.get(id);
   if (known !== undefined) return known;
-  const part = createPart(state, id);
+  const part = createParticipation(state, id);
   state.shard.parts.set(id, part);
   ctx.setTimer("lease", state.options.timeoutUs, part.number);
   return part;
 }
 
-export function createPart(state: SpannerState, id: number): Participation {
+export function createParticipation(state: SpannerState, id: number): Participation {
   const number = ++state.numbers;
   return { id, number, phase: "locking", wanted: undefined, reads: [], writes: [], timestamp: 0 };
 }
@@ -44,14 +44,14 @@ export function createPart(state: SpannerState, id: number): Participation {
 function wound(state: SpannerState, ids: readonly number[], ctx: Context): void {
   for (const id of ids) {
     const part = state.shard.parts.get(id);
-    if (part !== undefined) giveUp(state, part, "an older transaction is in its way", ctx);
+    if (part !== undefined) requestAbort(state, part, "an older transaction is in its way", ctx);
   }
 }
 
 /** Sends `Wounded` to a transaction's coordinator, and drops the transaction unless it is prepared. */
-export function giveUp(state: SpannerState, part: Participation, why: string, ctx: Context): void {
+export function requestAbort(state: SpannerState, part: Participation, why: string, ctx: Context): void {
   const { id, phase } = part;
-  tell(state, coordinatorOf(state, id), { kind: "Wounded", id, why }, ctx);
+  sendMessage(state, coordinatorOf(state, id), { kind: "Wounded", id, why }, ctx);
   if (phase === "locking" || phase === "preparing") drop(state, part, ctx);
 }
 
@@ -75,20 +75,20 @@ function resume(state: SpannerState, grants: readonly Grant[], ctx: Context): vo
 function onGranted(state: SpannerState, part: Participation, ctx: Context): void {
   const { id, wanted, phase } = part;
   if (phase === "preparing") {
-    goOnPreparing(state, part, ctx);
+    continuePrepare(state, part, ctx);
     return;
   }
   if (wanted === undefined) return;
   part.wanted = undefined;
   const { key, step } = wanted;
   const value = committedValue(state.shard.versions, key);
-  tell(state, coordinatorOf(state, id), { kind: "LockReply", id, step, key, value }, ctx);
+  sendMessage(state, coordinatorOf(state, id), { kind: "LockReply", id, step, key, value }, ctx);
 }
 
 /**
  * Acquires the write locks, then assigns a prepare timestamp above all earlier ones and logs a prepare record (§4.2.1).
  */
-export function goOnPreparing(state: SpannerState, part: Participation, ctx: Context): void {
+export function continuePrepare(state: SpannerState, part: Participation, ctx: Context): void {
   const { id, reads, writes, number } = part;
   const { shard, log } = state;
   for (const [key] of writes) {
@@ -105,7 +105,7 @@ export function goOnPreparing(state: SpannerState, part: Participation, ctx: Con
 }
 
 /** Returns the transaction whose timers have this key. */
-export function partWithNumber({ shard }: SpannerState, number: number): Participation | undefined {
+export function findParticipation({ shard }: SpannerState, number: number): Participation | undefined {
   for (const part of shard.parts.values()) if (part.number === number) return part;
   return undefined;
 }

@@ -1,10 +1,10 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { addVersion, newestTimestamp } from "../multi-version/versions.ts";
-import { append, isDue } from "./log.ts";
+import { append, isStepPending } from "./log.ts";
 import type { Abort, Commit, Write } from "./messages.ts";
 import { drop } from "./shard-locks.ts";
 import type { Shard, SpannerState } from "./state.ts";
-import { tell } from "./tell.ts";
+import { sendMessage } from "./tell.ts";
 
 /** How long old versions are retained, in microseconds. No read takes longer than this. */
 const RETENTION_US = 10_000_000;
@@ -21,8 +21,8 @@ export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: C
   const part = shard.parts.get(id);
   if (part?.phase !== "prepared") {
     if (part !== undefined) drop(state, part, ctx);
-    if (isDue(log, "applied", id)) return;
-    tell(state, from, { kind: "Committed", id }, ctx);
+    if (isStepPending(log, "applied", id)) return;
+    sendMessage(state, from, { kind: "Committed", id }, ctx);
     return;
   }
   shard.newest = { id, timestamp, keys: apply(shard, part.writes, timestamp) };

@@ -3,7 +3,7 @@ import { committedValue } from "../multi-version/versions.ts";
 import { triggersBug } from "../bug.ts";
 import type { Read } from "./messages.ts";
 import type { BlockedRead, SpannerState } from "./state.ts";
-import { tell } from "./tell.ts";
+import { sendMessage } from "./tell.ts";
 
 /**
  * Handles a lock-free read at a timestamp (§4.1.3). The shard promises not to prepare any new transaction at or below
@@ -50,5 +50,5 @@ function isBlocked(state: SpannerState, { timestamp, keys }: BlockedRead): boole
 function serve(state: SpannerState, { from, number, timestamp, keys }: BlockedRead, ctx: Context): void {
   const { versions } = state.shard;
   const values = keys.map((key) => [key, committedValue(versions, key, timestamp)] as const);
-  tell(state, from, { kind: "ReadReply", number, values }, ctx);
+  sendMessage(state, from, { kind: "ReadReply", number, values }, ctx);
 }

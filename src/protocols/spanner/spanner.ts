@@ -5,8 +5,8 @@ import { onLockReply, onRequest, onWounded } from "./coordinate.ts";
 import { describe, describeMessage } from "./describe.ts";
 import { onePreparedWriter } from "./invariants/one-prepared-writer.ts";
 import { preparedAfterPromise } from "./invariants/prepared-after-promise.ts";
-import { timestampsRise } from "./invariants/timestamps-rise.ts";
-import { onSynced, type Due } from "./log.ts";
+import { monotonicTimestamps } from "./invariants/timestamps-rise.ts";
+import { onSynced, type DeferredStep } from "./log.ts";
 import { MESSAGES, type AnyMessage } from "./messages.ts";
 import type { SpannerOptions } from "./options.ts";
 import { coordinatorOf, shardOf } from "./placement.ts";
@@ -17,9 +17,9 @@ import { onPrepare, onPrepareDurable } from "./shard-prepare.ts";
 import { onRead } from "./snapshot-reads.ts";
 import { restart, start } from "./start.ts";
 import type { SpannerState } from "./state.ts";
-import { tell } from "./tell.ts";
+import { sendMessage } from "./tell.ts";
 import { onTimer, TIMERS } from "./timers.ts";
-import { onAbortDurable, onCommitted, onPrepared, waitOut } from "./two-phase-commit.ts";
+import { onAbortDurable, onCommitted, onPrepared, awaitCommitTimestamp } from "./two-phase-commit.ts";
 
 /**
  * Spanner: externally consistent transactions across shards.
@@ -63,7 +63,7 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
   moments: ["abort", "blocked-read", "commit-wait"],
   refuses: ["cas"],
   answers: () => ["key-value", "write-then-read", "transactions"],
-  invariants: [timestampsRise, onePreparedWriter, preparedAfterPromise] as readonly Invariant[],
+  invariants: [monotonicTimestamps, onePreparedWriter, preparedAfterPromise] as readonly Invariant[],
   assumptions: [
     "Each shard is one node with one disk: there is no Paxos group behind it, so a crash makes its keys unavailable.",
     "The uncertainty of clocks is a constant; TrueTime's grows between synchronizations.",
@@ -148,11 +148,11 @@ function onMessage(state: SpannerState, from: NodeId, message: AnyMessage, ctx: 
 }
 
 /** Continues a transaction after one of its log records has become durable. */
-function onDurable(state: SpannerState, { what, id }: Due, ctx: Context): void {
+function onDurable(state: SpannerState, { what, id }: DeferredStep, ctx: Context): void {
   const part = state.shard.parts.get(id);
   const transaction = state.coordinated.get(id);
   if (what === "prepared" && part?.phase === "logging") onPrepareDurable(state, part, ctx);
-  else if (what === "applied") tell(state, coordinatorOf(state, id), { kind: "Committed", id }, ctx);
-  else if (what === "decided" && transaction !== undefined) waitOut(state, transaction, ctx);
+  else if (what === "applied") sendMessage(state, coordinatorOf(state, id), { kind: "Committed", id }, ctx);
+  else if (what === "decided" && transaction !== undefined) awaitCommitTimestamp(state, transaction, ctx);
   else if (what === "aborted" && transaction !== undefined) onAbortDurable(state, transaction, ctx);
 }

@@ -1,16 +1,16 @@
 import { PersistentMap, valuesOf } from "../../base/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
 import { acquire, createLockTable } from "../locks/lock-table.ts";
-import { remember } from "../multi-version/ended-requests.ts";
+import { recordOutcome } from "../multi-version/ended-requests.ts";
 import { stepsOf } from "../multi-version/requests.ts";
 import { triggersBug } from "../bug.ts";
 import { LOG_FILE, type LogRecord } from "./log.ts";
 import type { SpannerOptions } from "./options.ts";
 import { apply } from "./shard-outcome.ts";
-import { createPart } from "./shard-locks.ts";
-import { report } from "./shard-prepare.ts";
-import type { Coordinated, SpannerState } from "./state.ts";
-import { endingOf, timeAt, waitOut } from "./two-phase-commit.ts";
+import { createParticipation } from "./shard-locks.ts";
+import { sendPrepared } from "./shard-prepare.ts";
+import type { CoordinatedTransaction, SpannerState } from "./state.ts";
+import { committedOutcomeOf, timeAt, awaitCommitTimestamp } from "./two-phase-commit.ts";
 
 export function start(options: SpannerOptions, ctx: Context): SpannerState {
   ctx.note("role", "shard", 0);
@@ -49,13 +49,13 @@ export function restart(durable: Durable, ctx: Context, options: SpannerOptions)
   const state = start(options, ctx);
   const log = durable.files[LOG_FILE];
   for (const record of log === undefined ? [] : (valuesOf(log) as LogRecord[])) replay(state, record);
-  promiseAgain(state, ctx);
+  restoreReadPromise(state, ctx);
   for (const part of state.shard.parts.values()) {
     for (const key of part.reads) acquire(state.shard.locks, key, part.id, "shared");
     for (const [key] of part.writes) acquire(state.shard.locks, key, part.id, "exclusive");
-    report(state, part, ctx);
+    sendPrepared(state, part, ctx);
   }
-  for (const transaction of state.coordinated.values()) waitOut(state, transaction, ctx);
+  for (const transaction of state.coordinated.values()) awaitCommitTimestamp(state, transaction, ctx);
   return state;
 }
 
@@ -65,7 +65,7 @@ export function restart(durable: Durable, ctx: Context, options: SpannerOptions)
  * No read timestamp was later than `TT.now().latest` on some node, which is at most twice the uncertainty ahead of true
  * time. The new promise therefore covers all earlier reads as long as clocks stay within their bound.
  */
-function promiseAgain(state: SpannerState, ctx: Context): void {
+function restoreReadPromise(state: SpannerState, ctx: Context): void {
   state.shard.promised = timeAt(state, ctx).latest + 2 * state.options.clockUncertaintyUs;
 }
 
@@ -75,9 +75,9 @@ function replay(state: SpannerState, record: LogRecord): void {
     case "prepare": {
       if (triggersBug(state, "forget-prepared")) return;
       const { reads, writes, timestamp } = record;
-      const part = createPart(state, record.id);
+      const part = createParticipation(state, record.id);
       shard.parts.set(record.id, Object.assign(part, { phase: "prepared", reads, writes, timestamp }));
-      noteId(state, record.id);
+      recordId(state, record.id);
       shard.lastTimestamp = Math.max(shard.lastTimestamp, timestamp);
       return;
     }
@@ -90,17 +90,20 @@ function replay(state: SpannerState, record: LogRecord): void {
       return;
     case "decide":
       state.coordinated.set(record.id, decidedOf(state, record));
-      noteId(state, record.id);
+      recordId(state, record.id);
       return;
     case "finish":
-      finishAgain(state, record.id);
+      replayFinish(state, record.id);
       return;
     case "abort":
-      remember(state.ended, { session: record.session, id: record.request });
+      recordOutcome(state.ended, { session: record.session, id: record.request });
   }
 }
 
-function decidedOf(state: SpannerState, record: Extract<LogRecord, { do: "decide" }>): Coordinated {
+function decidedOf(
+  state: SpannerState,
+  record: Extract<LogRecord, { do: "decide" }>,
+): CoordinatedTransaction {
   const { id, timestamp, shards, client, request, results } = record;
   return {
     id,
@@ -118,12 +121,12 @@ function decidedOf(state: SpannerState, record: Extract<LogRecord, { do: "decide
   };
 }
 
-function finishAgain(state: SpannerState, id: number): void {
-  remember(state.ended, endingOf(state.coordinated.get(id)!));
+function replayFinish(state: SpannerState, id: number): void {
+  recordOutcome(state.ended, committedOutcomeOf(state.coordinated.get(id)!));
   state.coordinated.delete(id);
 }
 
 /** Records a recovered transaction ID, so that new IDs keep increasing even if the clock was stepped back. */
-function noteId(state: SpannerState, id: number): void {
+function recordId(state: SpannerState, id: number): void {
   state.lastBase = Math.max(state.lastBase, Math.floor(id / state.replicas.length));
 }

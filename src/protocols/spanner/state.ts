@@ -1,6 +1,6 @@
 import type { ClientRequest, MicroOperation, NodeId, Value } from "../../runtime/index.ts";
 import type { LockMode, LockTable } from "../locks/lock-table.ts";
-import type { EndedRequests } from "../multi-version/ended-requests.ts";
+import type { FinishedRequests } from "../multi-version/ended-requests.ts";
 import type { Versions } from "../multi-version/versions.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { LogState } from "./log.ts";
@@ -17,10 +17,10 @@ export interface SpannerState {
   readonly replicas: readonly NodeId[];
   readonly shard: Shard;
   /** Read-write transactions that this node coordinates, by ID, oldest first. */
-  readonly coordinated: Map<number, Coordinated>;
+  readonly coordinated: Map<number, CoordinatedTransaction>;
   /** Read-only transactions, by number. */
-  readonly readers: Map<number, Reader>;
-  readonly ended: EndedRequests;
+  readonly readers: Map<number, ReadOnlyTransaction>;
+  readonly ended: FinishedRequests;
   /** The clock component of the last transaction ID, and the counter used for timer keys. */
   lastBase: number;
   numbers: number;
@@ -76,7 +76,7 @@ export interface Applied {
  * The state of a read-write transaction on its coordinator. The ID is globally unique and orders transactions by age.
  * It combines the start time on the coordinator's clock with the coordinator's index.
  */
-export interface Coordinated {
+export interface CoordinatedTransaction {
   readonly id: number;
   readonly number: number;
   readonly client: NodeId;
@@ -99,7 +99,7 @@ export interface Coordinated {
 }
 
 /** A read-only transaction on the node that received it. */
-export interface Reader {
+export interface ReadOnlyTransaction {
   readonly client: NodeId;
   readonly request: ClientRequest;
   readonly steps: readonly MicroOperation[];

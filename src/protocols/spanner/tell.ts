@@ -3,7 +3,7 @@ import type { SpannerMessage } from "./messages.ts";
 import type { SpannerState } from "./state.ts";
 
 /** Sends a message. A message to this node bypasses the network and is handled after the current handler returns. */
-export function tell(state: SpannerState, to: NodeId, message: SpannerMessage, ctx: Context): void {
+export function sendMessage(state: SpannerState, to: NodeId, message: SpannerMessage, ctx: Context): void {
   if (to === state.self) state.inbox.push(message);
   else ctx.send<SpannerMessage>(to, message);
 }

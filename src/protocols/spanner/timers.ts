@@ -1,8 +1,8 @@
 import type { Context } from "../../runtime/index.ts";
-import { giveUp, partWithNumber } from "./shard-locks.ts";
-import { report } from "./shard-prepare.ts";
-import type { Coordinated, SpannerState } from "./state.ts";
-import { abort, tellCommit, waitOut } from "./two-phase-commit.ts";
+import { requestAbort, findParticipation } from "./shard-locks.ts";
+import { sendPrepared } from "./shard-prepare.ts";
+import type { CoordinatedTransaction, SpannerState } from "./state.ts";
+import { abort, sendCommit, awaitCommitTimestamp } from "./two-phase-commit.ts";
 
 /**
  * The names of a node's timers.
@@ -17,7 +17,7 @@ export const TIMERS = ["give-up", "lease", "inquiry", "commit-wait"];
 export function onTimer(state: SpannerState, name: string, ctx: Context, number: number): void {
   switch (name) {
     case "give-up":
-      onGiveUp(state, number, ctx);
+      onTransactionTimeout(state, number, ctx);
       return;
     case "lease":
       onLease(state, number, ctx);
@@ -30,30 +30,30 @@ export function onTimer(state: SpannerState, name: string, ctx: Context, number:
   }
 }
 
-function onGiveUp(state: SpannerState, number: number, ctx: Context): void {
+function onTransactionTimeout(state: SpannerState, number: number, ctx: Context): void {
   if (state.readers.delete(number)) return;
-  const transaction = withNumber(state, number);
+  const transaction = findCoordinated(state, number);
   if (transaction !== undefined) abort(state, transaction, "it took too long", ctx);
 }
 
 function onLease(state: SpannerState, number: number, ctx: Context): void {
-  const part = partWithNumber(state, number);
-  if (part !== undefined) giveUp(state, part, "it took too long at a shard", ctx);
+  const part = findParticipation(state, number);
+  if (part !== undefined) requestAbort(state, part, "it took too long at a shard", ctx);
 }
 
 function onInquiry(state: SpannerState, number: number, ctx: Context): void {
-  const part = partWithNumber(state, number);
-  const transaction = withNumber(state, number);
-  if (part !== undefined) report(state, part, ctx);
-  else if (transaction?.phase === "finishing") tellCommit(state, transaction, ctx);
+  const part = findParticipation(state, number);
+  const transaction = findCoordinated(state, number);
+  if (part !== undefined) sendPrepared(state, part, ctx);
+  else if (transaction?.phase === "finishing") sendCommit(state, transaction, ctx);
 }
 
 function onCommitWait(state: SpannerState, number: number, ctx: Context): void {
-  const transaction = withNumber(state, number);
-  if (transaction !== undefined) waitOut(state, transaction, ctx);
+  const transaction = findCoordinated(state, number);
+  if (transaction !== undefined) awaitCommitTimestamp(state, transaction, ctx);
 }
 
-function withNumber({ coordinated }: SpannerState, number: number): Coordinated | undefined {
+function findCoordinated({ coordinated }: SpannerState, number: number): CoordinatedTransaction | undefined {
   for (const transaction of coordinated.values()) if (transaction.number === number) return transaction;
   return undefined;
 }

@@ -1,12 +1,12 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { remember, respond, type Ending } from "../multi-version/ended-requests.ts";
-import { answerOf } from "../multi-version/requests.ts";
+import { recordOutcome, respond, type RequestOutcome } from "../multi-version/ended-requests.ts";
+import { toClientResult } from "../multi-version/requests.ts";
 import { hasPassed, trueTimeNow, type TrueTime } from "../timestamps/true-time.ts";
 import { append } from "./log.ts";
 import type { Committed, Prepared } from "./messages.ts";
 import { groupByShard } from "./placement.ts";
-import type { Coordinated, SpannerState } from "./state.ts";
-import { scheduleInquiry, tell } from "./tell.ts";
+import type { CoordinatedTransaction, SpannerState } from "./state.ts";
+import { scheduleInquiry, sendMessage } from "./tell.ts";
 
 export function timeAt({ options }: SpannerState, ctx: Context): TrueTime {
   return trueTimeNow(ctx.localTime(), options.clockUncertaintyUs);
@@ -16,7 +16,7 @@ export function timeAt({ options }: SpannerState, ctx: Context): TrueTime {
  * Starts phase 1. Every shard that was read or will be written participates, because each must confirm that its locks
  * are still held.
  */
-export function prepare(state: SpannerState, transaction: Coordinated, ctx: Context): void {
+export function prepare(state: SpannerState, transaction: CoordinatedTransaction, ctx: Context): void {
   const { id, seen, writes, touched } = transaction;
   const shards = groupByShard(state, [...seen.keys(), ...writes.keys()]);
   transaction.phase = "preparing";
@@ -27,7 +27,7 @@ export function prepare(state: SpannerState, transaction: Coordinated, ctx: Cont
     if (!touched.includes(shard)) touched.push(shard);
     const reads = keys.filter((key) => seen.has(key));
     const written = keys.filter((key) => writes.has(key)).map((key) => [key, writes.get(key)!] as const);
-    tell(state, shard, { kind: "Prepare", id, reads, writes: written }, ctx);
+    sendMessage(state, shard, { kind: "Prepare", id, reads, writes: written }, ctx);
   }
 }
 
@@ -40,9 +40,9 @@ export function onPrepared(
 ): void {
   const transaction = state.coordinated.get(id);
   if (transaction === undefined || transaction.phase === "aborting") {
-    tell(state, from, { kind: "Abort", id }, ctx);
+    sendMessage(state, from, { kind: "Abort", id }, ctx);
   } else if (transaction.phase === "finishing") {
-    tell(state, from, { kind: "Commit", id, timestamp: transaction.timestamp }, ctx);
+    sendMessage(state, from, { kind: "Commit", id, timestamp: transaction.timestamp }, ctx);
   } else if (transaction.phase === "preparing") {
     transaction.missing = transaction.missing.filter((shard) => shard !== from);
     transaction.timestamp = Math.max(transaction.timestamp, timestamp);
@@ -51,7 +51,7 @@ export function onPrepared(
 }
 
 /** Logs the decision to commit at the chosen timestamp. It takes effect once the record is durable. */
-function decide(state: SpannerState, transaction: Coordinated, ctx: Context): void {
+function decide(state: SpannerState, transaction: CoordinatedTransaction, ctx: Context): void {
   const { id, number, timestamp, touched, client, request, results } = transaction;
   transaction.phase = "deciding";
   ctx.cancelTimer("give-up", number);
@@ -67,7 +67,11 @@ function decide(state: SpannerState, transaction: Coordinated, ctx: Context): vo
  * Performs commit wait (§4.1.2), which hides the commit until its timestamp has passed on every clock. Any transaction
  * that starts afterward gets a later timestamp, so timestamp order matches real-time order.
  */
-export function waitOut(state: SpannerState, transaction: Coordinated, ctx: Context): void {
+export function awaitCommitTimestamp(
+  state: SpannerState,
+  transaction: CoordinatedTransaction,
+  ctx: Context,
+): void {
   const { timestamp, number } = transaction;
   const now = timeAt(state, ctx);
   transaction.phase = "waiting";
@@ -84,25 +88,25 @@ export function waitOut(state: SpannerState, transaction: Coordinated, ctx: Cont
  * Starts phase 2 by notifying the client and the shards. The shards apply the writes at the same timestamp and release
  * the locks.
  */
-function finish(state: SpannerState, transaction: Coordinated, ctx: Context): void {
+function finish(state: SpannerState, transaction: CoordinatedTransaction, ctx: Context): void {
   const { timestamp, client, touched } = transaction;
-  const ending = endingOf(transaction);
-  remember(state.ended, ending);
+  const ending = committedOutcomeOf(transaction);
+  recordOutcome(state.ended, ending);
   respond(ending, client, ctx);
   state.commits++;
   if (ctx.traced) ctx.note("commit", `commits at ${timestamp}`, timestamp);
   transaction.phase = "finishing";
   transaction.missing = touched;
-  tellCommit(state, transaction, ctx);
+  sendCommit(state, transaction, ctx);
 }
 
 /**
  * Sends the commit to the shards that have not acknowledged it, and schedules a retransmission in case a message is
  * lost.
  */
-export function tellCommit(state: SpannerState, transaction: Coordinated, ctx: Context): void {
+export function sendCommit(state: SpannerState, transaction: CoordinatedTransaction, ctx: Context): void {
   const { id, number, timestamp, missing } = transaction;
-  for (const shard of missing) tell(state, shard, { kind: "Commit", id, timestamp }, ctx);
+  for (const shard of missing) sendMessage(state, shard, { kind: "Commit", id, timestamp }, ctx);
   scheduleInquiry(state, number, ctx);
 }
 
@@ -121,30 +125,35 @@ export function onCommitted(state: SpannerState, from: NodeId, { id }: Committed
  * Aborts an undecided transaction. The client is notified only once the abort is durable, because a later copy of the
  * request must find it.
  */
-export function abort(state: SpannerState, transaction: Coordinated, why: string, ctx: Context): void {
+export function abort(
+  state: SpannerState,
+  transaction: CoordinatedTransaction,
+  why: string,
+  ctx: Context,
+): void {
   const { id, number, request, touched, phase } = transaction;
   if (phase !== "executing" && phase !== "preparing") return;
   transaction.phase = "aborting";
   state.aborts++;
   ctx.cancelTimer("give-up", number);
   ctx.note("abort", `aborts: ${why}`);
-  for (const shard of touched) tell(state, shard, { kind: "Abort", id }, ctx);
+  for (const shard of touched) sendMessage(state, shard, { kind: "Abort", id }, ctx);
   const { session } = request;
   append(state.log, { do: "abort", session, request: request.id }, { what: "aborted", id }, ctx);
 }
 
 export function onAbortDurable(
   state: SpannerState,
-  { id, request, client }: Coordinated,
+  { id, request, client }: CoordinatedTransaction,
   ctx: Context,
 ): void {
   const ending = { session: request.session, id: request.id };
-  remember(state.ended, ending);
+  recordOutcome(state.ended, ending);
   respond(ending, client, ctx);
   state.coordinated.delete(id);
 }
 
 /** Returns the outcome of a committed transaction for its client. */
-export function endingOf({ request, results }: Coordinated): Ending {
-  return { session: request.session, id: request.id, value: answerOf(request, results) };
+export function committedOutcomeOf({ request, results }: CoordinatedTransaction): RequestOutcome {
+  return { session: request.session, id: request.id, value: toClientResult(request, results) };
 }

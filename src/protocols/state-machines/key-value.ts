@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import { valueText, type ClientRequest, type Value } from "../../runtime/index.ts";
+import { toCanonicalJson, type ClientRequest, type Value } from "../../runtime/index.ts";
 
 /**
  * A key-value store as a deterministic state machine, in plain data. The same commands in the same order produce the
@@ -23,7 +23,7 @@ export function createKeyValue(): KeyValue {
 }
 
 /** Returns the error for a request that the store can never execute, or undefined if the request is valid. */
-export function refusalOf(request: ClientRequest): string | undefined {
+export function requestErrorOf(request: ClientRequest): string | undefined {
   if (request.f === "read" || request.f === "write") return undefined;
   if (request.f !== "cas") return "unknown-operation";
   return Array.isArray(request.value) && request.value.length === 2 ? undefined : "cas-takes-a-pair";
@@ -34,32 +34,34 @@ export function readKey(store: KeyValue, key: string): Value {
 }
 
 /** Executes a valid request and stores its outcome in the last argument. */
-export function execute(store: KeyValue, request: ClientRequest, answer: Outcome): void {
-  answer.outcome = "ok";
-  answer.value = request.value;
+export function execute(store: KeyValue, request: ClientRequest, result: Outcome): void {
+  result.outcome = "ok";
+  result.value = request.value;
   if (request.f === "write") store.set(request.key, request.value);
-  else if (request.f === "read") answer.value = readKey(store, request.key);
-  else compareAndSet(store, request.key, request.value as readonly [Value, Value], answer);
+  else if (request.f === "read") result.value = readKey(store, request.key);
+  else compareAndSet(store, request.key, request.value as readonly [Value, Value], result);
 }
 
 function compareAndSet(
   store: KeyValue,
   key: string,
   [expected, fresh]: readonly [Value, Value],
-  answer: Outcome,
+  result: Outcome,
 ): void {
   if (isSame(readKey(store, key), expected)) store.set(key, fresh);
-  else answer.outcome = "fail";
+  else result.outcome = "fail";
 }
 
 function isSame(a: Value, b: Value): boolean {
-  return a === b || (typeof a === "object" && typeof b === "object" && valueText(a) === valueText(b));
+  return (
+    a === b || (typeof a === "object" && typeof b === "object" && toCanonicalJson(a) === toCanonicalJson(b))
+  );
 }
 
 /** Returns a short summary of a request, such as `x 7`, `x 3 to 4` or `x ?`. */
 export function describeRequest({ f, key, value }: ClientRequest): string {
   if (f === "read") return `${key} ?`;
   if (f === "cas" && Array.isArray(value))
-    return `${key} ${value.map((one) => valueText(one as Value)).join(" to ")}`;
-  return `${key} ${valueText(value)}`;
+    return `${key} ${value.map((one) => toCanonicalJson(one as Value)).join(" to ")}`;
+  return `${key} ${toCanonicalJson(value)}`;
 }

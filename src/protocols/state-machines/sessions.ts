@@ -11,11 +11,11 @@ import { createKeyValue, execute, type KeyValue, type Outcome } from "./key-valu
  */
 export interface SessionStore {
   readonly store: KeyValue;
-  readonly sessions: PersistentMap<number, SessionAnswer>;
+  readonly sessions: PersistentMap<number, StoredResult>;
 }
 
 /** The ID and result of a session's latest executed request. */
-export interface SessionAnswer extends Readonly<Outcome> {
+export interface StoredResult extends Readonly<Outcome> {
   readonly id: number;
 }
 
@@ -27,13 +27,13 @@ export function createSessionStore(): SessionStore {
  * Executes a request unless it is a duplicate, and returns its result in either case. Returns undefined for a request
  * older than the session's latest, because its client is no longer waiting.
  */
-export function executeOnce(machine: SessionStore, request: ClientRequest): SessionAnswer | undefined {
+export function executeOnce(machine: SessionStore, request: ClientRequest): StoredResult | undefined {
   const known = machine.sessions.get(request.session);
   if (known !== undefined && request.id <= known.id) return request.id === known.id ? known : undefined;
-  const answer = { id: request.id, outcome: "ok" as const, value: null };
-  execute(machine.store, request, answer);
-  machine.sessions.set(request.session, answer);
-  return answer;
+  const result = { id: request.id, outcome: "ok" as const, value: null };
+  execute(machine.store, request, result);
+  machine.sessions.set(request.session, result);
+  return result;
 }
 
 export function toResponse({ session, id }: ClientRequest, { outcome, value }: Outcome): ClientResponse {

@@ -1,9 +1,9 @@
 import type { ClientRequest, Context, MicroOperation, NodeId } from "../../runtime/index.ts";
-import { respondTo } from "../multi-version/ended-requests.ts";
+import { respondIfFinished } from "../multi-version/ended-requests.ts";
 import type { Forward } from "../multi-version/forward.ts";
 import { stepsOf, unsupported } from "../multi-version/requests.ts";
 import type { Transaction, TransactionalState } from "./state.ts";
-import { armStep } from "./steps.ts";
+import { scheduleStep } from "./steps.ts";
 
 /** Starts a transaction for a client request, unless the request is already finished or in flight. */
 export function onRequest(
@@ -21,11 +21,11 @@ export function onRequest(
     ctx.send<Forward>(ctx.replicas[0]!, { kind: "Forward", client: from, request });
     return;
   }
-  if (respondTo(state.ended, request, from, ctx) || isUnderWay(state, request)) return;
+  if (respondIfFinished(state.ended, request, from, ctx) || isInFlight(state, request)) return;
   begin(state, from, request, steps, ctx);
 }
 
-function isUnderWay({ active }: TransactionalState, { session, id }: ClientRequest): boolean {
+function isInFlight({ active }: TransactionalState, { session, id }: ClientRequest): boolean {
   for (const { request } of active.values()) if (request.session === session && request.id >= id) return true;
   return false;
 }
@@ -50,5 +50,5 @@ function begin(
   };
   if (state.active.size > 0) state.hasOverlap = true;
   state.active.set(number, transaction);
-  armStep(state, transaction, ctx);
+  scheduleStep(state, transaction, ctx);
 }

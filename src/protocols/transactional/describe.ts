@@ -1,23 +1,23 @@
 import { take } from "../../base/index.ts";
-import { transactionText, type NodeDescription } from "../../runtime/index.ts";
+import { formatTransactionSteps, type NodeDescription } from "../../runtime/index.ts";
 import { describeLock } from "../locks/lock-table.ts";
 import { describeVersions } from "../multi-version/versions.ts";
 import type { Transaction, TransactionalState } from "./state.ts";
 
 type Row = readonly [label: string, value: string];
 
-const MOST_ROWS = 12;
+const MAX_ROWS = 12;
 
 /** Describes a node for the inspector: its committed versions, active transactions and locks. */
 export function describe(state: TransactionalState): NodeDescription {
   if (!state.isPrimary)
     return { role: "spare", term: 0, rows: [["data", "none: passes requests on to the primary"]] };
-  const keys = take(state.versions, MOST_ROWS).map(([key, versions]): Row => [
+  const keys = take(state.versions, MAX_ROWS).map(([key, versions]): Row => [
     `key ${key}`,
     describeVersions(versions),
   ]);
-  const transactions = take(state.active.values(), MOST_ROWS).map(transactionRow);
-  const locks = take(state.locks.locks.keys(), MOST_ROWS).map((key): Row => [
+  const transactions = take(state.active.values(), MAX_ROWS).map(transactionRow);
+  const locks = take(state.locks.locks.keys(), MAX_ROWS).map((key): Row => [
     `lock ${key}`,
     describeLock(state.locks, key, (owner) => `T${owner}`),
   ]);
@@ -36,7 +36,7 @@ export function describe(state: TransactionalState): NodeDescription {
 }
 
 function transactionRow({ number, results, steps, snapshot, status }: Transaction): Row {
-  const done = results.length === 0 ? "begins" : transactionText(results, true);
+  const done = results.length === 0 ? "begins" : formatTransactionSteps(results, true);
   const where = status === "running" ? `${results.length} of ${steps.length}` : status;
   return [`T${number}`, `${done}; ${where}, from snapshot ${snapshot}`];
 }

@@ -1,10 +1,10 @@
-import { followSync, takeSynced, type Context } from "../../runtime/index.ts";
+import { queueUntilSynced, takeSynced, type Context } from "../../runtime/index.ts";
 import { release, type Grant } from "../locks/lock-table.ts";
-import { remember, respond, type Ending } from "../multi-version/ended-requests.ts";
+import { recordOutcome, respond, type RequestOutcome } from "../multi-version/ended-requests.ts";
 import { triggersBug } from "../bug.ts";
 import { conflictOf } from "./isolation.ts";
-import { answerOf } from "../multi-version/requests.ts";
-import type { EndingRecord, Transaction, TransactionalState } from "./state.ts";
+import { toClientResult } from "../multi-version/requests.ts";
+import type { OutcomeRecord, Transaction, TransactionalState } from "./state.ts";
 import { addVersion } from "../multi-version/versions.ts";
 
 /**
@@ -23,15 +23,15 @@ export function commit(state: TransactionalState, transaction: Transaction, ctx:
   const conflict = conflictOf(state, transaction);
   if (conflict !== undefined) return abort(state, transaction, `${conflict} was written meanwhile`, ctx);
   if (transaction.writes.size === 0) {
-    answer(state, transaction, ctx);
-    return forget(state, transaction);
+    respondToClient(state, transaction, ctx);
+    return removeTransaction(state, transaction);
   }
   transaction.status = "committing";
   const { request, results, writes } = transaction;
   const { session, id } = request;
-  const value = answerOf(request, results);
+  const value = toClientResult(request, results);
   write(state, transaction, { session, id, value, writes: Array.from(writes) }, ctx);
-  if (triggersBug(state, "ack-before-sync")) answer(state, transaction, ctx);
+  if (triggersBug(state, "ack-before-sync")) respondToClient(state, transaction, ctx);
   return [];
 }
 
@@ -56,15 +56,15 @@ export function onSyncCompleted(state: TransactionalState, ctx: Context): readon
   return takeSynced(state, ctx, firstOf).flatMap((number) => {
     const transaction = state.active.get(number)!;
     if (transaction.status === "committing") install(state, transaction, ctx);
-    answer(state, transaction, ctx);
-    return forget(state, transaction);
+    respondToClient(state, transaction, ctx);
+    return removeTransaction(state, transaction);
   });
 }
 
 /** Restores the state by replaying the log in order. */
-export function replay(state: TransactionalState, records: readonly EndingRecord[]): void {
+export function replay(state: TransactionalState, records: readonly OutcomeRecord[]): void {
   for (const { session, id, value, writes } of records) {
-    remember(state.ended, { session, id, ...(value === undefined ? {} : { value }) });
+    recordOutcome(state.ended, { session, id, ...(value === undefined ? {} : { value }) });
     if (writes.length === 0) continue;
     state.clock++;
     for (const [key, written] of writes) {
@@ -87,9 +87,14 @@ function oldestSnapshot({ active, clock }: TransactionalState): number {
   return oldest;
 }
 
-function write(state: TransactionalState, { number }: Transaction, record: EndingRecord, ctx: Context): void {
+function write(
+  state: TransactionalState,
+  { number }: Transaction,
+  record: OutcomeRecord,
+  ctx: Context,
+): void {
   ctx.disk.append(LOG_FILE, record);
-  followSync(state, number, ctx, firstOf);
+  queueUntilSynced(state, number, ctx, firstOf);
 }
 
 /** Returns an fsync's token, which is the number of the first transaction that it covers. */
@@ -97,19 +102,19 @@ function firstOf(numbers: readonly number[]): number {
   return numbers[0]!;
 }
 
-function answer(
+function respondToClient(
   state: TransactionalState,
   { status, request, results, client }: Transaction,
   ctx: Context,
 ): void {
   const { session, id } = request;
-  const ending: Ending =
-    status === "aborting" ? { session, id } : { session, id, value: answerOf(request, results) };
-  remember(state.ended, ending);
+  const ending: RequestOutcome =
+    status === "aborting" ? { session, id } : { session, id, value: toClientResult(request, results) };
+  recordOutcome(state.ended, ending);
   respond(ending, client, ctx);
 }
 
-function forget(state: TransactionalState, { number }: Transaction): readonly Grant[] {
+function removeTransaction(state: TransactionalState, { number }: Transaction): readonly Grant[] {
   state.active.delete(number);
   return release(state.locks, number);
 }

@@ -27,7 +27,9 @@ export const transactionalOptions = z
       .enum(ISOLATION)
       .default("serializable")
       .describe("Isolation level, which determines how concurrent transactions can affect each other."),
-    operationTime: distribution.prefault("exponential(2ms)").describe("Duration of each micro-operation in a transaction."),
+    operationTime: distribution
+      .prefault("exponential(2ms)")
+      .describe("Duration of each micro-operation in a transaction."),
     bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform((options): TransactionalOptions => options);

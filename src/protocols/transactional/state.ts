@@ -1,6 +1,6 @@
 import type { ClientRequest, MicroOperation, NodeId, SyncedSteps, Value } from "../../runtime/index.ts";
 import type { LockTable } from "../locks/lock-table.ts";
-import type { EndedRequests, Ending } from "../multi-version/ended-requests.ts";
+import type { FinishedRequests, RequestOutcome } from "../multi-version/ended-requests.ts";
 import type { Versions } from "../multi-version/versions.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { TransactionalOptions } from "./options.ts";
@@ -24,7 +24,7 @@ export interface TransactionalState extends SyncedSteps<number> {
   /** Unfinished transactions, by number, oldest first. */
   readonly active: Map<number, Transaction>;
   /** The outcome of each session's latest finished request. */
-  readonly ended: EndedRequests;
+  readonly ended: FinishedRequests;
   readonly locks: LockTable;
   aborts: number;
   /** Whether a transaction has begun while another was active. */
@@ -48,7 +48,7 @@ export interface Transaction {
 }
 
 /** A log record: a transaction's outcome and, for a commit, its writes. */
-export interface EndingRecord extends Ending {
+export interface OutcomeRecord extends RequestOutcome {
   readonly writes: readonly (readonly [key: string, value: Value])[];
 }
 

@@ -1,12 +1,12 @@
-import { keyText, type Context, type MicroOperation } from "../../runtime/index.ts";
+import { toKeyString, type Context, type MicroOperation } from "../../runtime/index.ts";
 import { acquire, type Grant } from "../locks/lock-table.ts";
 import { abort, commit } from "./endings.ts";
 import { lockOf, valueSeen } from "./isolation.ts";
-import { appended } from "../multi-version/requests.ts";
+import { appendElement } from "../multi-version/requests.ts";
 import type { Transaction, TransactionalState } from "./state.ts";
 
 /** Schedules the next step after `operationTime`, or commits if no steps remain. */
-export function armStep(state: TransactionalState, transaction: Transaction, ctx: Context): void {
+export function scheduleStep(state: TransactionalState, transaction: Transaction, ctx: Context): void {
   transaction.status = "running";
   if (transaction.results.length === transaction.steps.length) {
     resume(state, commit(state, transaction, ctx), ctx);
@@ -23,12 +23,12 @@ export function takeStep(state: TransactionalState, transaction: Transaction, ct
   const step = nextStep(transaction);
   const mode = lockOf(state, step);
   if (mode === undefined) {
-    carryOut(state, transaction, ctx);
+    executeStep(state, transaction, ctx);
     return;
   }
-  const { granted, wounded } = acquire(state.locks, keyText(step[1]), transaction.number, mode);
+  const { granted, wounded } = acquire(state.locks, toKeyString(step[1]), transaction.number, mode);
   if (granted) {
-    carryOut(state, transaction, ctx);
+    executeStep(state, transaction, ctx);
     return;
   }
   transaction.status = "waiting";
@@ -41,12 +41,12 @@ export function takeStep(state: TransactionalState, transaction: Transaction, ct
 
 /** Resumes the transactions that have been granted their locks. */
 export function resume(state: TransactionalState, grants: readonly Grant[], ctx: Context): void {
-  for (const { owner } of grants) carryOut(state, state.active.get(owner)!, ctx);
+  for (const { owner } of grants) executeStep(state, state.active.get(owner)!, ctx);
 }
 
-function carryOut(state: TransactionalState, transaction: Transaction, ctx: Context): void {
+function executeStep(state: TransactionalState, transaction: Transaction, ctx: Context): void {
   transaction.results.push(resultOf(state, transaction, nextStep(transaction)));
-  armStep(state, transaction, ctx);
+  scheduleStep(state, transaction, ctx);
 }
 
 /** Executes one step and returns its result. An append reads the list and writes a longer one. */
@@ -55,9 +55,9 @@ function resultOf(
   transaction: Transaction,
   [f, name, value]: MicroOperation,
 ): MicroOperation {
-  const key = keyText(name);
+  const key = toKeyString(name);
   if (f === "r") return ["r", name, valueSeen(state, transaction, key)];
-  transaction.writes.set(key, f === "w" ? value : appended(valueSeen(state, transaction, key), value));
+  transaction.writes.set(key, f === "w" ? value : appendElement(valueSeen(state, transaction, key), value));
   return [f, name, value];
 }
 

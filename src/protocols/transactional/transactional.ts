@@ -16,10 +16,10 @@ import { FORWARD, type Forward } from "../multi-version/forward.ts";
 import { describeClientMessage } from "../multi-version/requests.ts";
 import { describe } from "./describe.ts";
 import { LOG_FILE, onSyncCompleted, replay } from "./endings.ts";
-import { commitsSurvive } from "./invariants/commits-survive.ts";
+import { commitDurability } from "./invariants/commits-survive.ts";
 import { firstCommitterWins } from "./invariants/first-committer-wins.ts";
 import type { TransactionalOptions } from "./options.ts";
-import type { EndingRecord, TransactionalState } from "./state.ts";
+import type { OutcomeRecord, TransactionalState } from "./state.ts";
 import { resume, takeStep } from "./steps.ts";
 import { newestValues } from "../multi-version/versions.ts";
 
@@ -54,7 +54,7 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
   moments: ["abort"],
   refuses: ["cas"],
   answers: () => ["key-value", "write-then-read", "transactions"],
-  invariants: [firstCommitterWins, commitsSurvive] as readonly Invariant[],
+  invariants: [firstCommitterWins, commitDurability] as readonly Invariant[],
   assumptions: [
     "The first replica holds all data; nothing is replicated, and the others only pass requests on to it.",
     "A client sends its whole transaction at once; the node takes its steps one by one.",
@@ -93,13 +93,13 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
 
 function restart(durable: Durable, ctx: Context, options: TransactionalOptions): TransactionalState {
   const log = durable.files[LOG_FILE];
-  return start(options, log === undefined ? [] : (valuesOf(log) as EndingRecord[]), ctx);
+  return start(options, log === undefined ? [] : (valuesOf(log) as OutcomeRecord[]), ctx);
 }
 
 /** Creates the state from the log. Transactions that were in flight during a crash leave no trace. */
 function start(
   options: TransactionalOptions,
-  records: readonly EndingRecord[],
+  records: readonly OutcomeRecord[],
   ctx: Context,
 ): TransactionalState {
   const primary: NodeId = ctx.replicas[0]!;

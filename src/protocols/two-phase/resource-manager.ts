@@ -8,7 +8,7 @@ export function prepare(state: TwoPhaseState, ctx: Context): void {
 }
 
 /** Aborts unilaterally (RMChooseToAbort), which is allowed only before voting. */
-export function giveUp(state: TwoPhaseState, ctx: Context): void {
+export function abortUnilaterally(state: TwoPhaseState, ctx: Context): void {
   ctx.cancelTimer("work");
   enter(state, "aborted", ctx);
 }

@@ -2,7 +2,7 @@ import type { Context, Durable, Program } from "../../runtime/index.ts";
 import { consistency } from "./consistency.ts";
 import { abort, announce, commit, onInquire, onPrepared } from "./coordinator.ts";
 import type { TwoPhaseOptions } from "./options.ts";
-import { giveUp, onDurable, onOutcome, prepare } from "./resource-manager.ts";
+import { abortUnilaterally, onDurable, onOutcome, prepare } from "./resource-manager.ts";
 import { coordinatorOf, PHASE_CELL, type Phase, type TwoPhaseMessage, type TwoPhaseState } from "./state.ts";
 
 /**
@@ -34,7 +34,7 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
   },
   onTimer(state, name, ctx) {
     if (name === "work") prepare(state, ctx);
-    else if (name === "patience") giveUp(state, ctx);
+    else if (name === "patience") abortUnilaterally(state, ctx);
     else if (name === "decide") commit(state, ctx);
     else abort(state, ctx);
   },

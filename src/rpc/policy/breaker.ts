@@ -1,4 +1,11 @@
-import { addTo, createTimeSlots, emptySlots, turnTo, type TimeSlots, type Window } from "./time-slots.ts";
+import {
+  addCounts,
+  createRollingCounts,
+  resetCounts,
+  advanceWindow,
+  type RollingCounts,
+  type RollingWindow,
+} from "./time-slots.ts";
 
 /**
  * A circuit breaker. After too many failures it rejects calls for a while, then admits a few trial calls.
@@ -6,7 +13,7 @@ import { addTo, createTimeSlots, emptySlots, turnTo, type TimeSlots, type Window
  * Libraries agree on the three states and little else. Each option is needed to match the behavior of at least one
  * library.
  */
-export interface BreakerPolicy extends Window {
+export interface BreakerPolicy extends RollingWindow {
   /**
    * The results to evaluate: consecutive failures (`row`), the last `size` calls (`calls`), or a sliding time window
    * (`time`).
@@ -80,7 +87,7 @@ export interface Breaker {
   readonly last: boolean[];
   lastAt: number;
   lastBad: number;
-  readonly slots: TimeSlots;
+  readonly slots: RollingCounts;
   /** Whether failures have ever reached the threshold with fewer calls than `minCalls` or its inherited value. */
   hadFewCalls: boolean;
 }
@@ -100,17 +107,17 @@ export function createBreaker(policy: BreakerPolicy, nowUs: number): Breaker {
     last: [],
     lastAt: 0,
     lastBad: 0,
-    slots: createTimeSlots(policy, nowUs),
+    slots: createRollingCounts(policy, nowUs),
     hadFewCalls: false,
   };
 }
 
 /** Requests permission for a call. Returns a permit, or 0 if the call is rejected. */
-export function askBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: number): number {
+export function tryAcquire(breaker: Breaker, policy: BreakerPolicy, nowUs: number): number {
   if (breaker.state === "open") halfOpenIfDue(breaker, policy, nowUs);
   if (policy.countShortCircuited && policy.windowKind === "time") {
-    turnTo(breaker.slots, policy, nowUs);
-    addTo(breaker.slots, 1, 0);
+    advanceWindow(breaker.slots, policy, nowUs);
+    addCounts(breaker.slots, 1, 0);
   }
   if (breaker.state === "closed") return breaker.era;
   if (breaker.state === "open" || breaker.tried >= policy.halfOpenCalls) return 0;
@@ -119,49 +126,54 @@ export function askBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: numbe
 }
 
 /** Releases the permit of a call that was never sent or that the caller abandoned for a local reason. */
-export function returnTicket(breaker: Breaker, ticket: number): void {
-  if (breaker.state === "half-open" && ticket === breaker.era) breaker.tried--;
+export function releasePermit(breaker: Breaker, permit: number): void {
+  if (breaker.state === "half-open" && permit === breaker.era) breaker.tried--;
 }
 
 /** Records the result of a call that held a permit. */
-export function tellBreaker(
+export function recordResult(
   breaker: Breaker,
   policy: BreakerPolicy,
-  ticket: number,
-  isGood: boolean,
+  permit: number,
+  succeeded: boolean,
   nowUs: number,
 ): void {
   if (breaker.state === "open" && !policy.lazyHalfOpen) halfOpenIfDue(breaker, policy, nowUs);
-  const isLate = ticket !== breaker.era;
-  if (isLate && policy.lateResults === "good-counts" && !isGood) return;
-  if (!isGood) breaker.failedUs = nowUs;
+  const isLate = permit !== breaker.era;
+  if (isLate && policy.lateResults === "good-counts" && !succeeded) return;
+  if (!succeeded) breaker.failedUs = nowUs;
   else if (breaker.state === "closed") breaker.openings = 0;
-  const isBad = count(breaker, policy, isGood, nowUs);
+  const isBad = addToWindow(breaker, policy, succeeded, nowUs);
   if (breaker.state === "half-open" && (!isLate || policy.lateResults === "decides")) {
-    judgeTry(breaker, policy, isGood, nowUs);
+    recordTrial(breaker, policy, succeeded, nowUs);
   } else if (breaker.state !== "open") {
-    if (!isBad || (isGood && !policy.evaluateOnSuccess)) return;
+    if (!isBad || (succeeded && !policy.evaluateOnSuccess)) return;
     changeState(breaker, "open", nowUs);
-    if (policy.halfOpenFailureThreshold > 0) forget(breaker);
-  } else if (isGood && policy.closeOnLateSuccess) close(breaker, policy, isGood, nowUs);
+    if (policy.halfOpenFailureThreshold > 0) resetWindow(breaker);
+  } else if (succeeded && policy.closeOnLateSuccess) close(breaker, policy, succeeded, nowUs);
 }
 
 /** Returns the state at `nowUs`. The stored state changes only when a call starts or ends. */
 export function describeBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: number): string {
-  if (breaker.state !== "open" || !isDue(breaker, policy, nowUs)) return breaker.state;
+  if (breaker.state !== "open" || !hasOpenDurationElapsed(breaker, policy, nowUs)) return breaker.state;
   const next = policy.halfOpenCalls === 0 ? "closed" : "half-open";
   return policy.lazyHalfOpen ? `${next} at the next call` : next;
 }
 
 /** Whether a closed breaker has enough failures to open and lacks only the minimum number of calls. */
 export function awaitsMinimumCalls({ state, last, lastBad, slots }: Breaker, policy: BreakerPolicy): boolean {
-  const [bad, calls] =
+  const [failures, calls] =
     policy.windowKind === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
-  return state === "closed" && bad > 0 && calls < policy.minCalls && isTooBad(policy, bad, policy.minCalls);
+  return (
+    state === "closed" &&
+    failures > 0 &&
+    calls < policy.minCalls &&
+    reachesThreshold(policy, failures, policy.minCalls)
+  );
 }
 
 /** Returns the failure rate in the window, or NaN if the window is empty. */
-export function failureShare({ last, lastBad, slots }: Breaker, policy: BreakerPolicy): number {
+export function breakerFailureRate({ last, lastBad, slots }: Breaker, policy: BreakerPolicy): number {
   return policy.windowKind === "calls" ? lastBad / last.length : slots.sumMarked / slots.sumAll;
 }
 
@@ -178,33 +190,33 @@ export function remainingUntilOpen(
 ): number {
   if (state !== "closed") return 0;
   if (policy.windowKind === "row") return policy.threshold - (row < MIN_FAILURE_RUN ? 0 : row);
-  const [bad, calls] =
+  const [failures, calls] =
     policy.windowKind === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
   if (policy.windowKind === "calls" && calls === policy.size) return 0;
-  if (policy.isRate) return bad >= policy.threshold * calls ? Math.max(0, policy.minCalls - calls) : 0;
-  return Math.max(0, bad < policy.threshold ? policy.threshold - bad : policy.minCalls - calls);
+  if (policy.isRate) return failures >= policy.threshold * calls ? Math.max(0, policy.minCalls - calls) : 0;
+  return Math.max(0, failures < policy.threshold ? policy.threshold - failures : policy.minCalls - calls);
 }
 
-function judgeTry(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): void {
+function recordTrial(breaker: Breaker, policy: BreakerPolicy, succeeded: boolean, nowUs: number): void {
   if (policy.halfOpenFailureThreshold === 0) {
-    if (isGood) close(breaker, policy, isGood, nowUs);
+    if (succeeded) close(breaker, policy, succeeded, nowUs);
     else changeState(breaker, "open", nowUs);
     return;
   }
   breaker.ended++;
-  if (!isGood) breaker.triesBad++;
+  if (!succeeded) breaker.triesBad++;
   if (breaker.ended < policy.halfOpenCalls) return;
   const reopens = breaker.triesBad / policy.halfOpenCalls >= policy.halfOpenFailureThreshold;
   changeState(breaker, reopens ? "open" : "closed", nowUs);
   if (!reopens) breaker.openings = 0;
-  forget(breaker);
+  resetWindow(breaker);
 }
 
-function close(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): void {
+function close(breaker: Breaker, policy: BreakerPolicy, succeeded: boolean, nowUs: number): void {
   changeState(breaker, "closed", nowUs);
   breaker.openings = 0;
-  if (policy.retainOnClose !== "all") forget(breaker);
-  if (policy.retainOnClose === "try") count(breaker, policy, isGood, nowUs);
+  if (policy.retainOnClose !== "all") resetWindow(breaker);
+  if (policy.retainOnClose === "try") addToWindow(breaker, policy, succeeded, nowUs);
 }
 
 function changeState(breaker: Breaker, state: Breaker["state"], nowUs: number): void {
@@ -222,13 +234,13 @@ function changeState(breaker: Breaker, state: Breaker["state"], nowUs: number): 
 
 /** Ends the open state once its duration has passed. A breaker without trial calls closes directly. */
 function halfOpenIfDue(breaker: Breaker, policy: BreakerPolicy, nowUs: number): void {
-  if (!isDue(breaker, policy, nowUs)) return;
+  if (!hasOpenDurationElapsed(breaker, policy, nowUs)) return;
   changeState(breaker, policy.halfOpenCalls === 0 ? "closed" : "half-open", nowUs);
-  if (policy.halfOpenCalls === 0) forget(breaker);
+  if (policy.halfOpenCalls === 0) resetWindow(breaker);
 }
 
 /** Whether the current open duration has elapsed. */
-export function isDue(
+export function hasOpenDurationElapsed(
   { openedUs, failedUs, openings }: Breaker,
   { openDurationUs, openTimerStart }: Pick<BreakerPolicy, "openDurationUs" | "openTimerStart">,
   nowUs: number,
@@ -238,28 +250,28 @@ export function isDue(
 }
 
 /** Adds a result to the window and returns whether the breaker should open. */
-function count(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): boolean {
+function addToWindow(breaker: Breaker, policy: BreakerPolicy, succeeded: boolean, nowUs: number): boolean {
   if (policy.windowKind === "row") {
-    breaker.row = isGood ? 0 : breaker.row + 1;
+    breaker.row = succeeded ? 0 : breaker.row + 1;
     return breaker.row >= policy.threshold;
   }
   if (policy.windowKind === "calls") {
-    countLast(breaker, policy.size, !isGood);
+    addToRingBuffer(breaker, policy.size, !succeeded);
     return shouldOpen(breaker, policy, breaker.lastBad, breaker.last.length);
   }
   const { slots } = breaker;
-  turnTo(slots, policy, nowUs);
-  addTo(slots, policy.countShortCircuited ? 0 : 1, isGood ? 0 : 1);
+  advanceWindow(slots, policy, nowUs);
+  addCounts(slots, policy.countShortCircuited ? 0 : 1, succeeded ? 0 : 1);
   return shouldOpen(breaker, policy, slots.sumMarked, slots.sumAll);
 }
 
-function shouldOpen(breaker: Breaker, policy: BreakerPolicy, bad: number, calls: number): boolean {
-  if (!isTooBad(policy, bad, calls)) return false;
+function shouldOpen(breaker: Breaker, policy: BreakerPolicy, failures: number, calls: number): boolean {
+  if (!reachesThreshold(policy, failures, calls)) return false;
   breaker.hadFewCalls ||= calls < Math.max(policy.minCalls, policy.inherited.minCalls);
   return calls >= policy.minCalls;
 }
 
-function countLast(breaker: Breaker, size: number, isBad: boolean): void {
+function addToRingBuffer(breaker: Breaker, size: number, isBad: boolean): void {
   const { last, lastAt } = breaker;
   if (last[lastAt] === true) breaker.lastBad--;
   if (isBad) breaker.lastBad++;
@@ -267,19 +279,19 @@ function countLast(breaker: Breaker, size: number, isBad: boolean): void {
   breaker.lastAt = lastAt + 1 === size ? 0 : lastAt + 1;
 }
 
-function isTooBad(
+function reachesThreshold(
   { threshold, isRate, inclusiveThreshold }: BreakerPolicy,
-  bad: number,
+  failures: number,
   calls: number,
 ): boolean {
-  if (!isRate) return bad >= threshold;
-  return inclusiveThreshold ? bad / calls >= threshold : bad / calls > threshold;
+  if (!isRate) return failures >= threshold;
+  return inclusiveThreshold ? failures / calls >= threshold : failures / calls > threshold;
 }
 
-function forget(breaker: Breaker): void {
+function resetWindow(breaker: Breaker): void {
   breaker.row = 0;
   breaker.last.length = 0;
   breaker.lastAt = 0;
   breaker.lastBad = 0;
-  emptySlots(breaker.slots);
+  resetCounts(breaker.slots);
 }

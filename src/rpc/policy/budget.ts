@@ -19,25 +19,25 @@ export interface Budget {
   tokens: number;
 }
 
-export function tellFailure(budget: Budget, { failureCost }: BudgetPolicy): void {
+export function recordFailure(budget: Budget, { failureCost }: BudgetPolicy): void {
   budget.tokens = Math.max(0, budget.tokens - failureCost);
 }
 
 /** Credits a success. `lastPrice` is the cost of the call's last retry, or 0 if it had none. */
-export function tellSuccess(budget: Budget, policy: BudgetPolicy, lastPrice: number): void {
-  const gain = policy.refund && lastPrice > 0 ? lastPrice : policy.successCredit;
-  budget.tokens = Math.min(policy.maxTokens, budget.tokens + gain);
+export function recordSuccess(budget: Budget, policy: BudgetPolicy, lastPrice: number): void {
+  const credit = policy.refund && lastPrice > 0 ? lastPrice : policy.successCredit;
+  budget.tokens = Math.min(policy.maxTokens, budget.tokens + credit);
 }
 
 /** Deducts the cost of a retry. Returns false if the balance is too low. */
-export function payRetry(budget: Budget, policy: BudgetPolicy, wasThrottled: boolean): boolean {
-  const price = priceOf(policy, wasThrottled);
-  if (budget.tokens < price || (policy.threshold > 0 && budget.tokens <= policy.threshold * policy.maxTokens))
+export function tryChargeRetry(budget: Budget, policy: BudgetPolicy, wasThrottled: boolean): boolean {
+  const cost = retryCostOf(policy, wasThrottled);
+  if (budget.tokens < cost || (policy.threshold > 0 && budget.tokens <= policy.threshold * policy.maxTokens))
     return false;
-  budget.tokens -= price;
+  budget.tokens -= cost;
   return true;
 }
 
-export function priceOf({ retryCost, throttledRetryCost }: BudgetPolicy, wasThrottled: boolean): number {
+export function retryCostOf({ retryCost, throttledRetryCost }: BudgetPolicy, wasThrottled: boolean): number {
   return wasThrottled ? throttledRetryCost : retryCost;
 }

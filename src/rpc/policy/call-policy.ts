@@ -1,6 +1,6 @@
 import type { BreakerPolicy } from "./breaker.ts";
 import type { BudgetPolicy } from "./budget.ts";
-import type { LimitPolicy } from "./limit.ts";
+import type { RateLimitPolicy } from "./limit.ts";
 import type { RetryPolicy } from "./retry.ts";
 import type { ThrottlePolicy } from "./throttle.ts";
 
@@ -23,8 +23,8 @@ export interface CallPolicy {
   readonly hedging: HedgePolicy | undefined;
   readonly adaptiveThrottling: ThrottlePolicy | undefined;
   readonly circuitBreaker: BreakerPolicy | undefined;
-  readonly rateLimit: LimitPolicy | undefined;
-  readonly bulkhead: RoomPolicy | undefined;
+  readonly rateLimit: RateLimitPolicy | undefined;
+  readonly bulkhead: BulkheadPolicy | undefined;
   /** The layers outside the retry loop, outermost first. A call passes them once. */
   readonly outside: readonly Gate[];
   /** The layers inside the retry loop. Every attempt passes them. */
@@ -43,7 +43,7 @@ export interface HedgePolicy {
 }
 
 /** A bulkhead: a limit on concurrent calls, with a bounded queue. */
-export interface RoomPolicy {
+export interface BulkheadPolicy {
   readonly maxConcurrent: number;
   readonly queueSize: number;
   /** The maximum time in the queue, in microseconds. */

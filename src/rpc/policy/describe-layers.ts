@@ -1,16 +1,19 @@
-import { counted } from "../../base/index.ts";
-import type { Caller } from "../caller.ts";
+import { pluralize } from "../../base/index.ts";
+import type { RpcClient } from "../caller.ts";
 import { describeBreaker } from "./breaker.ts";
 
 /** Returns table rows that describe the state and counters of a caller's policy. */
-export function describeLayers({ options: { policy }, layers }: Caller, nowUs: number): [string, string][] {
+export function describeLayers(
+  { options: { policy }, layers }: RpcClient,
+  nowUs: number,
+): [string, string][] {
   if (policy === undefined || layers === undefined) return [];
   const { counts, breaker, budget, inside, waiting } = layers;
-  const refusals = (
+  const rejectingLayers = (
     ["circuitBreaker", "rateLimit", "bulkhead", "adaptiveThrottling", "retryBudget"] as const
   ).filter((layer) => policy[layer] !== undefined);
   const rows: [string, string][] = [
-    ["sent", counted(counts.attempts, "request")],
+    ["sent", pluralize(counts.attempts, "request")],
     ["retries scheduled", String(counts.retries)],
     ["hedges started", String(counts.hedges)],
     ["timed out", String(counts.timeouts)],
@@ -20,7 +23,7 @@ export function describeLayers({ options: { policy }, layers }: Caller, nowUs: n
   if (policy.retryBudget !== undefined)
     rows.push(["retry budget", `${budget.tokens} of ${policy.retryBudget.maxTokens}`]);
   if (policy.bulkhead !== undefined) rows.push(["in the bulkhead", `${inside}, and ${waiting} waiting`]);
-  if (refusals.length > 0)
-    rows.push(["rejected by", refusals.map((layer) => `${layer} ${counts[layer]}`).join(", ")]);
+  if (rejectingLayers.length > 0)
+    rows.push(["rejected by", rejectingLayers.map((layer) => `${layer} ${counts[layer]}`).join(", ")]);
   return rows;
 }

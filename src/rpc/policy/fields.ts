@@ -10,14 +10,18 @@ const flag = z.boolean();
 
 const JITTERS = ["0%..100%", "80%..120%", "100%", "exponential", "decorrelated"];
 /** A jitter type, or a range of factors such as `50%..100%`. Factors may exceed 1. */
-const jitter = field("a range of shares, or a kind of jitter", JITTERS, readJitter);
+const jitter = field("a range of shares, or a kind of jitter", JITTERS, parseJitter);
 /** A number of calls such as `100`, or a duration such as `10s`. */
-const span = field("a number of calls, or a time", ["100", "10s"], readSpan);
-const room = z
+const windowSize = field("a number of calls, or a time", ["100", "10s"], parseWindowSize);
+const bulkheadFields = z
   .strictObject({
     maxConcurrent: wholeNumber(1).describe("Maximum number of concurrent requests."),
-    queueSize: wholeNumber(0).describe("Maximum number of requests that can queue for the bulkhead. Default: 0."),
-    queueTimeout: positiveDuration.describe("Maximum time that a request waits in the queue. Default: unlimited."),
+    queueSize: wholeNumber(0).describe(
+      "Maximum number of requests that can queue for the bulkhead. Default: 0.",
+    ),
+    queueTimeout: positiveDuration.describe(
+      "Maximum time that a request waits in the queue. Default: unlimited.",
+    ),
   })
   .partial();
 
@@ -25,7 +29,7 @@ const room = z
  * A call policy as written in a scenario. Every key is optional and falls back to the `preset`, then to the documented
  * default.
  */
-export const writtenPolicy = z
+export const policyFields = z
   .strictObject({
     preset: z
       .union([z.string(), z.array(z.string()).min(1)])
@@ -41,9 +45,7 @@ export const writtenPolicy = z
     propagateCancellation: flag.describe(
       "Whether to notify the server when the caller abandons a request. Default: false.",
     ),
-    propagateDeadline: flag.describe(
-      "Whether each request carries its remaining deadline. Default: false.",
-    ),
+    propagateDeadline: flag.describe("Whether each request carries its remaining deadline. Default: false."),
     retry: z
       .strictObject({
         maxAttempts: wholeNumber(1).describe("Maximum number of attempts, including the first. Default: 3."),
@@ -62,9 +64,15 @@ export const writtenPolicy = z
         jitter: jitter.describe(
           "Backoff jitter. A range multiplies the backoff by a uniformly random factor: `0%..100%` is full jitter, `50%..100%` is equal jitter, and `100%` is none. `exponential` multiplies it by an exponentially distributed factor with mean 1. `decorrelated` draws it between `initialBackoff` and `multiplier` times the previous backoff. Default: 0%..100%.",
         ),
-        additiveJitter: duration.describe("Upper bound of a uniformly random delay that is added to each backoff. Default: 0."),
-        capAfterJitter: flag.describe("Whether `maxBackoff` applies after jitter rather than before. Default: false."),
-        compoundJitter: flag.describe("Whether each backoff grows from the previous backoff including its jitter. Default: false."),
+        additiveJitter: duration.describe(
+          "Upper bound of a uniformly random delay that is added to each backoff. Default: 0.",
+        ),
+        capAfterJitter: flag.describe(
+          "Whether `maxBackoff` applies after jitter rather than before. Default: false.",
+        ),
+        compoundJitter: flag.describe(
+          "Whether each backoff grows from the previous backoff including its jitter. Default: false.",
+        ),
         retryOn: z
           .array(z.enum(FAILURES))
           .describe(
@@ -76,10 +84,14 @@ export const writtenPolicy = z
         retryAfter: z
           .strictObject({
             max: duration.describe("Longest Retry-After to honor. 0 honors none. Default: unlimited."),
-            maxExtra: duration.describe("Maximum time by which Retry-After can extend the caller's own backoff. Default: unlimited."),
+            maxExtra: duration.describe(
+              "Maximum time by which Retry-After can extend the caller's own backoff. Default: unlimited.",
+            ),
             onExceeded: z
               .enum(["clamp", "fail"])
-              .describe("Action when Retry-After exceeds `max` or `maxExtra`: `clamp` waits for the longest allowed time, and `fail` does not retry. Default: clamp."),
+              .describe(
+                "Action when Retry-After exceeds `max` or `maxExtra`: `clamp` waits for the longest allowed time, and `fail` does not retry. Default: clamp.",
+              ),
           })
           .partial()
           .describe("Limits on honoring a server's Retry-After."),
@@ -93,9 +105,13 @@ export const writtenPolicy = z
         throttledRetryCost: amount.describe(
           "Tokens that a retry costs after a `throttled` response. Default: `retryCost`.",
         ),
-        failureCost: amount.describe("Tokens deducted for each attempt that fails before the deadline, whether or not it is retried. Default: 0."),
+        failureCost: amount.describe(
+          "Tokens deducted for each attempt that fails before the deadline, whether or not it is retried. Default: 0.",
+        ),
         successCredit: amount.describe("Tokens earned by each success. Default: 1."),
-        refund: flag.describe("Whether a successful retry refunds its cost instead of earning `successCredit`. Default: false."),
+        refund: flag.describe(
+          "Whether a successful retry refunds its cost instead of earning `successCredit`. Default: false.",
+        ),
         threshold: probability.describe(
           "Fraction of `maxTokens` that the balance must exceed for a retry to be allowed. Default: 0.",
         ),
@@ -107,7 +123,9 @@ export const writtenPolicy = z
         multiplier: z
           .number()
           .min(1)
-          .describe("Ratio of requests to accepted requests (K) above which the client starts to reject requests locally. Default: 2."),
+          .describe(
+            "Ratio of requests to accepted requests (K) above which the client starts to reject requests locally. Default: 2.",
+          ),
         window: positiveDuration.describe("Sliding window in which requests are counted. Default: 2min."),
       })
       .partial()
@@ -122,11 +140,13 @@ export const writtenPolicy = z
         consecutiveFailures: wholeNumber(1).describe(
           "The breaker opens after this many consecutive failures, or this many failures in `window` if that is set. Excludes `failureRateThreshold`.",
         ),
-        window: span.describe(
+        window: windowSize.describe(
           "Sliding window of results, as a number of calls or a duration. Default: 10s for a failure rate; for a number of failures, no window, so the failures must be consecutive.",
         ),
         buckets: wholeNumber(1, 1_000).describe("Number of buckets in a time-based window. Default: 10."),
-        minCalls: wholeNumber(0).describe("Minimum number of calls in the window before the failure rate is evaluated. Default: 10."),
+        minCalls: wholeNumber(0).describe(
+          "Minimum number of calls in the window before the failure rate is evaluated. Default: 10.",
+        ),
         openDuration: z
           .union([positiveDuration, z.array(positiveDuration).min(1)])
           .describe(
@@ -142,24 +162,42 @@ export const writtenPolicy = z
           .strictObject({
             windowAdvance: z
               .enum(["clock", "calls"])
-              .describe("How a time-based window advances: `clock` as time passes, or `calls` only on calls, by at most one bucket per call. Default: clock."),
+              .describe(
+                "How a time-based window advances: `clock` as time passes, or `calls` only on calls, by at most one bucket per call. Default: clock.",
+              ),
             inclusiveThreshold: flag.describe(
               "Whether the breaker opens when the failure rate equals the threshold, not only above it. Default: false.",
             ),
-            evaluateOnSuccess: flag.describe("Whether the failure rate is also evaluated after a success. Default: false."),
-            countShortCircuited: flag.describe("Whether calls that the breaker rejects count toward the calls in a time-based window. Default: false."),
+            evaluateOnSuccess: flag.describe(
+              "Whether the failure rate is also evaluated after a success. Default: false.",
+            ),
+            countShortCircuited: flag.describe(
+              "Whether calls that the breaker rejects count toward the calls in a time-based window. Default: false.",
+            ),
             countLocalRejections: flag.describe(
               "Whether calls rejected by a rate limit, bulkhead or throttle inside the breaker count as failures. Default: false.",
             ),
             openTimerStart: z
               .enum(["opening", "failure"])
-              .describe("Start of `openDuration`: the `opening` of the breaker or the last `failure`. Default: opening."),
-            lazyHalfOpen: flag.describe("Whether the breaker becomes half-open on the first call after `openDuration` rather than on a timer. Default: false."),
-            retainOnClose: z.enum(["nothing", "try", "all"]).describe("Results that stay in the window when the breaker closes: `nothing`, `try` (the result that closed it) or `all`. Default: nothing."),
+              .describe(
+                "Start of `openDuration`: the `opening` of the breaker or the last `failure`. Default: opening.",
+              ),
+            lazyHalfOpen: flag.describe(
+              "Whether the breaker becomes half-open on the first call after `openDuration` rather than on a timer. Default: false.",
+            ),
+            retainOnClose: z
+              .enum(["nothing", "try", "all"])
+              .describe(
+                "Results that stay in the window when the breaker closes: `nothing`, `try` (the result that closed it) or `all`. Default: nothing.",
+              ),
             lateResults: z
               .enum(["decides", "counts", "good-counts"])
-              .describe("Handling of a result whose call started before the last state change: `decides` treats it like any other result, `counts` adds it to the window but not as a trial, and `good-counts` does so only for a success. Default: decides."),
-            closeOnLateSuccess: flag.describe("Whether a success whose call started before the breaker opened closes the breaker. Default: false."),
+              .describe(
+                "Handling of a result whose call started before the last state change: `decides` treats it like any other result, `counts` adds it to the window but not as a trial, and `good-counts` does so only for a success. Default: decides.",
+              ),
+            closeOnLateSuccess: flag.describe(
+              "Whether a success whose call started before the breaker opened closes the breaker. Default: false.",
+            ),
           })
           .partial()
           .describe("Details in which circuit breaker libraries differ. Presets set them."),
@@ -183,7 +221,10 @@ export const writtenPolicy = z
       .union([callRate.transform((rate): z.output<typeof limitFields> => ({ rate })), limitFields])
       .describe("Client-side rate limit, such as `10/s`."),
     bulkhead: z
-      .union([wholeNumber(1).transform((maxConcurrent): z.output<typeof room> => ({ maxConcurrent })), room])
+      .union([
+        wholeNumber(1).transform((maxConcurrent): z.output<typeof bulkheadFields> => ({ maxConcurrent })),
+        bulkheadFields,
+      ])
       .describe("Bulkhead, which limits concurrent requests. A number is shorthand for `maxConcurrent`."),
     hedging: z
       .strictObject({
@@ -196,30 +237,34 @@ export const writtenPolicy = z
         onFailure: flag.describe("Whether a failure triggers the next copy immediately. Default: true."),
       })
       .partial()
-      .describe("Request hedging, which sends additional copies of a slow request and uses the first response."),
+      .describe(
+        "Request hedging, which sends additional copies of a slow request and uses the first response.",
+      ),
     order: z
       .array(z.enum(LAYERS))
-      .describe(`Order of the layers, outermost first. List only the layers whose relative order differs from the default: ${LAYERS.join(", ")}.`),
+      .describe(
+        `Order of the layers, outermost first. List only the layers whose relative order differs from the default: ${LAYERS.join(", ")}.`,
+      ),
   })
   .partial();
 
-export type WrittenPolicy = z.output<typeof writtenPolicy>;
+export type PolicyConfig = z.output<typeof policyFields>;
 
 /** Parses a number or a percentage. Returns NaN for anything else. */
-function toShare(text: string): number {
+function parseFraction(text: string): number {
   const match = /^(\d*\.?\d+)\s*(%?)$/.exec(text.trim());
   return match === null ? Number.NaN : Number(match[1]) / (match[2] === "%" ? 100 : 1);
 }
 
-function readJitter(text: string | number): Result<Jitter, QuantityError> {
+function parseJitter(text: string | number): Result<Jitter, QuantityError> {
   if (text === "exponential" || text === "decorrelated") return ok(text);
-  const parts = String(text).split("..").map(toShare);
+  const parts = String(text).split("..").map(parseFraction);
   const [low = Number.NaN, high = low] = parts;
   if (parts.length <= 2 && low <= high) return ok([low, high]);
   return err({ problem: `"${text}" is neither a range of shares nor a kind of jitter`, accepted: JITTERS });
 }
 
-function readSpan(
+function parseWindowSize(
   text: string | number,
 ): Result<{ readonly calls: number } | { readonly us: number }, QuantityError> {
   if (typeof text === "number" && Number.isInteger(text) && text >= 1) return ok({ calls: text });

@@ -1,7 +1,7 @@
 import type { ClientResponse, NodeId } from "../../runtime/index.ts";
 import type { Call } from "../call.ts";
 import type { CallPolicy } from "./call-policy.ts";
-import type { Pass } from "./layers.ts";
+import type { Permit } from "./layers.ts";
 
 /** A call in flight whose caller has a policy. */
 export interface GuardedCall extends Call {
@@ -10,7 +10,7 @@ export interface GuardedCall extends Call {
   /** A linked list of unfinished attempts, newest first. */
   open: Attempt | undefined;
   /** The permit for the layers outside the retry loop, or undefined if there are none. */
-  pass: Pass | undefined;
+  pass: Permit | undefined;
   /**
    * The time at which the call stops waiting for a bulkhead outside the retry loop, or Infinity if it is not queued.
    */
@@ -39,7 +39,7 @@ export interface GuardedCall extends Call {
 }
 
 /** One request, in flight or queued for the bulkhead. */
-export interface Attempt extends Pass {
+export interface Attempt extends Permit {
   /** The attempt number within the call, or 0 until it is sent. */
   number: number;
   node: NodeId;
@@ -69,8 +69,8 @@ export function unlink(call: GuardedCall, attempt: Attempt): void {
     call.open = attempt.next;
     return;
   }
-  for (let before = call.open; before !== undefined; before = before.next)
-    if (before.next === attempt) before.next = attempt.next;
+  for (let previous = call.open; previous !== undefined; previous = previous.next)
+    if (previous.next === attempt) previous.next = attempt.next;
 }
 
 /**
@@ -78,7 +78,7 @@ export function unlink(call: GuardedCall, attempt: Attempt): void {
  * echo the attempt number is a store, which executes a call at most once, so its `ok` completes the call whichever
  * attempt it was for.
  */
-export function findAnswered(
+export function findAttemptForResponse(
   { open }: GuardedCall,
   from: NodeId,
   { attempt: number, outcome }: ClientResponse,

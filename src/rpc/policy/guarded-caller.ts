@@ -1,25 +1,25 @@
 import { dequeue } from "../../base/index.ts";
 import type { ClientResponse, NodeId, Operation } from "../../runtime/index.ts";
 import { arrivalUs, endCall, isSuccess } from "../attempt.ts";
-import type { Call, EndedCall, Manner } from "../call.ts";
-import type { Caller, Route } from "../caller.ts";
-import { firstNode, forgetNode, learn, nextNode } from "../target.ts";
-import { tellFailure, tellSuccess } from "./budget.ts";
+import type { Call, CallResult, CallOptions } from "../call.ts";
+import type { RpcClient, Route } from "../caller.ts";
+import { firstNode, forgetNode, setLeaderHint, nextNode } from "../target.ts";
+import { recordFailure, recordSuccess } from "./budget.ts";
 import type { CallPolicy } from "./call-policy.ts";
-import { drawFor } from "./draw.ts";
+import { callRandom } from "./draw.ts";
 import {
-  findAnswered,
+  findAttemptForResponse,
   hasOwnDeadline,
   openAttempts,
   unlink,
   type Attempt,
   type GuardedCall,
 } from "./guarded-call.ts";
-import { createLayers, enter, leave } from "./layers.ts";
+import { createPolicyState, enterLayers, leaveLayers } from "./layers.ts";
 import { planRetry } from "./plan-retry.ts";
 import type { Failure } from "./retry.ts";
 import { attemptTimeoutUs, cancel, sendAttempt } from "./send-attempt.ts";
-import { tellThrottle } from "./throttle.ts";
+import { recordThrottleResult } from "./throttle.ts";
 
 /**
  * Starts a call for a caller with a policy. Each attempt passes the layers, is sent, and then gets a response, times
@@ -27,10 +27,10 @@ import { tellThrottle } from "./throttle.ts";
  * of the number of calls in flight.
  */
 export function beginGuarded(
-  caller: Caller,
-  place: number,
+  caller: RpcClient,
+  slot: number,
   { f, key, value, operationId }: Operation,
-  { isReadOnly, isDrawn, jitter, node, origin }: Manner,
+  { isReadOnly, isDrawn, jitter, node, origin }: CallOptions,
   route: Route,
 ): void {
   const policy = caller.options.policy!;
@@ -72,25 +72,35 @@ export function beginGuarded(
     isBackingOff: false,
     ending: undefined,
   };
-  caller.calls.set(place, call);
-  start(caller, place, call, route, nowUs);
+  caller.calls.set(slot, call);
+  start(caller, slot, call, route, nowUs);
 }
 
 /** Passes an unsent call through the layers outside the retry loop and starts its first round. */
-function start(caller: Caller, place: number, call: GuardedCall, route: Route, nowUs: number): void {
+function start(caller: RpcClient, slot: number, call: GuardedCall, route: Route, nowUs: number): void {
   const policy = caller.options.policy!;
   if (policy.outside.length === 0) {
-    endSoon(place, call, beginRound(caller, place, call, route), route);
+    deferFailure(slot, call, beginRound(caller, slot, call, route), route);
     return;
   }
   call.pass = { ticket: 0, standing: "outside" };
-  const random = drawFor(call.jitter, caller.options.ordinal, call.id, 0);
-  const entered = enter(caller.layers!, policy, policy.outside, 0, call.pass, place, call.id, random, nowUs);
+  const random = callRandom(call.jitter, caller.options.ordinal, call.id, 0);
+  const entered = enterLayers(
+    caller.layers!,
+    policy,
+    policy.outside,
+    0,
+    call.pass,
+    slot,
+    call.id,
+    random,
+    nowUs,
+  );
   if (entered === "waits") {
     call.queueDeadlineUs = nowUs + policy.bulkhead!.queueTimeoutUs;
-    arm(place, call, route, nowUs);
-  } else if (entered !== undefined) endSoon(place, call, failCall(caller, call, entered, nowUs), route);
-  else endSoon(place, call, beginRound(caller, place, call, route), route);
+    armTimer(slot, call, route, nowUs);
+  } else if (entered !== undefined) deferFailure(slot, call, failCall(caller, call, entered, nowUs), route);
+  else deferFailure(slot, call, beginRound(caller, slot, call, route), route);
 }
 
 /**
@@ -98,20 +108,20 @@ function start(caller: Caller, place: number, call: GuardedCall, route: Route, n
  * Attempts already sent keep their timeouts and count toward the new bulkhead. Calls and attempts queued for the old
  * bulkhead pass through the new layers, oldest first.
  */
-export function changePolicy(caller: Caller, policy: CallPolicy, route: Route): void {
+export function changePolicy(caller: RpcClient, policy: CallPolicy, route: Route): void {
   const nowUs = route.ctx.monotonicTime();
   const { counts, triggered } = caller.layers!;
-  const layers = { ...createLayers(policy, nowUs), counts, triggered };
+  const layers = { ...createPolicyState(policy, nowUs), counts, triggered };
   caller.options = { ...caller.options, policy };
   caller.layers = layers;
   const calls = Array.from(caller.calls as Iterable<[number, GuardedCall]>).sort(
     ([, a], [, b]) => a.id - b.id,
   );
   for (const [, call] of calls) {
-    const hasSeat = policy.outside.includes("bulkhead") && call.attempts > 0;
-    call.pass = hasSeat ? { ticket: 0, standing: "inside" } : undefined;
+    const holdsBulkhead = policy.outside.includes("bulkhead") && call.attempts > 0;
+    call.pass = holdsBulkhead ? { ticket: 0, standing: "inside" } : undefined;
     call.queueDeadlineUs = Infinity;
-    if (hasSeat) layers.inside++;
+    if (holdsBulkhead) layers.inside++;
     if (call.copies >= (policy.hedging?.maxAttempts ?? 0)) call.hedgeUs = Infinity;
     for (const attempt of openAttempts(call)) {
       attempt.ticket = 0;
@@ -119,28 +129,27 @@ export function changePolicy(caller: Caller, policy: CallPolicy, route: Route): 
       if (attempt.standing === "inside") layers.inside++;
     }
   }
-  for (const [place, call] of calls)
-    if (call.ending === undefined) reenter(caller, place, call, route, nowUs);
+  for (const [slot, call] of calls) if (call.ending === undefined) reenter(caller, slot, call, route, nowUs);
 }
 
 /** Passes the unsent parts of a call through the layers of a new policy. */
-function reenter(caller: Caller, place: number, call: GuardedCall, route: Route, nowUs: number): void {
+function reenter(caller: RpcClient, slot: number, call: GuardedCall, route: Route, nowUs: number): void {
   if (call.attempts === 0) {
-    if (call.isBackingOff) route.ctx.cancelTimer("backoff", place);
+    if (call.isBackingOff) route.ctx.cancelTimer("backoff", slot);
     Object.assign(call, { open: undefined, rounds: 0, pausedUs: 0, hedgeUs: Infinity, isBackingOff: false });
-    start(caller, place, call, route, nowUs);
+    start(caller, slot, call, route, nowUs);
     return;
   }
   const policy = caller.options.policy!;
-  arm(place, call, route, nowUs);
+  armTimer(slot, call, route, nowUs);
   for (const attempt of openAttempts(call).filter(({ number }) => number === 0)) {
     attempt.dueUs = policy.timesQueue ? attempt.begunUs + attemptTimeoutUs(policy, call) : Infinity;
-    endSoon(place, call, passOn(caller, place, call, attempt, 0, route), route);
+    deferFailure(slot, call, advanceAttempt(caller, slot, call, attempt, 0, route), route);
   }
 }
 
 /** The error that ends a call after a local rejection or a missing response, by failure kind. */
-const OWN_ERRORS: Readonly<Record<Failure, string>> = {
+const ERROR_BY_FAILURE: Readonly<Record<Failure, string>> = {
   error: "error",
   throttled: "throttled",
   rejected: "refused",
@@ -154,20 +163,20 @@ const OWN_ERRORS: Readonly<Record<Failure, string>> = {
 
 /** Reports a call's final failure to the layers outside the retry loop and returns the error that ends the call. */
 function failCall(
-  { layers, options }: Caller,
+  { layers, options }: RpcClient,
   { pass }: GuardedCall,
   failure: Failure,
   nowUs: number,
 ): string {
-  if (pass !== undefined) leave(layers!, options.policy!, pass, failure, nowUs);
-  return OWN_ERRORS[failure];
+  if (pass !== undefined) leaveLayers(layers!, options.policy!, pass, failure, nowUs);
+  return ERROR_BY_FAILURE[failure];
 }
 
 /**
  * Starts a round: one attempt and any hedges that follow it. Like the functions below, returns an error if the call
  * must end.
  */
-function beginRound(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
+function beginRound(caller: RpcClient, slot: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const { hedging } = policy;
   const nowUs = route.ctx.monotonicTime();
@@ -179,10 +188,10 @@ function beginRound(caller: Caller, place: number, call: GuardedCall, route: Rou
   call.copies = 1;
   call.hedgedAt = undefined;
   if (hedging !== undefined) call.hedgeUs = nowUs + hedging.delayUs;
-  return beginAttempt(caller, place, call, route);
+  return beginAttempt(caller, slot, call, route);
 }
 
-function beginAttempt(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
+function beginAttempt(caller: RpcClient, slot: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const nowUs = route.ctx.monotonicTime();
   const attempt: Attempt = {
@@ -196,13 +205,13 @@ function beginAttempt(caller: Caller, place: number, call: GuardedCall, route: R
     next: call.open,
   };
   call.open = attempt;
-  return passOn(caller, place, call, attempt, 0, route);
+  return advanceAttempt(caller, slot, call, attempt, 0, route);
 }
 
 /** Passes an attempt through the remaining layers and sends it. */
-function passOn(
-  caller: Caller,
-  place: number,
+function advanceAttempt(
+  caller: RpcClient,
+  slot: number,
   call: GuardedCall,
   attempt: Attempt,
   from: number,
@@ -215,24 +224,24 @@ function passOn(
     const random =
       policy.adaptiveThrottling === undefined
         ? 0
-        : drawFor(call.jitter, caller.options.ordinal, call.id, 3 * (call.rounds + call.copies));
-    const entered = enter(layers, policy, policy.inside, from, attempt, place, call.id, random, nowUs);
+        : callRandom(call.jitter, caller.options.ordinal, call.id, 3 * (call.rounds + call.copies));
+    const entered = enterLayers(layers, policy, policy.inside, from, attempt, slot, call.id, random, nowUs);
     if (entered === "waits") {
       attempt.dueUs = Math.min(attempt.dueUs, nowUs + policy.bulkhead!.queueTimeoutUs);
-      arm(place, call, route, nowUs);
+      armTimer(slot, call, route, nowUs);
       return undefined;
     }
-    if (entered !== undefined) return fail(caller, place, call, attempt, entered, undefined, route);
+    if (entered !== undefined) return failAttempt(caller, slot, call, attempt, entered, undefined, route);
   }
-  sendAttempt(caller, place, call, attempt, route, nowUs);
-  arm(place, call, route, nowUs);
+  sendAttempt(caller, slot, call, attempt, route, nowUs);
+  armTimer(slot, call, route, nowUs);
   return undefined;
 }
 
 /** Handles a failed attempt by sending the next hedge, scheduling a retry or returning the final error. */
-function fail(
-  caller: Caller,
-  place: number,
+function failAttempt(
+  caller: RpcClient,
+  slot: number,
   call: GuardedCall,
   attempt: Attempt,
   failure: Failure,
@@ -245,25 +254,26 @@ function fail(
   const nowUs = route.ctx.monotonicTime();
   const wasSent = attempt.number > 0;
   unlink(call, attempt);
-  leave(layers, policy, attempt, failure, nowUs);
+  leaveLayers(layers, policy, attempt, failure, nowUs);
   if (wasSent) {
     (call.earlier ??= []).push({ sentUs: attempt.sentUs, pausedUs: call.pausedUs });
     if (response === undefined || response.outcome !== "fail") call.isUncertain = true;
     if (retryBudget !== undefined) {
-      tellFailure(layers.budget, retryBudget);
+      recordFailure(layers.budget, retryBudget);
       layers.triggered["retryBudget.failureCost"] = true;
     }
     if (response === undefined) {
       forgetNode(caller, route, attempt.node);
-      if (adaptiveThrottling !== undefined) tellThrottle(layers.throttle!, adaptiveThrottling, false, nowUs);
+      if (adaptiveThrottling !== undefined)
+        recordThrottleResult(layers.throttle!, adaptiveThrottling, false, nowUs);
     }
   }
   if (hedging !== undefined && call.copies < hedging.maxAttempts) {
     layers.triggered["hedging.onFailure"] = true;
-    if (hedging.onFailure) return sendCopy(caller, place, call, route);
+    if (hedging.onFailure) return sendHedge(caller, slot, call, route);
   }
   if (call.open !== undefined) {
-    arm(place, call, route, nowUs);
+    armTimer(slot, call, route, nowUs);
     return undefined;
   }
   call.hedgeUs = Infinity;
@@ -275,13 +285,13 @@ function fail(
   call.node = nodeForRetry(caller, call, route);
   call.isBackingOff = true;
   call.pausedSinceUs = nowUs;
-  route.ctx.setTimer("backoff", Math.max(1, Math.round(waitUs)), place);
-  arm(place, call, route, nowUs);
+  route.ctx.setTimer("backoff", Math.max(1, Math.round(waitUs)), slot);
+  armTimer(slot, call, route, nowUs);
   return undefined;
 }
 
 /** Sends a hedged copy of the request, preferring a node that has not received one. */
-function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
+function sendHedge(caller: RpcClient, slot: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   const { delayUs, maxAttempts } = policy.hedging!;
@@ -292,35 +302,35 @@ function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route
   call.hedgeUs = call.copies < maxAttempts ? route.ctx.monotonicTime() + delayUs : Infinity;
   (call.hedgedAt ??= []).push(call.node);
   call.node = otherNode(caller, call, route, call.hedgedAt);
-  return beginAttempt(caller, place, call, route);
+  return beginAttempt(caller, slot, call, route);
 }
 
 /** Returns the leader hint if the target is `leader-hint` and a hint is known, and otherwise the next node. */
-function nodeForRetry(caller: Caller, call: GuardedCall, route: Route): NodeId {
+function nodeForRetry(caller: RpcClient, call: GuardedCall, route: Route): NodeId {
   const { hint, options } = caller;
   return options.target === "leader-hint" && hint !== undefined ? hint : otherNode(caller, call, route);
 }
 
-function otherNode(caller: Caller, call: GuardedCall, route: Route, excluded?: readonly NodeId[]): NodeId {
+function otherNode(caller: RpcClient, call: GuardedCall, route: Route, excluded?: readonly NodeId[]): NodeId {
   return nextNode(
     caller,
     route,
     call,
-    drawFor(call.jitter, caller.options.ordinal, call.id, -2 - call.attempts),
+    callRandom(call.jitter, caller.options.ordinal, call.id, -2 - call.attempts),
     excluded,
   );
 }
 
 export function onGuardedResponse(
-  caller: Caller,
-  place: number,
-  begun: Call,
+  caller: RpcClient,
+  slot: number,
+  baseCall: Call,
   from: NodeId,
   response: ClientResponse,
   route: Route,
-): EndedCall | undefined {
-  const call = begun as GuardedCall;
-  const attempt = findAnswered(call, from, response);
+): CallResult | undefined {
+  const call = baseCall as GuardedCall;
+  const attempt = findAttemptForResponse(call, from, response);
   const { outcome, error, token } = response;
   if (attempt === undefined) {
     if (isSuccess(response)) caller.late++;
@@ -329,20 +339,32 @@ export function onGuardedResponse(
   if (isSuccess(response)) caller.timely++;
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(place, token);
-  const isTurnedAway = error === "throttled" || error === "refused";
+  if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(slot, token);
+  const isRejected = error === "throttled" || error === "refused";
   if (policy.adaptiveThrottling !== undefined)
-    tellThrottle(layers.throttle!, policy.adaptiveThrottling, !isTurnedAway, route.ctx.monotonicTime());
-  let ended: EndedCall | undefined;
+    recordThrottleResult(layers.throttle!, policy.adaptiveThrottling, !isRejected, route.ctx.monotonicTime());
+  let ended: CallResult | undefined;
   if (outcome === "redirect") {
-    if (follow(caller, place, call, attempt, from, response, route)) return undefined;
-    ended = end(caller, place, call, fail(caller, place, call, attempt, "rejected", response, route), route);
+    if (followRedirect(caller, slot, call, attempt, from, response, route)) return undefined;
+    ended = endIfFailed(
+      caller,
+      slot,
+      call,
+      failAttempt(caller, slot, call, attempt, "rejected", response, route),
+      route,
+    );
   } else if (outcome === "ok" || (outcome === "fail" && (error === undefined || error === "unsupported"))) {
-    learn(caller, from);
-    ended = succeed(caller, place, call, attempt, response, route);
+    setLeaderHint(caller, from);
+    ended = succeed(caller, slot, call, attempt, response, route);
   } else {
     const failure = error === "refused" ? "rejected" : error === "throttled" ? error : "error";
-    ended = end(caller, place, call, fail(caller, place, call, attempt, failure, response, route), route);
+    ended = endIfFailed(
+      caller,
+      slot,
+      call,
+      failAttempt(caller, slot, call, attempt, failure, response, route),
+      route,
+    );
   }
   admit(caller, route);
   return ended;
@@ -352,42 +374,42 @@ export function onGuardedResponse(
  * Follows a redirect as part of the same attempt, with a hop limit to break redirect loops. Returns whether the request
  * was resent.
  */
-function follow(
-  caller: Caller,
-  place: number,
+function followRedirect(
+  caller: RpcClient,
+  slot: number,
   call: GuardedCall,
   attempt: Attempt,
   from: NodeId,
   { leader, token }: ClientResponse,
   route: Route,
 ): boolean {
-  learn(caller, leader);
-  const isPointless = leader === from && token === undefined;
-  if (leader === undefined || isPointless || call.hops >= 2 || caller.options.target === "named")
+  setLeaderHint(caller, leader);
+  const isSelfRedirect = leader === from && token === undefined;
+  if (leader === undefined || isSelfRedirect || call.hops >= 2 || caller.options.target === "named")
     return false;
   call.hops++;
   attempt.node = leader;
-  sendAttempt(caller, place, call, attempt, route, undefined);
+  sendAttempt(caller, slot, call, attempt, route, undefined);
   return true;
 }
 
 /** Completes the call with its first definite response. */
 function succeed(
-  caller: Caller,
-  place: number,
+  caller: RpcClient,
+  slot: number,
   call: GuardedCall,
   attempt: Attempt,
   response: ClientResponse,
   route: Route,
-): EndedCall {
+): CallResult {
   const { outcome, value, error, spent, isStateless, executesRetries } = response;
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  if (policy.inside.length > 0) leave(layers, policy, attempt, "ok", route.ctx.monotonicTime());
+  if (policy.inside.length > 0) leaveLayers(layers, policy, attempt, "ok", route.ctx.monotonicTime());
   if (policy.retryBudget !== undefined) {
     layers.triggered["retryBudget.successCredit"] ||=
       layers.budget.tokens < policy.retryBudget.maxTokens && !(policy.retryBudget.refund && call.price > 0);
-    tellSuccess(layers.budget, policy.retryBudget, call.price);
+    recordSuccess(layers.budget, policy.retryBudget, call.price);
     layers.triggered["retryBudget.refund"] ||= call.rounds > 1;
   }
   unlink(call, attempt);
@@ -399,11 +421,11 @@ function succeed(
   const isAmbiguous =
     outcome === "fail" && (spent !== undefined || executesRetries === true) && !call.isReadOnly;
   if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
-    return finish(caller, place, call, "info", call.value, error ?? "unknown", "ok", route);
+    return finish(caller, slot, call, "info", call.value, error ?? "unknown", "ok", route);
   const type = outcome === "ok" ? "ok" : "fail";
   return finish(
     caller,
-    place,
+    slot,
     call,
     type,
     type === "ok" ? (value ?? call.value) : call.value,
@@ -433,71 +455,71 @@ function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: numbe
 }
 
 /** Ends the call with `error`. Does nothing if `error` is undefined. */
-function end(
-  caller: Caller,
-  place: number,
+function endIfFailed(
+  caller: RpcClient,
+  slot: number,
   call: GuardedCall,
   error: string | undefined,
   route: Route,
-): EndedCall | undefined {
+): CallResult | undefined {
   if (error === undefined) return undefined;
   const type = call.isUncertain && !call.isReadOnly ? "info" : "fail";
-  return finish(caller, place, call, type, call.value, error, "error", route);
+  return finish(caller, slot, call, type, call.value, error, "error", route);
 }
 
 function finish(
-  caller: Caller,
-  place: number,
+  caller: RpcClient,
+  slot: number,
   call: GuardedCall,
-  type: EndedCall["type"],
-  value: EndedCall["value"],
+  type: CallResult["type"],
+  value: CallResult["value"],
   error: string | undefined,
   result: "ok" | "error",
   route: Route,
-): EndedCall {
+): CallResult {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
-    cancel(caller, place, call, attempt, route);
-    leave(layers, policy, attempt, "unused", route.ctx.monotonicTime());
+    cancel(caller, slot, call, attempt, route);
+    leaveLayers(layers, policy, attempt, "unused", route.ctx.monotonicTime());
   }
   call.open = undefined;
-  if (call.pass !== undefined) leave(layers, policy, call.pass, result, route.ctx.monotonicTime());
-  if (call.isBackingOff || call.ending !== undefined) route.ctx.cancelTimer("backoff", place);
-  return endCall(caller, place, call, type, value, error, route);
+  if (call.pass !== undefined) leaveLayers(layers, policy, call.pass, result, route.ctx.monotonicTime());
+  if (call.isBackingOff || call.ending !== undefined) route.ctx.cancelTimer("backoff", slot);
+  return endCall(caller, slot, call, type, value, error, route);
 }
 
 /** Ends a failed call through a zero-delay timer, for cases where the current handler cannot return its result. */
-function endSoon(place: number, call: GuardedCall, error: string | undefined, route: Route): void {
+function deferFailure(slot: number, call: GuardedCall, error: string | undefined, route: Route): void {
   if (error === undefined) return;
   call.ending = error;
-  route.ctx.cancelTimer("timeout", place);
-  route.ctx.setTimer("backoff", 0, place);
+  route.ctx.cancelTimer("timeout", slot);
+  route.ctx.setTimer("backoff", 0, slot);
 }
 
 export function onGuardedTimer(
-  caller: Caller,
+  caller: RpcClient,
   name: string,
-  place: number,
-  begun: Call,
+  slot: number,
+  baseCall: Call,
   route: Route,
-): EndedCall | undefined {
-  const call = begun as GuardedCall;
+): CallResult | undefined {
+  const call = baseCall as GuardedCall;
   let error: string | undefined;
   if (name === "backoff") {
     call.isBackingOff = false;
-    error = call.ending ?? beginRound(caller, place, call, route);
+    error = call.ending ?? beginRound(caller, slot, call, route);
   } else {
     call.armedUs = Infinity;
-    error = onDue(caller, place, call, route);
+    error = onDue(caller, slot, call, route);
   }
-  const ended = end(caller, place, call, error, route);
+  const ended = endIfFailed(caller, slot, call, error, route);
   admit(caller, route);
   return ended;
 }
 
 /** Handles the call's timer: an expired deadline, an attempt timeout or a due hedge. */
-function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
+function onDue(caller: RpcClient, slot: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   const nowUs = route.ctx.monotonicTime();
@@ -517,11 +539,11 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
       }
       call.isUncertain = true;
       layers.counts.timeouts++;
-      leave(layers, policy, attempt, "timeout", nowUs);
+      leaveLayers(layers, policy, attempt, "timeout", nowUs);
       if (policy.adaptiveThrottling !== undefined)
-        tellThrottle(layers.throttle!, policy.adaptiveThrottling, false, nowUs);
+        recordThrottleResult(layers.throttle!, policy.adaptiveThrottling, false, nowUs);
     }
-    return OWN_ERRORS.timeout;
+    return ERROR_BY_FAILURE.timeout;
   }
   if (nowUs >= call.queueDeadlineUs) {
     layers.counts.bulkhead++;
@@ -529,16 +551,24 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
   }
   let error: string | undefined;
   for (let due = findDue(call, nowUs); due !== undefined; due = findDue(call, nowUs)) {
-    const isTooLong =
+    const isQueueTimeout =
       due.number === 0 && (!policy.timesQueue || due.dueUs < due.begunUs + attemptTimeoutUs(policy, call));
-    if (isTooLong) layers.counts.bulkhead++;
+    if (isQueueTimeout) layers.counts.bulkhead++;
     else layers.counts.timeouts++;
-    layers.triggered[isTooLong ? "bulkhead.queueTimeout" : "timeout"] = true;
-    cancel(caller, place, call, due, route);
-    error = fail(caller, place, call, due, isTooLong ? "bulkhead-full" : "timeout", undefined, route);
+    layers.triggered[isQueueTimeout ? "bulkhead.queueTimeout" : "timeout"] = true;
+    cancel(caller, slot, call, due, route);
+    error = failAttempt(
+      caller,
+      slot,
+      call,
+      due,
+      isQueueTimeout ? "bulkhead-full" : "timeout",
+      undefined,
+      route,
+    );
   }
-  if (error === undefined && nowUs >= call.hedgeUs) error = sendCopy(caller, place, call, route);
-  if (error === undefined) arm(place, call, route, nowUs);
+  if (error === undefined && nowUs >= call.hedgeUs) error = sendHedge(caller, slot, call, route);
+  if (error === undefined) armTimer(slot, call, route, nowUs);
   return error;
 }
 
@@ -549,37 +579,42 @@ function findDue({ open }: GuardedCall, nowUs: number): Attempt | undefined {
 }
 
 /** Sets the call's single timer to the earliest of its deadline, queue timeout, attempt timeouts and next hedge. */
-function arm(place: number, call: GuardedCall, { ctx }: Route, nowUs: number): void {
+function armTimer(slot: number, call: GuardedCall, { ctx }: Route, nowUs: number): void {
   let dueUs = Math.min(call.untilUs, call.hedgeUs, call.queueDeadlineUs);
   for (let attempt = call.open; attempt !== undefined; attempt = attempt.next)
     if (attempt.dueUs < dueUs) dueUs = attempt.dueUs;
   if (dueUs === call.armedUs) return;
   call.armedUs = dueUs;
-  if (dueUs === Infinity) ctx.cancelTimer("timeout", place);
-  else ctx.setTimer("timeout", Math.max(1, dueUs - nowUs), place);
+  if (dueUs === Infinity) ctx.cancelTimer("timeout", slot);
+  else ctx.setTimer("timeout", Math.max(1, dueUs - nowUs), slot);
 }
 
 /** Admits queued calls while the bulkhead has capacity. */
-function admit(caller: Caller, route: Route): void {
+function admit(caller: RpcClient, route: Route): void {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   while (layers.waiting > 0 && layers.inside < policy.bulkhead!.maxConcurrent) {
     const { place, id, queuedUs } = dequeue(layers.queue)!;
     const call = caller.calls.get(place) as GuardedCall | undefined;
     if (call?.id !== id) continue;
-    const isWhole = call.pass?.standing === "waits";
-    const pass = isWhole ? call.pass : findWaiting(call, queuedUs);
+    const isCallQueued = call.pass?.standing === "waits";
+    const pass = isCallQueued ? call.pass : findWaiting(call, queuedUs);
     if (pass === undefined) continue;
     layers.waiting--;
     layers.inside++;
     pass.standing = "inside";
-    endSoon(place, call, letIn(caller, place, call, isWhole ? undefined : (pass as Attempt), route), route);
+    deferFailure(
+      place,
+      call,
+      resumeAdmitted(caller, place, call, isCallQueued ? undefined : (pass as Attempt), route),
+      route,
+    );
   }
 }
 
-function letIn(
-  caller: Caller,
-  place: number,
+function resumeAdmitted(
+  caller: RpcClient,
+  slot: number,
   call: GuardedCall,
   attempt: Attempt | undefined,
   route: Route,
@@ -587,13 +622,23 @@ function letIn(
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   if (attempt !== undefined)
-    return passOn(caller, place, call, attempt, policy.inside.indexOf("bulkhead") + 1, route);
+    return advanceAttempt(caller, slot, call, attempt, policy.inside.indexOf("bulkhead") + 1, route);
   call.queueDeadlineUs = Infinity;
   const from = policy.outside.indexOf("bulkhead") + 1;
   const nowUs = route.ctx.monotonicTime();
-  const entered = enter(layers, policy, policy.outside, from, call.pass!, place, call.id, call.jitter, nowUs);
+  const entered = enterLayers(
+    layers,
+    policy,
+    policy.outside,
+    from,
+    call.pass!,
+    slot,
+    call.id,
+    call.jitter,
+    nowUs,
+  );
   return entered === undefined
-    ? beginRound(caller, place, call, route)
+    ? beginRound(caller, slot, call, route)
     : failCall(caller, call, entered as Failure, nowUs);
 }
 
@@ -605,20 +650,20 @@ function findWaiting({ open }: GuardedCall, queuedUs: number): Attempt | undefin
 }
 
 /** Fails the attempts in flight to a node whose connection was lost. Returns the calls that end as a result. */
-export function onGuardedDisconnect(caller: Caller, node: NodeId, route: Route): readonly EndedCall[] {
+export function onGuardedDisconnect(caller: RpcClient, node: NodeId, route: Route): readonly CallResult[] {
   forgetNode(caller, route, node);
-  const ended: EndedCall[] = [];
-  for (const [place, call] of caller.calls as Iterable<[number, GuardedCall]>) {
+  const ended: CallResult[] = [];
+  for (const [slot, call] of caller.calls as Iterable<[number, GuardedCall]>) {
     for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
       if (attempt.node !== node || attempt.number === 0) continue;
-      const one = end(
+      const callResult = endIfFailed(
         caller,
-        place,
+        slot,
         call,
-        fail(caller, place, call, attempt, "disconnected", undefined, route),
+        failAttempt(caller, slot, call, attempt, "disconnected", undefined, route),
         route,
       );
-      if (one !== undefined) ended.push(one);
+      if (callResult !== undefined) ended.push(callResult);
     }
   }
   admit(caller, route);

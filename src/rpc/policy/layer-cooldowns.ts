@@ -1,10 +1,10 @@
 import type { Cooldown, Countdown } from "../../runtime/index.ts";
-import type { Caller } from "../caller.ts";
+import type { RpcClient } from "../caller.ts";
 import { limitCooldowns, spentReserveOf } from "../cooldowns.ts";
 import { awaitsMinimumCalls, remainingUntilOpen } from "./breaker.ts";
 
 /** Returns the cooldowns of a caller's policy at `nowUs`: its rate limit, its adaptive throttling and its circuit breaker. */
-export function layerCooldowns({ layers, options: { policy } }: Caller, nowUs: number): Cooldown[] {
+export function layerCooldowns({ layers, options: { policy } }: RpcClient, nowUs: number): Cooldown[] {
   const { limit, throttle, breaker } = layers!;
   const cooldowns = limit === undefined ? [] : limitCooldowns([limit], policy!.rateLimit, nowUs);
   if (
@@ -28,7 +28,7 @@ export function layerCooldowns({ layers, options: { policy } }: Caller, nowUs: n
 }
 
 /** Returns a caller's progress toward exhausting its retry budget and opening its circuit breaker. */
-export function layerCountdowns(caller: Caller): Countdown[] {
+export function layerCountdowns(caller: RpcClient): Countdown[] {
   const { layers, options } = caller;
   const countdowns: Countdown[] = [];
   const { retryBudget, circuitBreaker } = options.policy!;

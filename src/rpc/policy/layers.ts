@@ -2,25 +2,25 @@ import { createFifo, enqueue, type Fifo } from "../../base/index.ts";
 import type { Saturation } from "../../runtime/index.ts";
 import { recordArrival } from "../saturation.ts";
 import {
-  askBreaker,
+  tryAcquire,
   createBreaker,
-  failureShare,
-  isDue,
-  returnTicket,
-  tellBreaker,
+  breakerFailureRate,
+  hasOpenDurationElapsed,
+  releasePermit,
+  recordResult,
   type Breaker,
   type BreakerPolicy,
 } from "./breaker.ts";
 import type { Budget } from "./budget.ts";
 import type { CallPolicy, Gate } from "./call-policy.ts";
-import { createLimit, passLimit, type Limit } from "./limit.ts";
+import { createRateLimitState, rateLimitAllows, type RateLimitState } from "./limit.ts";
 import type { Failure } from "./retry.ts";
-import { passThrottle } from "./throttle.ts";
-import { createTimeSlots, type TimeSlots } from "./time-slots.ts";
+import { throttleAllows } from "./throttle.ts";
+import { createRollingCounts, type RollingCounts } from "./time-slots.ts";
 import type { Trigger } from "./untriggered-layers.ts";
 
 /** The state of a policy, shared by all calls of a caller. Plain data. */
-export interface Layers {
+export interface PolicyState {
   readonly counts: LayerCounts;
   /** The settings that may have affected the run. */
   readonly triggered: Partial<Record<Trigger, boolean>>;
@@ -28,8 +28,8 @@ export interface Layers {
   readonly breaker: Breaker | undefined;
   /** A shadow breaker without `countShortCircuited`, used to detect whether that setting changes any decision. */
   readonly control: { readonly breaker: Breaker; readonly policy: BreakerPolicy } | undefined;
-  readonly limit: Limit | undefined;
-  readonly throttle: TimeSlots | undefined;
+  readonly limit: RateLimitState | undefined;
+  readonly throttle: RollingCounts | undefined;
   /** The number of calls admitted by the bulkhead, and the number queued for it. */
   inside: number;
   waiting: number;
@@ -63,7 +63,7 @@ interface Waiter {
 }
 
 /** The resources that a call or attempt holds in the layers that it has passed. */
-export interface Pass {
+export interface Permit {
   /** The circuit breaker's permit, or 0 if none is held. */
   ticket: number;
   standing: "outside" | "waits" | "inside";
@@ -79,7 +79,7 @@ const REJECTIONS: Readonly<Record<Gate, Failure>> = {
 
 const LOCAL_REJECTIONS: ReadonlySet<string> = new Set(Object.values(REJECTIONS));
 
-export function createLayers(policy: CallPolicy, nowUs: number): Layers {
+export function createPolicyState(policy: CallPolicy, nowUs: number): PolicyState {
   const { retryBudget, circuitBreaker, rateLimit, adaptiveThrottling } = policy;
   return {
     counts: {
@@ -102,8 +102,8 @@ export function createLayers(policy: CallPolicy, nowUs: number): Layers {
           policy: { ...circuitBreaker, countShortCircuited: false },
         }
       : undefined,
-    limit: rateLimit && createLimit(rateLimit, nowUs),
-    throttle: adaptiveThrottling && createTimeSlots(adaptiveThrottling, nowUs),
+    limit: rateLimit && createRateLimitState(rateLimit, nowUs),
+    throttle: adaptiveThrottling && createRollingCounts(adaptiveThrottling, nowUs),
     inside: 0,
     waiting: 0,
     saturation: { requests: 0, heldBack: 0 },
@@ -116,12 +116,12 @@ export function createLayers(policy: CallPolicy, nowUs: number): Layers {
  *
  * @returns The gate that rejected it, `waits` if it was queued, or undefined if it passed every gate.
  */
-export function enter(
-  layers: Layers,
+export function enterLayers(
+  layers: PolicyState,
   policy: CallPolicy,
   gates: readonly Gate[],
   from: number,
-  pass: Pass,
+  permit: Permit,
   place: number,
   id: number,
   random: number,
@@ -133,28 +133,28 @@ export function enter(
       recordArrival(layers.saturation, layers.waiting < policy.bulkhead!.queueSize ? layers.waiting : 0);
       if (layers.inside < policy.bulkhead!.maxConcurrent) {
         layers.inside++;
-        pass.standing = "inside";
+        permit.standing = "inside";
         continue;
       }
       if (layers.waiting < policy.bulkhead!.queueSize) {
         layers.waiting++;
         layers.triggered.bulkhead = true;
-        pass.standing = "waits";
+        permit.standing = "waits";
         enqueue(layers.queue, { place, id, queuedUs: nowUs });
         return "waits";
       }
     } else if (gate === "circuitBreaker") {
       observeOpenDuration(layers, policy.circuitBreaker!, nowUs);
-      pass.ticket = askBreaker(layers.breaker!, policy.circuitBreaker!, nowUs);
+      permit.ticket = tryAcquire(layers.breaker!, policy.circuitBreaker!, nowUs);
       observeTrials(layers, policy.circuitBreaker!);
       const { control, triggered } = layers;
       if (control !== undefined)
         triggered["circuitBreaker.compat.countShortCircuited"] ||=
-          askBreaker(control.breaker, control.policy, nowUs) !== pass.ticket;
-      if (pass.ticket !== 0) continue;
+          tryAcquire(control.breaker, control.policy, nowUs) !== permit.ticket;
+      if (permit.ticket !== 0) continue;
     } else if (gate === "rateLimit") {
-      if (passLimit(layers.limit!, policy.rateLimit!, nowUs)) continue;
-    } else if (passThrottle(layers.throttle!, policy.adaptiveThrottling!, random, nowUs)) continue;
+      if (rateLimitAllows(layers.limit!, policy.rateLimit!, nowUs)) continue;
+    } else if (throttleAllows(layers.throttle!, policy.adaptiveThrottling!, random, nowUs)) continue;
     layers.counts[gate]++;
     return REJECTIONS[gate];
   }
@@ -165,41 +165,41 @@ export function enter(
  * Releases a permit and reports the result to the circuit breaker. `unused` means that the caller abandoned the
  * attempt.
  */
-export function leave(
-  layers: Layers,
+export function leaveLayers(
+  layers: PolicyState,
   policy: CallPolicy,
-  pass: Pass,
+  permit: Permit,
   result: "ok" | "unused" | Failure,
   nowUs: number,
 ): void {
-  if (pass.ticket !== 0) {
-    const isOwn = LOCAL_REJECTIONS.has(result);
-    if (isOwn) layers.triggered["circuitBreaker.compat.countLocalRejections"] = true;
-    if (result === "unused" || (isOwn && !policy.circuitBreaker!.countLocalRejections)) {
-      returnTicket(layers.breaker!, pass.ticket);
-      if (layers.control !== undefined) returnTicket(layers.control.breaker, pass.ticket);
-    } else reportResult(layers, policy.circuitBreaker!, pass.ticket, result === "ok", nowUs);
-    pass.ticket = 0;
+  if (permit.ticket !== 0) {
+    const isLocalRejection = LOCAL_REJECTIONS.has(result);
+    if (isLocalRejection) layers.triggered["circuitBreaker.compat.countLocalRejections"] = true;
+    if (result === "unused" || (isLocalRejection && !policy.circuitBreaker!.countLocalRejections)) {
+      releasePermit(layers.breaker!, permit.ticket);
+      if (layers.control !== undefined) releasePermit(layers.control.breaker, permit.ticket);
+    } else reportResult(layers, policy.circuitBreaker!, permit.ticket, result === "ok", nowUs);
+    permit.ticket = 0;
   }
-  if (pass.standing === "inside") layers.inside--;
-  else if (pass.standing === "waits") layers.waiting--;
-  pass.standing = "outside";
+  if (permit.standing === "inside") layers.inside--;
+  else if (permit.standing === "waits") layers.waiting--;
+  permit.standing = "outside";
 }
 
 /** Reports a call's result to the circuit breaker and records which breaker settings took effect. */
 function reportResult(
-  layers: Layers,
+  layers: PolicyState,
   policy: BreakerPolicy,
   ticket: number,
-  isGood: boolean,
+  succeeded: boolean,
   nowUs: number,
 ): void {
   const { triggered, control } = layers;
   const breaker = layers.breaker!;
   const { state, era } = breaker;
-  const mayLeaveOpen = state === "open" && isDue(breaker, policy, nowUs);
+  const mayLeaveOpen = state === "open" && hasOpenDurationElapsed(breaker, policy, nowUs);
   if (mayLeaveOpen) triggered["circuitBreaker.compat.lazyHalfOpen"] = true;
-  const keepsFailure = !isGood && (policy.openTimerStart === "failure" || policy.retainOnClose === "all");
+  const keepsFailure = !succeeded && (policy.openTimerStart === "failure" || policy.retainOnClose === "all");
   if (ticket !== era && (state !== "open" || mayLeaveOpen || keepsFailure))
     triggered["circuitBreaker.compat.lateResults"] = true;
   // Regardless of the number of buckets, no result leaves a time window before its full length has elapsed.
@@ -212,17 +212,18 @@ function reportResult(
   if (slides || !policy.isRate || policy.countShortCircuited) triggered["circuitBreaker.window"] = true;
   observeOpenDuration(layers, policy, nowUs);
   // If every call fails, all failure rate thresholds open the breaker on the same call.
-  triggered["circuitBreaker.failureRateThreshold"] ||= isGood || !policy.isRate || policy.countShortCircuited;
-  tellBreaker(breaker, policy, ticket, isGood, nowUs);
-  if (control !== undefined) tellBreaker(control.breaker, control.policy, ticket, isGood, nowUs);
+  triggered["circuitBreaker.failureRateThreshold"] ||=
+    succeeded || !policy.isRate || policy.countShortCircuited;
+  recordResult(breaker, policy, ticket, succeeded, nowUs);
+  if (control !== undefined) recordResult(control.breaker, control.policy, ticket, succeeded, nowUs);
   triggered["circuitBreaker.minCalls"] ||= breaker.hadFewCalls;
   if (breaker.era === era) return;
   observeTrials(layers, policy);
   if (breaker.state === "open") {
-    triggered["circuitBreaker.compat.evaluateOnSuccess"] ||= isGood;
+    triggered["circuitBreaker.compat.evaluateOnSuccess"] ||= succeeded;
     // With `halfOpenFailureThreshold`, the window has already been reset.
     triggered["circuitBreaker.compat.inclusiveThreshold"] ||=
-      policy.halfOpenFailureThreshold > 0 || failureShare(breaker, policy) === policy.threshold;
+      policy.halfOpenFailureThreshold > 0 || breakerFailureRate(breaker, policy) === policy.threshold;
   } else if (breaker.state === "closed") {
     triggered["circuitBreaker.compat.retainOnClose"] = true;
     triggered["circuitBreaker.compat.closeOnLateSuccess"] ||= state === "open";
@@ -230,18 +231,18 @@ function reportResult(
 }
 
 function observeOpenDuration(
-  { breaker, triggered }: Layers,
+  { breaker, triggered }: PolicyState,
   { openDurationUs }: BreakerPolicy,
   nowUs: number,
 ): void {
   if (breaker!.state !== "open") return;
   triggered["circuitBreaker.compat.openTimerStart"] ||=
-    isDue(breaker!, { openDurationUs, openTimerStart: "opening" }, nowUs) !==
-    isDue(breaker!, { openDurationUs, openTimerStart: "failure" }, nowUs);
+    hasOpenDurationElapsed(breaker!, { openDurationUs, openTimerStart: "opening" }, nowUs) !==
+    hasOpenDurationElapsed(breaker!, { openDurationUs, openTimerStart: "failure" }, nowUs);
 }
 
 function observeTrials(
-  { breaker, triggered }: Layers,
+  { breaker, triggered }: PolicyState,
   { halfOpenCalls, halfOpenFailureThreshold, inherited }: BreakerPolicy,
 ): void {
   // The breaker is closed in generation 1 and open in generation 2.

@@ -8,12 +8,12 @@ import {
   type Result,
 } from "../../base/index.ts";
 import { duration, field, wholeNumber } from "../../runtime/index.ts";
-import { LIMIT_RULES, type LimitPolicy } from "./limit.ts";
+import { RATE_LIMIT_ALGORITHMS, type RateLimitPolicy } from "./limit.ts";
 
 const RATE_FORMS = ["10/s", "600/min", "7/5s"];
 
 /** A rate such as `10/s` or `7/5s`, parsed into a request count and a period in microseconds. */
-export const callRate = field("a rate", RATE_FORMS, readCallRate);
+export const callRate = field("a rate", RATE_FORMS, parseCallRate);
 
 export const limitFields = z
   .strictObject({
@@ -21,11 +21,13 @@ export const limitFields = z
       "Number of requests per period, such as `10/s` or `7/5s`. The period is the window length for every algorithm except `token-bucket`.",
     ),
     algorithm: z
-      .enum(LIMIT_RULES)
+      .enum(RATE_LIMIT_ALGORITHMS)
       .describe(
         "Rate limiting algorithm. `token-bucket` refills tokens at a constant rate. `fixed-window` counts requests in a window that restarts with the first request after it ends. `sliding-window` adds the previous window's count, weighted by its overlap. `sliding-log` enforces the limit exactly over every interval of the window's length. Default: token-bucket.",
       ),
-    burst: wholeNumber(1).describe("Capacity of the token bucket. Default: the request count in `rate`, and at least 1."),
+    burst: wholeNumber(1).describe(
+      "Capacity of the token bucket. Default: the request count in `rate`, and at least 1.",
+    ),
     blockDuration: duration.describe(
       "Time for which all requests are rejected after one rejection. With `algorithm: fixed-window`, a new window starts afterward, even if the old one has not ended. Default: 0.",
     ),
@@ -33,12 +35,12 @@ export const limitFields = z
   .partial();
 
 /** Applies the defaults of a rate limit. Without a `rate`, the limit admits every request. */
-export function completeLimit({
+export function resolveRateLimit({
   rate,
   algorithm,
   burst,
   blockDuration,
-}: z.output<typeof limitFields>): LimitPolicy {
+}: z.output<typeof limitFields>): RateLimitPolicy {
   const { calls, perUs } = rate ?? { calls: Infinity, perUs: 1 };
   return {
     calls,
@@ -50,7 +52,7 @@ export function completeLimit({
 }
 
 /** Returns an error message if the rate limit is invalid. */
-export function problemOfLimit({ algorithm, calls, perUs }: LimitPolicy): string | undefined {
+export function validateRateLimit({ algorithm, calls, perUs }: RateLimitPolicy): string | undefined {
   if (calls === Infinity) return "a limit needs its `rate`";
   if (algorithm === "token-bucket" || Number.isInteger(calls)) return undefined;
   const factor = [2, 4, 5, 10, 100, 1000].find((one) => Number.isInteger(calls * one));
@@ -59,7 +61,7 @@ export function problemOfLimit({ algorithm, calls, perUs }: LimitPolicy): string
 }
 
 /** A server-side rate limit, either global or per tenant. */
-export interface RateLimit extends LimitPolicy {
+export interface RateLimit extends RateLimitPolicy {
   readonly per: "all" | "tenant";
 }
 
@@ -74,14 +76,14 @@ const serverFields = limitFields.extend({
 /** A rate such as `100/s`, or the same options as a call policy's `rateLimit` plus `per`. */
 export const rateLimit = z
   .union([callRate.transform((rate): z.output<typeof serverFields> => ({ rate })), serverFields])
-  .transform((written, context): RateLimit => {
-    const limit: RateLimit = { ...completeLimit(written), per: written.per ?? "all" };
-    const problem = problemOfLimit(limit);
+  .transform((config, context): RateLimit => {
+    const limit: RateLimit = { ...resolveRateLimit(config), per: config.per ?? "all" };
+    const problem = validateRateLimit(limit);
     if (problem !== undefined) context.addIssue({ code: "custom", message: problem });
     return limit;
   });
 
-function readCallRate(
+function parseCallRate(
   text: string | number,
 ): Result<{ readonly calls: number; readonly perUs: number }, QuantityError> {
   const rate = parseCountPerPeriod(text);

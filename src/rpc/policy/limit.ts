@@ -1,9 +1,14 @@
 import { createFifo, dequeue, enqueue, fifoLength, type Fifo } from "../../base/index.ts";
 
-export const LIMIT_RULES = ["token-bucket", "fixed-window", "sliding-window", "sliding-log"] as const;
+export const RATE_LIMIT_ALGORITHMS = [
+  "token-bucket",
+  "fixed-window",
+  "sliding-window",
+  "sliding-log",
+] as const;
 
 /** A client-side or server-side rate limit of `calls` requests per `perUs`. */
-export interface LimitPolicy {
+export interface RateLimitPolicy {
   readonly calls: number;
   readonly perUs: number;
   /**
@@ -15,14 +20,14 @@ export interface LimitPolicy {
    *   2017, "How we built rate limiting capable of scaling to millions of domains").
    * - Sliding log: enforces the limit exactly over every interval of length `perUs`.
    */
-  readonly algorithm: (typeof LIMIT_RULES)[number];
+  readonly algorithm: (typeof RATE_LIMIT_ALGORITHMS)[number];
   /** The capacity of the token bucket. */
   readonly burst: number;
   /** The time for which all requests are rejected after a rejection, in microseconds. */
   readonly blockDurationUs: number;
 }
 
-export interface Limit {
+export interface RateLimitState {
   /**
    * The bucket's tokens, scaled by `perUs`. Integer arithmetic makes each token available at the exact microsecond that
    * it is due.
@@ -40,7 +45,7 @@ export interface Limit {
   blocks: number;
 }
 
-export function createLimit({ burst, perUs }: LimitPolicy, nowUs: number): Limit {
+export function createRateLimitState({ burst, perUs }: RateLimitPolicy, nowUs: number): RateLimitState {
   const log = createFifo<number>();
   return {
     parts: burst * perUs,
@@ -55,14 +60,14 @@ export function createLimit({ burst, perUs }: LimitPolicy, nowUs: number): Limit
 }
 
 /** Counts a request against the limit and returns whether it is admitted. */
-export function passLimit(limit: Limit, policy: LimitPolicy, nowUs: number): boolean {
+export function rateLimitAllows(limit: RateLimitState, policy: RateLimitPolicy, nowUs: number): boolean {
   if (nowUs < limit.blockedUntilUs) return false;
   if (limit.blockedUntilUs > -Infinity) {
     limit.blockedUntilUs = -Infinity;
     // As in rate-limiter-flexible, a block replaces the rest of a fixed window.
     if (policy.algorithm === "fixed-window") limit.sinceUs = -Infinity;
   }
-  const passes = passBy(limit, policy, nowUs);
+  const passes = algorithmAllows(limit, policy, nowUs);
   if (!passes && policy.blockDurationUs > 0) {
     limit.blockedUntilUs = nowUs + policy.blockDurationUs;
     limit.blocks++;
@@ -70,7 +75,11 @@ export function passLimit(limit: Limit, policy: LimitPolicy, nowUs: number): boo
   return passes;
 }
 
-function passBy(limit: Limit, { algorithm, calls, perUs, burst }: LimitPolicy, nowUs: number): boolean {
+function algorithmAllows(
+  limit: RateLimitState,
+  { algorithm, calls, perUs, burst }: RateLimitPolicy,
+  nowUs: number,
+): boolean {
   if (algorithm === "fixed-window") {
     if (nowUs - limit.sinceUs >= perUs) {
       limit.sinceUs = nowUs;
@@ -82,7 +91,7 @@ function passBy(limit: Limit, { algorithm, calls, perUs, burst }: LimitPolicy, n
     slideTo(limit, perUs, nowUs);
     // Requiring capacity for a whole request would sustain only `calls - 1` per window, because the previous window's
     // weight reaches 0 only at the end.
-    if (countedParts(limit, perUs, nowUs) >= calls * perUs) return false;
+    if (scaledWindowCount(limit, perUs, nowUs) >= calls * perUs) return false;
     limit.seen++;
     return true;
   }
@@ -105,8 +114,8 @@ function passBy(limit: Limit, { algorithm, calls, perUs, burst }: LimitPolicy, n
  * exhausts its allowance.
  */
 export function borrowedRequests(
-  limit: Limit,
-  { algorithm, calls, perUs, burst }: LimitPolicy,
+  limit: RateLimitState,
+  { algorithm, calls, perUs, burst }: RateLimitPolicy,
   nowUs: number,
 ): number {
   if (algorithm === "token-bucket")
@@ -120,7 +129,10 @@ export function borrowedRequests(
 }
 
 /** Whether the current or the previous window has used up its allowance. A token bucket has no window. */
-export function isWindowFull({ log, seen, before }: Limit, { algorithm, calls }: LimitPolicy): boolean {
+export function isWindowFull(
+  { log, seen, before }: RateLimitState,
+  { algorithm, calls }: RateLimitPolicy,
+): boolean {
   return (
     (algorithm === "sliding-log" ? fifoLength(log) + 1 : seen + before) >= calls &&
     algorithm !== "token-bucket"
@@ -131,12 +143,15 @@ export function isWindowFull({ log, seen, before }: Limit, { algorithm, calls }:
  * Returns the time after a rejection until a request would be admitted, in microseconds, assuming that no others arrive
  * first.
  */
-export function retryAfterUs(limit: Limit, policy: LimitPolicy, nowUs: number): number {
-  return Math.max(limit.blockedUntilUs, nextPassUs(limit, policy)) - nowUs;
+export function retryAfterUs(limit: RateLimitState, policy: RateLimitPolicy, nowUs: number): number {
+  return Math.max(limit.blockedUntilUs, nextAdmissionUs(limit, policy)) - nowUs;
 }
 
 /** Returns the time at which the algorithm admits a request again, after it has rejected one. */
-function nextPassUs(limit: Limit, { algorithm, calls, perUs, blockDurationUs }: LimitPolicy): number {
+function nextAdmissionUs(
+  limit: RateLimitState,
+  { algorithm, calls, perUs, blockDurationUs }: RateLimitPolicy,
+): number {
   if (algorithm === "fixed-window") return blockDurationUs > 0 ? limit.blockedUntilUs : limit.sinceUs + perUs;
   if (algorithm === "sliding-log") return limit.log.items[limit.log.head]! + perUs;
   if (algorithm === "token-bucket") return limit.filledUs + Math.ceil((perUs - limit.parts) / calls);
@@ -145,7 +160,7 @@ function nextPassUs(limit: Limit, { algorithm, calls, perUs, blockDurationUs }: 
 }
 
 /** Advances the sliding window. Windows are aligned to multiples of their length. */
-function slideTo(limit: Limit, perUs: number, nowUs: number): void {
+function slideTo(limit: RateLimitState, perUs: number, nowUs: number): void {
   const sinceUs = Math.floor(nowUs / perUs) * perUs;
   if (sinceUs === limit.sinceUs) return;
   limit.before = sinceUs - limit.sinceUs === perUs ? limit.seen : 0;
@@ -154,6 +169,6 @@ function slideTo(limit: Limit, perUs: number, nowUs: number): void {
 }
 
 /** Returns the estimated number of requests in the last `perUs`, scaled by `perUs`. */
-function countedParts({ before, seen, sinceUs }: Limit, perUs: number, nowUs: number): number {
+function scaledWindowCount({ before, seen, sinceUs }: RateLimitState, perUs: number, nowUs: number): number {
   return before * (perUs - (nowUs - sinceUs)) + seen * perUs;
 }

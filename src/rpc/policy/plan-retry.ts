@@ -1,16 +1,16 @@
-import type { Caller } from "../caller.ts";
-import { payRetry, priceOf } from "./budget.ts";
+import type { RpcClient } from "../caller.ts";
+import { tryChargeRetry, retryCostOf } from "./budget.ts";
 import type { CallPolicy } from "./call-policy.ts";
-import { drawFor } from "./draw.ts";
+import { callRandom } from "./draw.ts";
 import type { GuardedCall } from "./guarded-call.ts";
-import type { Layers } from "./layers.ts";
-import { obeyRetryAfter, retryWaitUs, type Failure, type RetryPolicy } from "./retry.ts";
+import type { PolicyState } from "./layers.ts";
+import { applyRetryAfter, retryBackoffUs, type Failure, type RetryPolicy } from "./retry.ts";
 
 /** Decides whether to retry and charges the retry budget. Returns the backoff in microseconds, or -1 for no retry. */
 export function planRetry(
-  { options }: Caller,
+  { options }: RpcClient,
   { retry, retryBudget }: CallPolicy,
-  layers: Layers,
+  layers: PolicyState,
   call: GuardedCall,
   failure: Failure,
   retryAfterUs: number | undefined,
@@ -24,31 +24,33 @@ export function planRetry(
     return -1;
   }
   const wasThrottled = failure === "throttled";
-  const spread = drawFor(call.jitter, options.ordinal, call.id, 3 * call.rounds + 1);
-  const extra = drawFor(call.jitter, options.ordinal, call.id, 3 * call.rounds + 2);
-  const ownUs = retryWaitUs(retry, call.rounds, wasThrottled, call.waitedUs, spread, extra);
+  const spread = callRandom(call.jitter, options.ordinal, call.id, 3 * call.rounds + 1);
+  const extra = callRandom(call.jitter, options.ordinal, call.id, 3 * call.rounds + 2);
+  const backoffUs = retryBackoffUs(retry, call.rounds, wasThrottled, call.waitedUs, spread, extra);
   if (wasThrottled) triggered["retry.throttledBackoff"] = triggered["retryBudget.throttledRetryCost"] = true;
-  if (retryAfterUs !== undefined) observeRetryAfter(layers, retry, ownUs, retryAfterUs);
-  const waitUs = retryAfterUs === undefined ? ownUs : obeyRetryAfter(retry.retryAfter, ownUs, retryAfterUs);
+  if (retryAfterUs !== undefined) observeRetryAfter(layers, retry, backoffUs, retryAfterUs);
+  const waitUs =
+    retryAfterUs === undefined ? backoffUs : applyRetryAfter(retry.retryAfter, backoffUs, retryAfterUs);
   if (waitUs >= 0 && retryBudget !== undefined) {
     // `retryCost` is also the default of `throttledRetryCost`.
-    triggered["retryBudget.retryCost"] ||= priceOf(retryBudget, wasThrottled) === retryBudget.retryCost;
-    if (!payRetry(layers.budget, retryBudget, wasThrottled)) {
+    triggered["retryBudget.retryCost"] ||= retryCostOf(retryBudget, wasThrottled) === retryBudget.retryCost;
+    if (!tryChargeRetry(layers.budget, retryBudget, wasThrottled)) {
       layers.counts.retryBudget++;
-      triggered["retryBudget.threshold"] ||= layers.budget.tokens >= priceOf(retryBudget, wasThrottled);
+      triggered["retryBudget.threshold"] ||= layers.budget.tokens >= retryCostOf(retryBudget, wasThrottled);
       return -1;
     }
-    call.price = priceOf(retryBudget, wasThrottled);
+    call.price = retryCostOf(retryBudget, wasThrottled);
   }
   const differs = (other: Partial<RetryPolicy>): boolean =>
-    retryWaitUs({ ...retry, ...other }, call.rounds, wasThrottled, call.waitedUs, spread, extra) !== ownUs;
+    retryBackoffUs({ ...retry, ...other }, call.rounds, wasThrottled, call.waitedUs, spread, extra) !==
+    backoffUs;
   triggered["retry.maxBackoff"] ||= differs({ maxBackoffUs: Infinity });
   triggered["retry.capAfterJitter"] ||= retry.capAfterJitter && differs({ capAfterJitter: false });
   triggered["retry.compoundJitter"] ||= retry.compoundJitter && differs({ compoundJitter: false });
   triggered["retry.multiplier"] ||= call.rounds > 1 || retry.jitter === "decorrelated";
   if (waitUs < 0) return -1;
   layers.counts.retries++;
-  call.waitedUs = ownUs;
+  call.waitedUs = backoffUs;
   call.waits++;
   call.hops = 0;
   return waitUs;
@@ -56,14 +58,15 @@ export function planRetry(
 
 /** Records which Retry-After caps would each change the backoff on their own. */
 function observeRetryAfter(
-  { triggered }: Layers,
+  { triggered }: PolicyState,
   { retryAfter }: RetryPolicy,
-  ownUs: number,
-  askedUs: number,
+  backoffUs: number,
+  requestedUs: number,
 ): void {
   const { maxUs, maxExtraUs, onExceeded } = retryAfter;
   triggered["retry.retryAfter"] = true;
-  triggered["retry.retryAfter.max"] ||= askedUs > maxUs && (askedUs > ownUs || onExceeded === "fail");
-  triggered["retry.retryAfter.maxExtra"] ||= askedUs > ownUs + maxExtraUs;
-  triggered["retry.retryAfter.onExceeded"] ||= askedUs > Math.min(maxUs, ownUs + maxExtraUs);
+  triggered["retry.retryAfter.max"] ||=
+    requestedUs > maxUs && (requestedUs > backoffUs || onExceeded === "fail");
+  triggered["retry.retryAfter.maxExtra"] ||= requestedUs > backoffUs + maxExtraUs;
+  triggered["retry.retryAfter.onExceeded"] ||= requestedUs > Math.min(maxUs, backoffUs + maxExtraUs);
 }

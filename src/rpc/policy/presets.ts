@@ -1,17 +1,17 @@
 import type * as z from "zod";
 import type { Versioned } from "../preset.ts";
-import type { writtenPolicy } from "./fields.ts";
+import type { policyFields } from "./fields.ts";
 
 /** A library's default behavior, expressed as a scenario policy. */
 export interface Preset extends Versioned {
   readonly library: string;
-  readonly policy: z.input<typeof writtenPolicy>;
+  readonly policy: z.input<typeof policyFields>;
 }
 
 const unlimited = Number.MAX_SAFE_INTEGER;
-const answers = ["error", "throttled", "rejected"] as const;
-const all = [
-  ...answers,
+const serverErrors = ["error", "throttled", "rejected"] as const;
+const allFailures = [
+  ...serverErrors,
   "timeout",
   "disconnected",
   "circuit-open",
@@ -27,7 +27,7 @@ const awsRetry = {
   multiplier: 2,
   maxBackoff: "20s",
   jitter: "0%..100%",
-  retryOn: [...answers, "timeout", "disconnected"],
+  retryOn: [...serverErrors, "timeout", "disconnected"],
   retryAfter: { maxExtra: "5s", onExceeded: "clamp" },
 } satisfies Preset["policy"]["retry"];
 
@@ -43,7 +43,7 @@ const cockatielRetry = {
   initialBackoff: "128ms",
   multiplier: 2,
   maxBackoff: "30s",
-  retryOn: [...all],
+  retryOn: [...allFailures],
 } satisfies Preset["policy"]["retry"];
 
 const cockatielVersions = ["3.2.1", "4.0.0"];
@@ -90,7 +90,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
         multiplier: 2,
         maxBackoff: "30s",
         jitter: "100%",
-        retryOn: [...answers, "disconnected"],
+        retryOn: [...serverErrors, "disconnected"],
         retryMethods: "safe",
         retryAfter: { max: "30s", onExceeded: "clamp" },
       },
@@ -107,7 +107,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
         maxBackoff: "1h",
         jitter: "100%",
         additiveJitter: "100ms",
-        retryOn: [...answers, "timeout", "disconnected"],
+        retryOn: [...serverErrors, "timeout", "disconnected"],
         retryMethods: "safe",
         retryAfter: { onExceeded: "fail" },
       },
@@ -124,7 +124,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
         multiplier: 2,
         maxBackoff: "1h",
         jitter: "100%",
-        retryOn: [...answers, "disconnected"],
+        retryOn: [...serverErrors, "disconnected"],
         retryMethods: "safe",
       },
     },
@@ -139,7 +139,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
         multiplier: 2,
         maxBackoff: "1h",
         jitter: "100%..120%",
-        retryOn: [...answers, "disconnected"],
+        retryOn: [...serverErrors, "disconnected"],
         retryMethods: "safe",
       },
     },
@@ -155,7 +155,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
         maxBackoff: "1h",
         jitter: "100%",
         capAfterJitter: true,
-        retryOn: [...all],
+        retryOn: [...allFailures],
       },
     },
   },
@@ -169,7 +169,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
         multiplier: 2,
         maxBackoff: "1h",
         jitter: "100%",
-        retryOn: [...all],
+        retryOn: [...allFailures],
       },
     },
   },
@@ -273,7 +273,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
         maxBackoff: "30s",
         jitter: "80%..120%",
         compoundJitter: true,
-        retryOn: [...answers, "timeout", "disconnected"],
+        retryOn: [...serverErrors, "timeout", "disconnected"],
       },
     },
   },

@@ -69,50 +69,53 @@ export type Failure = (typeof FAILURES)[number];
  * Returns the unrounded backoff before retry number `retry` (starting at 1), in microseconds. `beforeUs` is the
  * previous backoff. `spread` and `extra` are random numbers in [0, 1).
  */
-export function retryWaitUs(
+export function retryBackoffUs(
   policy: RetryPolicy,
   retry: number,
   wasThrottled: boolean,
-  beforeUs: number,
+  previousUs: number,
   spread: number,
   extra: number,
 ): number {
   const { multiplier, maxBackoffUs, jitter, additiveJitterUs, capAfterJitter, compoundJitter } = policy;
   const firstUs = wasThrottled ? policy.throttledBackoffUs : policy.initialBackoffUs;
   if (jitter === "decorrelated") {
-    const mostUs = multiplier * (retry === 1 ? firstUs : beforeUs);
+    const upperBoundUs = multiplier * (retry === 1 ? firstUs : previousUs);
     return (
-      Math.min(firstUs + spread * Math.max(0, mostUs - firstUs), maxBackoffUs) + extra * additiveJitterUs
+      Math.min(firstUs + spread * Math.max(0, upperBoundUs - firstUs), maxBackoffUs) +
+      extra * additiveJitterUs
     );
   }
-  const share = jitter === "exponential" ? -ln(1 - spread) : jitter[0] + spread * (jitter[1] - jitter[0]);
-  if (compoundJitter) return Math.min((retry === 1 ? firstUs : beforeUs * multiplier) * share, maxBackoffUs);
+  const jitterFactor =
+    jitter === "exponential" ? -ln(1 - spread) : jitter[0] + spread * (jitter[1] - jitter[0]);
+  if (compoundJitter)
+    return Math.min((retry === 1 ? firstUs : previousUs * multiplier) * jitterFactor, maxBackoffUs);
   const grownUs = multiplier === 0 ? firstUs * retry : grow(firstUs, multiplier, retry - 1, maxBackoffUs);
   const waitUs = capAfterJitter
-    ? Math.min(grownUs * share, maxBackoffUs)
-    : Math.min(grownUs, maxBackoffUs) * share;
+    ? Math.min(grownUs * jitterFactor, maxBackoffUs)
+    : Math.min(grownUs, maxBackoffUs) * jitterFactor;
   return waitUs + extra * additiveJitterUs;
 }
 
 /** Returns `us * factor ** times`, stopping early once the result is far above the cap. */
-function grow(us: number, factor: number, times: number, upToUs: number): number {
+function grow(us: number, factor: number, times: number, capUs: number): number {
   let grown = us;
   for (let n = 0; n < times; n++) {
     // With `capAfterJitter`, jitter can bring a backoff back below the cap, but a reduction by a factor of a million is
     // negligible.
-    if (factor === 1 || grown === 0 || grown > upToUs * 1e6) return grown;
+    if (factor === 1 || grown === 0 || grown > capUs * 1e6) return grown;
     grown *= factor;
   }
   return grown;
 }
 
 /** Returns the backoff after applying a server's Retry-After, in microseconds, or -1 for no retry. */
-export function obeyRetryAfter(
+export function applyRetryAfter(
   { maxUs, maxExtraUs, onExceeded }: RetryAfterPolicy,
-  ownUs: number,
-  askedUs: number,
+  backoffUs: number,
+  requestedUs: number,
 ): number {
-  const mostUs = Math.min(maxUs, ownUs + maxExtraUs);
-  if (askedUs > mostUs && onExceeded === "fail") return -1;
-  return Math.max(ownUs, Math.min(askedUs, mostUs));
+  const upperBoundUs = Math.min(maxUs, backoffUs + maxExtraUs);
+  if (requestedUs > upperBoundUs && onExceeded === "fail") return -1;
+  return Math.max(backoffUs, Math.min(requestedUs, upperBoundUs));
 }

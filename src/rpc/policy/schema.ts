@@ -1,11 +1,11 @@
 import { findPreset, override } from "../preset.ts";
-import { writtenPolicy, type WrittenPolicy } from "./fields.ts";
+import { policyFields, type PolicyConfig } from "./fields.ts";
 import { PRESETS } from "./presets.ts";
-import { completePolicy, contradictionsOf } from "./resolve-policy.ts";
+import { resolvePolicy, validatePolicy } from "./resolve-policy.ts";
 import type { CallPolicy } from "./call-policy.ts";
 
 /** The schema of the `policy` key. Resolves presets and defaults. */
-export const callPolicy = writtenPolicy.transform((own, context): CallPolicy => {
+export const callPolicy = policyFields.transform((own, context): CallPolicy => {
   const names = own.preset === undefined ? [] : [own.preset].flat();
   const presets = names.map((name) => findPreset(PRESETS, name));
   presets.forEach((preset, index) => {
@@ -21,12 +21,10 @@ export const callPolicy = writtenPolicy.transform((own, context): CallPolicy => 
   });
   const known = presets.filter((preset) => "policy" in preset);
   // Later presets take precedence.
-  const inherited = known
-    .map(({ policy }) => writtenPolicy.parse(policy))
-    .reduce<WrittenPolicy>(override, {});
+  const inherited = known.map(({ policy }) => policyFields.parse(policy)).reduce<PolicyConfig>(override, {});
   const all = override(inherited, own);
-  const contradictions = context.issues.length > 0 ? [] : contradictionsOf(own, all);
+  const contradictions = context.issues.length > 0 ? [] : validatePolicy(own, all);
   for (const { path, problem } of contradictions)
     context.addIssue({ code: "custom", message: problem, path: [...path] });
-  return completePolicy(all, inherited);
+  return resolvePolicy(all, inherited);
 });

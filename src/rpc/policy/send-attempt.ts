@@ -1,6 +1,6 @@
 import type { Cancel, ClientRequest } from "../../runtime/index.ts";
 import { sessionOf } from "../attempt.ts";
-import type { Caller, Route } from "../caller.ts";
+import type { RpcClient, Route } from "../caller.ts";
 import { createRequest } from "../request.ts";
 import type { CallPolicy } from "./call-policy.ts";
 import { hasOwnDeadline, type Attempt, type GuardedCall } from "./guarded-call.ts";
@@ -10,15 +10,15 @@ import { hasOwnDeadline, type Attempt, type GuardedCall } from "./guarded-call.t
  * existing timeout continues.
  */
 export function sendAttempt(
-  caller: Caller,
-  place: number,
+  caller: RpcClient,
+  slot: number,
   call: GuardedCall,
   attempt: Attempt,
   route: Route,
   nowUs: number | undefined,
 ): void {
   const policy = caller.options.policy!;
-  const session = sessionOf(caller, place, route);
+  const session = sessionOf(caller, slot, route);
   caller.layers!.counts.attempts++;
   attempt.number = ++call.attempts;
   if (attempt.number > 1) caller.resent++;
@@ -29,15 +29,15 @@ export function sendAttempt(
     attempt.dueUs = (policy.timesQueue ? attempt.begunUs : nowUs) + attemptTimeoutUs(policy, call);
   }
   const request = createRequest(session, call.id, attempt.number, call);
-  if (caller.options.hasToken === true) request.token = caller.tokens.get(place) ?? null;
+  if (caller.options.hasToken === true) request.token = caller.tokens.get(slot) ?? null;
   const { tenant, priority } = call.origin ?? caller.options;
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== undefined) request.priority = priority;
   if (call.origin?.isResent) request.isResent = true;
   if (policy.propagateDeadline) {
-    const leftUs = Math.min(attempt.dueUs, call.untilUs) - route.ctx.monotonicTime();
-    if (leftUs < Infinity) {
-      request.deadlineUs = Math.max(0, leftUs);
+    const remainingUs = Math.min(attempt.dueUs, call.untilUs) - route.ctx.monotonicTime();
+    if (remainingUs < Infinity) {
+      request.deadlineUs = Math.max(0, remainingUs);
       if (attempt.dueUs < call.untilUs) caller.layers!.triggered["timeout.sent"] = true;
       else if (hasOwnDeadline(call, policy)) caller.layers!.triggered["deadline.sent"] = true;
     }
@@ -55,8 +55,8 @@ export function attemptTimeoutUs(
 
 /** Sends `Cancel` for an abandoned attempt if the policy propagates cancellation and the server supports it. */
 export function cancel(
-  caller: Caller,
-  place: number,
+  caller: RpcClient,
+  slot: number,
   call: GuardedCall,
   attempt: Attempt,
   route: Route,
@@ -64,6 +64,6 @@ export function cancel(
   const { policy, canCancel } = caller.options;
   if (!policy!.propagateCancellation || canCancel !== true || attempt.number === 0) return;
   caller.layers!.triggered.propagateCancellation = true;
-  const session = sessionOf(caller, place, route);
+  const session = sessionOf(caller, slot, route);
   route.ctx.send<Cancel>(attempt.node, { kind: "Cancel", session, id: call.id, attempt: attempt.number });
 }

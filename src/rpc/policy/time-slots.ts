@@ -2,7 +2,7 @@
  * Two counters over a sliding time window. As in most libraries, the window is a ring of equal buckets, and the oldest
  * bucket is cleared and reused. Updates take constant time. Plain data.
  */
-export interface TimeSlots {
+export interface RollingCounts {
   /**
    * Per-bucket counts of all calls and of marked calls: failures for a circuit breaker, accepted requests for a
    * throttle.
@@ -23,7 +23,7 @@ export interface TimeSlots {
 }
 
 /** A sliding window of `buckets` buckets, each `bucketUs` long. */
-export interface Window {
+export interface RollingWindow {
   readonly buckets: number;
   readonly bucketUs: number;
   /**
@@ -33,34 +33,38 @@ export interface Window {
   readonly windowAdvance: "clock" | "calls";
 }
 
-export function createTimeSlots({ buckets }: Window, nowUs: number): TimeSlots {
+export function createRollingCounts({ buckets }: RollingWindow, nowUs: number): RollingCounts {
   const all = Array.from({ length: buckets }, () => 0);
   return { all, marked: all.slice(), at: 0, sumAll: 0, sumMarked: 0, turnedAt: -1, bornUs: nowUs };
 }
 
 /** Advances the window to `nowUs` and clears expired buckets. */
-export function turnTo(counts: TimeSlots, { buckets, bucketUs, windowAdvance }: Window, nowUs: number): void {
+export function advanceWindow(
+  counts: RollingCounts,
+  { buckets, bucketUs, windowAdvance }: RollingWindow,
+  nowUs: number,
+): void {
   const ageUs = nowUs - counts.bornUs;
   if (windowAdvance === "calls") {
     if (counts.turnedAt >= 0 && ageUs - counts.turnedAt < bucketUs) return;
     counts.turnedAt = ageUs;
-    useNextSlot(counts, buckets);
+    rotateBucket(counts, buckets);
     return;
   }
   const tick = Math.floor(ageUs / bucketUs);
   for (let left = Math.min(tick - Math.max(0, counts.turnedAt), buckets); left > 0; left--)
-    useNextSlot(counts, buckets);
+    rotateBucket(counts, buckets);
   counts.turnedAt = tick;
 }
 
-export function addTo(counts: TimeSlots, all: number, marked: number): void {
+export function addCounts(counts: RollingCounts, all: number, marked: number): void {
   counts.all[counts.at]! += all;
   counts.marked[counts.at]! += marked;
   counts.sumAll += all;
   counts.sumMarked += marked;
 }
 
-export function emptySlots(counts: TimeSlots): void {
+export function resetCounts(counts: RollingCounts): void {
   counts.all.fill(0);
   counts.marked.fill(0);
   counts.sumAll = 0;
@@ -69,7 +73,7 @@ export function emptySlots(counts: TimeSlots): void {
   counts.turnedAt = -1;
 }
 
-function useNextSlot(counts: TimeSlots, slots: number): void {
+function rotateBucket(counts: RollingCounts, slots: number): void {
   const next = counts.at + 1 === slots ? 0 : counts.at + 1;
   counts.sumAll -= counts.all[next]!;
   counts.sumMarked -= counts.marked[next]!;

@@ -1,5 +1,5 @@
 import type { Ineffective } from "../../runtime/index.ts";
-import type { Layers } from "./layers.ts";
+import type { PolicyState } from "./layers.ts";
 
 const NO_THROTTLED_RETRY = "no retry after `throttled`";
 const NO_EVICTION = "no result left the window";
@@ -64,8 +64,8 @@ export type Trigger = keyof typeof EVIDENCE | "retry" | "bulkhead";
  * Returns the settings of the policy at the dotted `path` that had no effect, in the format of
  * `Program.untriggeredOptions`.
  */
-export function untriggeredLayers(path: string, all: readonly Layers[]): Ineffective {
-  const never = (key: keyof Layers["counts"]): boolean => all.every(({ counts }) => counts[key] === 0);
+export function untriggeredLayers(path: string, all: readonly PolicyState[]): Ineffective {
+  const never = (key: keyof PolicyState["counts"]): boolean => all.every(({ counts }) => counts[key] === 0);
   const idle = (key: string): boolean => all.every(({ triggered }) => triggered[key as Trigger] !== true);
   const evidence = {
     ...Object.fromEntries(

@@ -3,7 +3,7 @@ import { stepClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Fault } from "./fault.ts";
 import { scheduleFaultEnd, type FaultPayload } from "./fault-schedule.ts";
-import { ask, execute, invoke } from "../node/lifecycle.ts";
+import { sendAdminCommand, execute, invoke } from "../node/lifecycle.ts";
 import { addOutage, endOutages, type Outage } from "./outages.ts";
 import { affectMessages } from "./message-faults.ts";
 import { endsOf, hasLink, isEmpty, linksAcross, linksBetween, type LinkSet } from "../network/link-set.ts";
@@ -53,13 +53,13 @@ interface Impact extends Omit<FaultNote, "fault"> {
 function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
   switch (fault.do) {
     case "crash":
-      return putNodesOut(cluster, fault.nodes, { id, kind: "down" });
+      return startOutage(cluster, fault.nodes, { id, kind: "down" });
     case "restart":
-      return freeNodes(cluster, fault.nodes, "down");
+      return endOutagesOfKind(cluster, fault.nodes, "down");
     case "pause":
-      return putNodesOut(cluster, fault.nodes, { id, kind: "paused" });
+      return startOutage(cluster, fault.nodes, { id, kind: "paused" });
     case "resume":
-      return freeNodes(cluster, fault.nodes, "paused");
+      return endOutagesOfKind(cluster, fault.nodes, "paused");
     case "heal":
       return heal(cluster, fault.what);
     case "reseed":
@@ -73,17 +73,17 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         if (fault.byUs !== 0) node.unreadClockFaults.push(id);
       });
     case "clock-drift":
-      return putNodesOut(cluster, fault.nodes, { id, kind: "drift", ppm: fault.ppm });
+      return startOutage(cluster, fault.nodes, { id, kind: "drift", ppm: fault.ppm });
     case "disk-stall":
       return onNodes(cluster, fault.nodes, (node) => stallDisk(cluster, node, fault.forUs, id));
     case "disk-slow": {
       const { factor, addUs } = fault;
-      return putNodesOut(cluster, fault.nodes, { id, kind: "slow-disk", factor, addUs });
+      return startOutage(cluster, fault.nodes, { id, kind: "slow-disk", factor, addUs });
     }
     case "disk-lose-writes":
-      return putNodesOut(cluster, fault.nodes, { id, kind: "lie" });
+      return startOutage(cluster, fault.nodes, { id, kind: "lie" });
     case "slow-node":
-      return putNodesOut(cluster, fault.nodes, {
+      return startOutage(cluster, fault.nodes, {
         id,
         kind: "cost",
         costUs: fault.costUs,
@@ -93,7 +93,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       const clients = resolveNodes(cluster, fault.nodes).filter(
         ({ program }) => program.onLoad !== undefined,
       );
-      const impact = putNodesOut(cluster, fault.nodes, {
+      const impact = startOutage(cluster, fault.nodes, {
         id,
         kind: "load",
         perUs: fault.perUs / clients.length,
@@ -110,13 +110,13 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
     }
     case "reconfigure": {
       const nodes = resolveNodes(cluster, fault.nodes);
-      if (nodes.length === 0) return { nodes: [], missed: whyNobody(cluster, fault.nodes) };
+      if (nodes.length === 0) return { nodes: [], missed: explainNoMatch(cluster, fault.nodes) };
       if (nodes.every((node) => hasSettings(node, fault.settings)))
         return { nodes: idsOf(nodes), missed: "the settings already have these values" };
-      const differing = nodes.filter((node) => !hasSettings(node, ownSettings(node, fault.settings)));
+      const differing = nodes.filter((node) => !hasSettings(node, acceptedSettings(node, fault.settings)));
       if (differing.length > 0 && differing.every(({ status }) => status !== "up"))
         cluster.recorder.unusedFaults.set(id, NOT_APPLIED);
-      return affectNodes(nodes, fault.nodes, (node) => change(node, fault.settings, id));
+      return affectNodes(nodes, fault.nodes, (node) => reconfigureNode(node, fault.settings, id));
     }
     case "admin":
       return sendCommand(cluster, fault);
@@ -144,7 +144,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         : { nodes: idsOf(taken) };
     }
     default:
-      return layCondition(cluster, fault, id);
+      return startLinkFault(cluster, fault, id);
   }
 }
 
@@ -160,11 +160,11 @@ function sendCommand(
   { nodes, request, target: about }: Extract<Fault, { do: "admin" }>,
 ): Impact {
   const targets = about.length === 0 ? [undefined] : idsOf(resolveNodes(cluster, about));
-  if (targets.length === 0) return { nodes: [], missed: whyNobody(cluster, about) };
+  if (targets.length === 0) return { nodes: [], missed: explainNoMatch(cluster, about) };
   const commands: [node: number, about?: number][] = [];
   const impact = onNodes(cluster, nodes, (node) => {
     const reasons = targets.map((target) => {
-      const reason = ask(cluster, node, request, target);
+      const reason = sendAdminCommand(cluster, node, request, target);
       if (reason === undefined) commands.push(target === undefined ? [node.id] : [node.id, target]);
       return reason;
     });
@@ -178,12 +178,12 @@ type LinkFault = Extract<
   { do: "isolate" | "partition" | "cut" | "slow-link" | "packet-loss" | "duplicate" | "reorder" }
 >;
 
-function layCondition(cluster: Cluster, fault: LinkFault, id: number): Impact {
+function startLinkFault(cluster: Cluster, fault: LinkFault, id: number): Impact {
   const condition = toCondition(cluster, fault, id);
-  cluster.network.lay(condition);
+  cluster.network.addCondition(condition);
   const undoing: readonly Effect[] = [{ do: "lift", condition: id }];
   const { groups, links } = condition;
-  if (isEmpty(links)) return { undoing, nodes: [], missed: whyNoLink(cluster, fault) };
+  if (isEmpty(links)) return { undoing, nodes: [], missed: explainNoLink(cluster, fault) };
   const nodes = endsOf(links);
   if ("from" in fault) {
     // All senders have the same receivers.
@@ -192,20 +192,20 @@ function layCondition(cluster: Cluster, fault: LinkFault, id: number): Impact {
   }
   if (groups === undefined) return { undoing, nodes };
   const words = groups.map((group) => group.map((node) => cluster.nameOf(node)).join(" ")).join(" | ");
-  const isNamed = fault.do === "partition" && wordsOf(fault.groups) === words;
+  const isNamed = fault.do === "partition" && formatGroups(fault.groups) === words;
   return { undoing, nodes, groups, words: isNamed ? undefined : words };
 }
 
-function whyNoLink(cluster: Cluster, fault: LinkFault): string {
+function explainNoLink(cluster: Cluster, fault: LinkFault): string {
   if (fault.do === "isolate" && resolveNodes(cluster, fault.nodes).length > 0)
     return "there is no other replica, and `isolate` does not cut a node off from its clients";
   const selectors = selectorsOf(fault);
   return selectors.includes("all") && resolveNodes(cluster, ["all"]).length === 1
     ? "there is only one replica, and `all` does not include clients"
-    : whyNobody(cluster, selectors);
+    : explainNoMatch(cluster, selectors);
 }
 
-function wordsOf(groups: Extract<Fault, { do: "partition" }>["groups"]): string {
+function formatGroups(groups: Extract<Fault, { do: "partition" }>["groups"]): string {
   return typeof groups === "string" ? groups : groups.map((group) => group.join(" ")).join(" | ");
 }
 
@@ -216,7 +216,7 @@ function selectorsOf(fault: LinkFault): readonly string[] {
 }
 
 /** Returns the reason why a selector matches nothing. */
-function whyNobody(cluster: Cluster, selector: readonly string[]): string {
+function explainNoMatch(cluster: Cluster, selector: readonly string[]): string {
   return selector.includes("leader") && resolveNodes(cluster, ["leader"]).length === 0
     ? "nobody leads"
     : "there is no such node or link";
@@ -269,8 +269,8 @@ function majorityRing(replicas: readonly number[], count: number): LinkSet {
   replicas.forEach((from, i) => {
     const receivers = new Uint8Array(count);
     replicas.forEach((to, j) => {
-      const apart = Math.min(Math.abs(i - j), replicas.length - Math.abs(i - j));
-      if (apart > reach) receivers[to] = 1;
+      const distance = Math.min(Math.abs(i - j), replicas.length - Math.abs(i - j));
+      if (distance > reach) receivers[to] = 1;
     });
     links[from] = receivers;
   });
@@ -288,12 +288,12 @@ function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
     (condition) => what === "all" || isPartition(condition) === (what === "partitions"),
   );
   const ids = new Set(healed.map((condition) => condition.id));
-  cluster.network.lift((condition) => ids.has(condition.id));
+  cluster.network.removeConditions((condition) => ids.has(condition.id));
   if (what === "all") {
-    const isMended = ({ kind }: Outage): boolean => kind !== "down" && kind !== "paused" && kind !== "load";
+    const isHealed = ({ kind }: Outage): boolean => kind !== "down" && kind !== "paused" && kind !== "load";
     for (const node of cluster.nodes) {
-      for (const outage of node.outages) if (isMended(outage)) ids.add(outage.id);
-      endOutages(cluster, node, isMended);
+      for (const outage of node.outages) if (isHealed(outage)) ids.add(outage.id);
+      endOutages(cluster, node, isHealed);
     }
   }
   for (const id of ids) cluster.recorder.note(NO_NODE, "fault-end", `heal ${what}`, id);
@@ -309,14 +309,14 @@ const HEAL_SCOPES = {
 
 function undo(cluster: Cluster, effect: Effect): void {
   if (effect.do === "lift") {
-    cluster.network.lift((condition) => condition.id === effect.condition);
+    cluster.network.removeConditions((condition) => condition.id === effect.condition);
     return;
   }
   endOutages(cluster, cluster.nodes[effect.node]!, (outage) => outage.id === effect.outage);
 }
 
 /** Applies the same outage to every selected node. The end of the fault releases all of them. */
-function putNodesOut(cluster: Cluster, selector: readonly string[], outage: Outage): Impact {
+function startOutage(cluster: Cluster, selector: readonly string[], outage: Outage): Impact {
   let isRedundant = outage.kind === "down";
   const impact = onNodes(cluster, selector, (node) => {
     isRedundant &&= node.status === "down";
@@ -329,19 +329,19 @@ function putNodesOut(cluster: Cluster, selector: readonly string[], outage: Outa
 }
 
 /** Ends all outages of one kind on the selected nodes. */
-function freeNodes(cluster: Cluster, selector: readonly string[], kind: Outage["kind"]): Impact {
+function endOutagesOfKind(cluster: Cluster, selector: readonly string[], kind: Outage["kind"]): Impact {
   return onNodes(cluster, selector, (node) => {
-    const isOut = node.outages.some((outage) => outage.kind === kind);
+    const hasOutage = node.outages.some((outage) => outage.kind === kind);
     endOutages(cluster, node, (outage) => outage.kind === kind);
-    return isOut;
+    return hasOutage;
   });
 }
 
 /**
  * Reconfigures a node. A node that is down restarts with the new settings. Returns false if it accepts none of them.
  */
-function change(node: Node, settings: Readonly<Record<string, unknown>>, id: number): boolean {
-  const to = ownSettings(node, settings);
+function reconfigureNode(node: Node, settings: Readonly<Record<string, unknown>>, id: number): boolean {
+  const to = acceptedSettings(node, settings);
   if (Object.keys(to).length === 0) return false;
   if (node.status !== "up") {
     const parts = Object.entries(to).map(([setting, value]) => ({
@@ -357,7 +357,7 @@ function change(node: Node, settings: Readonly<Record<string, unknown>>, id: num
 }
 
 /** Returns the settings that a node accepts. A selector such as `all` can cover programs with different settings. */
-function ownSettings(
+function acceptedSettings(
   { program }: Node,
   settings: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {
@@ -375,7 +375,7 @@ function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, 
  */
 function onNodes(cluster: Cluster, selector: readonly string[], affect: (node: Node) => unknown): Impact {
   const found = resolveNodes(cluster, selector);
-  if (found.length === 0) return { nodes: [], missed: whyNobody(cluster, selector) };
+  if (found.length === 0) return { nodes: [], missed: explainNoMatch(cluster, selector) };
   return affectNodes(found, selector, affect);
 }
 

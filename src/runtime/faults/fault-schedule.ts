@@ -18,13 +18,13 @@ export interface FaultPayload {
  * events. Start events have negative sequence numbers, so nodes start before any fault.
  */
 export const FAULT_SEQUENCES = 65_536;
-const DRAWN_FAULTS_FROM = 32_768;
+const FIRST_NEMESIS_SEQUENCE = 32_768;
 
 /** Schedules the cluster's faults that start after `afterUs`. */
 export function planFaults(cluster: Cluster, afterUs: number): void {
   const { faults, drawnFaults = [] } = cluster.spec;
   schedule(cluster, faults, 0, afterUs);
-  schedule(cluster, drawnFaults, DRAWN_FAULTS_FROM, afterUs);
+  schedule(cluster, drawnFaults, FIRST_NEMESIS_SEQUENCE, afterUs);
 }
 
 /** Replaces the queued faults that start after `nowUs` with those from this cluster's spec. */
@@ -51,7 +51,7 @@ function schedule(
   firstSequence: number,
   afterUs: number,
 ): void {
-  assert(faults.length <= DRAWN_FAULTS_FROM, "more than 32768 faults in one plan");
+  assert(faults.length <= FIRST_NEMESIS_SEQUENCE, "more than 32768 faults in one plan");
   faults.forEach((planned, index) => {
     if (planned.atUs > afterUs) scheduleFault(cluster, planned, firstSequence + index);
   });

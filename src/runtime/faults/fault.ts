@@ -1,5 +1,5 @@
 import { formatDuration } from "../../base/index.ts";
-import { TRANSACTION, transactionText, valueText, type Value } from "../../history/index.ts";
+import { TRANSACTION, formatTransactionSteps, toCanonicalJson, type Value } from "../../history/index.ts";
 import type { Distribution } from "../../kernel/index.ts";
 
 /**
@@ -13,7 +13,14 @@ import type { Distribution } from "../../kernel/index.ts";
  */
 export type Selector = readonly string[];
 
-export const SELECTOR_WORDS: readonly string[] = ["leader", "follower", "followers", "random", "all", "rest"];
+export const SELECTOR_KEYWORDS: readonly string[] = [
+  "leader",
+  "follower",
+  "followers",
+  "random",
+  "all",
+  "rest",
+];
 
 /** An injected fault. If `forUs` is set, the fault is reverted after that duration. */
 export type Fault =
@@ -158,50 +165,50 @@ export function describeFault(fault: Fault): string {
 function describeAction(fault: Fault): string {
   switch (fault.do) {
     case "partition":
-      return `partition ${typeof fault.groups === "string" ? fault.groups : fault.groups.map(words).join(" | ")}`;
+      return `partition ${typeof fault.groups === "string" ? fault.groups : fault.groups.map(formatSelector).join(" | ")}`;
     case "cut":
-      return `cut ${words(fault.from)} to ${words(fault.to)}`;
+      return `cut ${formatSelector(fault.from)} to ${formatSelector(fault.to)}`;
     case "heal":
       return `heal ${fault.what}`;
     case "reseed":
       return `reseed ${fault.seed}`;
     case "slow-link":
-      return `slow-link ${words(fault.from)} to ${words(fault.to)}${slowness(fault.factor, fault.addUs)}`;
+      return `slow-link ${formatSelector(fault.from)} to ${formatSelector(fault.to)}${formatSlowdown(fault.factor, fault.addUs)}`;
     case "packet-loss":
     case "duplicate":
     case "reorder":
-      return `${fault.do} ${words(fault.from)} to ${words(fault.to)} ${rounded(fault.probability * 100, 10)}%`;
+      return `${fault.do} ${formatSelector(fault.from)} to ${formatSelector(fault.to)} ${roundToScale(fault.probability * 100, 10)}%`;
     case "clock-step":
-      return `clock-step ${words(fault.nodes)} ${fault.byUs < 0 ? "" : "+"}${formatDuration(fault.byUs)}`;
+      return `clock-step ${formatSelector(fault.nodes)} ${fault.byUs < 0 ? "" : "+"}${formatDuration(fault.byUs)}`;
     case "clock-drift":
-      return `clock-drift ${words(fault.nodes)} ${driftWords(fault.ppm)}`;
+      return `clock-drift ${formatSelector(fault.nodes)} ${formatDrift(fault.ppm)}`;
     case "disk-slow":
-      return `disk-slow ${words(fault.nodes)}${slowness(fault.factor, fault.addUs)}`;
+      return `disk-slow ${formatSelector(fault.nodes)}${formatSlowdown(fault.factor, fault.addUs)}`;
     case "slow-node":
-      return `slow-link-node ${words(fault.nodes)}${slowness(fault.factor, fault.costUs)}`;
+      return `slow-link-node ${formatSelector(fault.nodes)}${formatSlowdown(fault.factor, fault.costUs)}`;
     case "admin":
-      return `admin ${words(fault.nodes)} ${fault.request}${fault.target.length > 0 ? ` (${words(fault.target)})` : ""}`;
+      return `admin ${formatSelector(fault.nodes)} ${fault.request}${fault.target.length > 0 ? ` (${formatSelector(fault.target)})` : ""}`;
     case "reconfigure":
-      return `reconfigure ${words(fault.nodes)}: ${Object.entries(fault.settings).map(describeSetting).join(", ")}`;
+      return `reconfigure ${formatSelector(fault.nodes)}: ${Object.entries(fault.settings).map(describeSetting).join(", ")}`;
     case "load": {
       const over = fault.rampUs === 0 ? "" : ` over ${formatDuration(fault.rampUs)}`;
-      return `load ${words(fault.nodes)} to ${rounded(fault.perUs * 1e6, 1000)}/s${over}`;
+      return `load ${formatSelector(fault.nodes)} to ${roundToScale(fault.perUs * 1e6, 1000)}/s${over}`;
     }
     case "operation":
-      return `operation ${words(fault.nodes)} ${describeOperation(fault)}`;
+      return `operation ${formatSelector(fault.nodes)} ${describeOperation(fault)}`;
     case "drop-message":
-      return `drop-message ${messageWords(fault)}`;
+      return `drop-message ${formatTargetMessage(fault)}`;
     case "delay-message":
-      return `delay-message ${messageWords(fault)} by ${formatDuration(fault.byUs)}`;
+      return `delay-message ${formatTargetMessage(fault)} by ${formatDuration(fault.byUs)}`;
     case "deliver": {
       const type = fault.type === undefined ? "" : `${fault.type} `;
       const nth = fault.nth === undefined ? "" : ` no. ${fault.nth}`;
-      return `deliver ${type}${words(fault.from)} to ${words(fault.to)}${nth}`;
+      return `deliver ${type}${formatSelector(fault.from)} to ${formatSelector(fault.to)}${nth}`;
     }
     case "fire-timer":
-      return `fire-timer ${words(fault.nodes)} ${fault.timer}${fault.key === 0 ? "" : ` ${fault.key}`}`;
+      return `fire-timer ${formatSelector(fault.nodes)} ${fault.timer}${fault.key === 0 ? "" : ` ${fault.key}`}`;
     default:
-      return `${fault.do} ${words(fault.nodes)}`;
+      return `${fault.do} ${formatSelector(fault.nodes)}`;
   }
 }
 
@@ -227,45 +234,45 @@ function describeSetting([name, value]: readonly [string, unknown]): string {
  */
 export function describeOperation({ f, key, value }: Operation): string {
   if (f === "read") return `read ${key}`;
-  if (f === TRANSACTION) return transactionText(value, false);
-  if (f === "cas") return `cas ${key} ${(value as readonly Value[]).map(valueText).join(" to ")}`;
+  if (f === TRANSACTION) return formatTransactionSteps(value, false);
+  if (f === "cas") return `cas ${key} ${(value as readonly Value[]).map(toCanonicalJson).join(" to ")}`;
   if (f === "write" && value === null) return `delete ${key}`;
-  if (f === "insert" || f === "delete") return `${f} ${key} ${placedText(value)}`;
-  return `${f} ${key} ${valueText(value)}`;
+  if (f === "insert" || f === "delete") return `${f} ${key} ${formatEdit(value)}`;
+  return `${f} ${key} ${toCanonicalJson(value)}`;
 }
 
 /** Formats the inserted value or the deleted length, followed by the position. */
-function placedText(value: Value): string {
+function formatEdit(value: Value): string {
   const [position, what] = value as readonly Value[];
-  return `${valueText(what!)} at ${valueText(position!)}`;
+  return `${toCanonicalJson(what!)} at ${toCanonicalJson(position!)}`;
 }
 
 /**
  * Formats the message that a fault targets, such as `AppendEntries n1 to n2 sent at 2.097331s`, followed by `nth` if
  * set.
  */
-function messageWords({ from, to, sentUs, type, nth }: MessageFault): string {
+function formatTargetMessage({ from, to, sentUs, type, nth }: MessageFault): string {
   const kind = type === undefined ? "" : `${type} `;
-  const place = nth === undefined ? "" : ` no. ${nth}`;
-  return `${kind}${words(from)} to ${words(to)} sent at ${formatDuration(sentUs)}${place}`;
+  const ordinal = nth === undefined ? "" : ` no. ${nth}`;
+  return `${kind}${formatSelector(from)} to ${formatSelector(to)} sent at ${formatDuration(sentUs)}${ordinal}`;
 }
 
 /** Formats a clock drift relative to true time, such as `10% fast` or `200 ppm slow`. */
-function driftWords(ppm: number): string {
-  const much = Math.abs(ppm);
-  const amount = much < 1_000 ? `${much} ppm` : `${much / 10_000}%`;
+function formatDrift(ppm: number): string {
+  const magnitude = Math.abs(ppm);
+  const amount = magnitude < 1_000 ? `${magnitude} ppm` : `${magnitude / 10_000}%`;
   return ppm === 0 ? "none" : `${amount} ${ppm < 0 ? "slow" : "fast"}`;
 }
 
 /** Rounds to a multiple of 1 / `scale`, but keeps at least two significant digits. */
-function rounded(value: number, scale: number): number {
+function roundToScale(value: number, scale: number): number {
   return value * scale < 10 ? Number(value.toPrecision(2)) : Math.round(value * scale) / scale;
 }
 
-function slowness(factor: number, addUs: number): string {
+function formatSlowdown(factor: number, addUs: number): string {
   return (factor === 1 ? "" : ` ×${factor}`) + (addUs === 0 ? "" : ` +${formatDuration(addUs)}`);
 }
 
-function words(selector: Selector): string {
+function formatSelector(selector: Selector): string {
   return selector.join(" ");
 }

@@ -1,5 +1,5 @@
 import type { Cluster } from "../cluster.ts";
-import { endOf, numberIn, reasonIn } from "../network/connection-table.ts";
+import { endOf, connectionIdOf, dropReasonOf } from "../network/connection-table.ts";
 import { EventKind } from "../event-kind.ts";
 import type { MessageFault } from "./fault.ts";
 import { DropReason } from "../network/network.ts";
@@ -20,14 +20,14 @@ export function affectMessages(cluster: Cluster, fault: MessageFault): string[] 
   const slots = findInFlight(cluster, fault);
   for (const slot of slots) {
     if (fault.do === "delay-message") delay(cluster, slot, queue.time[slot]! + fault.byUs);
-    else if (reasonIn(queue.extra[slot]!) === DropReason.none) queue.extra[slot]! |= DropReason.fault;
+    else if (dropReasonOf(queue.extra[slot]!) === DropReason.none) queue.extra[slot]! |= DropReason.fault;
   }
   return slots.map((slot) => cluster.tagNames[queue.tag[slot]!]!);
 }
 
 function delay({ kernel: { queue }, connections }: Cluster, slot: number, timeUs: number): void {
   queue.postpone(slot, timeUs);
-  const [from, to, id] = [queue.peer[slot]!, queue.node[slot]!, numberIn(queue.extra[slot]!)];
+  const [from, to, id] = [queue.peer[slot]!, queue.node[slot]!, connectionIdOf(queue.extra[slot]!)];
   const connection = [connections?.at(from, to), connections?.at(to, from)].find((one) => one?.id === id);
   if (connection === undefined) return;
   const end = endOf(connection, from);

@@ -1,7 +1,7 @@
 import { setDrift } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import { requeue, suspendCpu } from "../node/cpu-queue.ts";
-import { beginLie, endLie } from "../node/disk.ts";
+import { startLosingWrites, stopLosingWrites } from "../node/disk.ts";
 import { crash, execute, pause, restart, resume } from "../node/lifecycle.ts";
 import type { Node } from "../node/node.ts";
 import { flushInterval } from "../node/syncs.ts";
@@ -94,19 +94,19 @@ export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage
 
 /** Updates a node to reflect its current outages of one kind. */
 function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
-  const isHeld = node.outages.some((outage) => outage.kind === kind);
+  const isActive = node.outages.some((outage) => outage.kind === kind);
   switch (kind) {
     case "down":
-      if (isHeld) takeOver(cluster, node, kind);
+      if (isActive) takeOver(cluster, node, kind);
       else restart(cluster, node);
       return;
     case "paused":
-      if (!isHeld) resume(cluster, node);
+      if (!isActive) resume(cluster, node);
       else if (node.backlog.length + node.workClock.suspended.length > 0) takeOver(cluster, node, kind);
       return;
     case "lie":
-      if (isHeld) beginLie(node.disk, flushInterval(cluster, node));
-      else endLie(node.disk);
+      if (isActive) startLosingWrites(node.disk, flushInterval(cluster, node));
+      else stopLosingWrites(node.disk);
       return;
     case "drift":
       setDrift(node.clock, cluster.nowUs, driftOf(node));

@@ -1,6 +1,6 @@
 import { isLeadingRole } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
-import { SELECTOR_WORDS, type Selector } from "./fault.ts";
+import { SELECTOR_KEYWORDS, type Selector } from "./fault.ts";
 import type { Node } from "../node/node.ts";
 
 /** Returns the nodes that a selector currently matches, in selector order and without duplicates. */
@@ -41,7 +41,7 @@ export function resolveEnds(cluster: Cluster, from: Selector, to: Selector): num
  * selected.
  */
 function resolveTogether(cluster: Cluster, selectors: readonly Selector[]): Node[][] {
-  const matches = selectors.map((selector) => selector.map((word) => resolveWord(cluster, word)));
+  const matches = selectors.map((selector) => selector.map((word) => resolveTerm(cluster, word)));
   const taken = new Set(
     selectors.flatMap((selector, i) =>
       selector.flatMap((word, j) => (isRandom(word) ? [] : matches[i]![j]!)),
@@ -67,8 +67,8 @@ export function isRandom(word: string): boolean {
 /**
  * Resolves one selector term, such as `n1`, `leader`, `store` or `store.leader`. For `random`, returns the candidates.
  */
-function resolveWord(cluster: Cluster, word: string): readonly Node[] {
-  if (SELECTOR_WORDS.includes(word)) {
+function resolveTerm(cluster: Cluster, word: string): readonly Node[] {
+  if (SELECTOR_KEYWORDS.includes(word)) {
     const replicas = cluster.nodes.filter((node) => node.isReplica);
     return resolveRole(replicas, word);
   }

@@ -19,7 +19,7 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
 };
 
 /** Returns why the fault that a note records has had no effect so far; undefined if it has had one, or for other notes. */
-export function whyMissed(
+export function explainSkippedFault(
   { recorder, network, spec }: Cluster,
   { fault: note, value: id, timeUs }: Note,
 ): string | undefined {

@@ -57,7 +57,7 @@ export interface Connection {
 }
 
 /** A connection event that has been popped from `slot` of the event queue. */
-export interface Popped extends EventFields {
+export interface ConnectionEvent extends EventFields {
   readonly slot: number;
 }
 
@@ -70,7 +70,7 @@ export function extraOf({ id }: Connection): number {
 }
 
 /** Returns the connection ID in `extra`, or 0 for a connectionless message. */
-export function numberIn(extra: number): number {
+export function connectionIdOf(extra: number): number {
   return extra >> REASON_BITS;
 }
 
@@ -78,11 +78,11 @@ export function numberIn(extra: number): number {
  * Returns true if a connectionless message will be dropped. On a connection, a lost packet is retransmitted instead.
  */
 export function willBeDropped(extra: number): boolean {
-  return numberIn(extra) === 0 && extra !== DropReason.none;
+  return connectionIdOf(extra) === 0 && extra !== DropReason.none;
 }
 
 /** Returns the `DropReason` in `extra`. */
-export function reasonIn(extra: number): number {
+export function dropReasonOf(extra: number): number {
   return extra & (REASONS - 1);
 }
 
@@ -140,8 +140,8 @@ export class ConnectionTable {
     const connections: Connection[] = [];
     this.#open.forEach((open, node) => {
       for (const connection of open!.values()) {
-        const [dialler] = connection.ends;
-        if (dialler.node === node || !dialler.isOpen) connections.push(copyOf(connection));
+        const [dialer] = connection.ends;
+        if (dialer.node === node || !dialer.isOpen) connections.push(copyOf(connection));
       }
     });
     return { count: this.#count, connections };
@@ -179,8 +179,8 @@ export function arriveInOrder(end: ConnectionEnd, timeUs: number): number {
 
 /** Copies a connection by hand for speed, because a checkpoint of a large cluster has thousands. */
 function copyOf(connection: Connection): Connection {
-  const [dialler, other] = connection.ends;
-  return { ...connection, ends: [{ ...dialler }, { ...other }] };
+  const [dialer, other] = connection.ends;
+  return { ...connection, ends: [{ ...dialer }, { ...other }] };
 }
 
 function createEnd(node: NodeId): ConnectionEnd {

@@ -3,16 +3,16 @@ import {
   arriveInOrder,
   endOf,
   extraOf,
-  numberIn,
-  reasonIn,
+  connectionIdOf,
+  dropReasonOf,
   type Connection,
   type ConnectionSpec,
   type ConnectionTable,
-  type Popped,
+  type ConnectionEvent,
 } from "./connection-table.ts";
-import { isStillAnswered, tellPeer, watchForSilence } from "./disconnects.ts";
+import { isPeerResponsive, notifyPeerOfClose, scheduleTimeoutCheck } from "./disconnects.ts";
 import { EventKind } from "../event-kind.ts";
-import { recordFate } from "./message-outcome.ts";
+import { recordMessageOutcome } from "./message-outcome.ts";
 import { DropReason } from "./network.ts";
 import type { Message, NodeId } from "../program/program.ts";
 
@@ -73,7 +73,7 @@ export function sendConnected(
   if (end.unanswered++ > 0) return;
   end.silentSinceUs = queue.nowUs;
   end.silentCause = current;
-  if (!end.isWatched) watchForSilence(cluster, connection, end, queue.nowUs + timeoutUs);
+  if (!end.isWatched) scheduleTimeoutCheck(cluster, connection, end, queue.nowUs + timeoutUs);
 }
 
 /** Acknowledges a message that the receiving process has consumed, which resets the sender's timeout. */
@@ -85,7 +85,7 @@ export function answer(
   extra: number,
 ): void {
   const connection = table.at(from, to);
-  if (connection?.id !== numberIn(extra)) return;
+  if (connection?.id !== connectionIdOf(extra)) return;
   const end = endOf(connection, from);
   end.unanswered--;
   end.silentSinceUs = cluster.nowUs;
@@ -97,24 +97,24 @@ export function answer(
  * retransmission, was dropped, or belongs to a connection that no longer exists. Otherwise, the caller delivers it like
  * any other event.
  */
-export function receivePacket(cluster: Cluster, table: ConnectionTable, packet: Popped): boolean {
+export function receivePacket(cluster: Cluster, table: ConnectionTable, packet: ConnectionEvent): boolean {
   return packet.kind === EventKind.disconnect
-    ? !isDisconnected(cluster, table, packet)
-    : !isAccepted(cluster, table, packet);
+    ? !tryDisconnect(cluster, table, packet)
+    : !tryAccept(cluster, table, packet);
 }
 
 /**
  * Closes a node's end of a connection and returns true, unless the end is already closed, has not timed out, or the
  * close notification did not get through.
  */
-function isDisconnected(cluster: Cluster, table: ConnectionTable, packet: Popped): boolean {
+function tryDisconnect(cluster: Cluster, table: ConnectionTable, packet: ConnectionEvent): boolean {
   const connection = table.at(packet.node, packet.peer);
-  if (connection?.id !== numberIn(packet.extra)) return false;
+  if (connection?.id !== connectionIdOf(packet.extra)) return false;
   if (packet.tag === cluster.tags.ofReason("silent")) {
-    if (isStillAnswered(cluster, connection, packet)) return false;
+    if (isPeerResponsive(cluster, connection, packet)) return false;
     connection.isReset = true;
     cluster.network.hasClosedSilent = true;
-  } else if (hasToWait(cluster, connection, packet)) return false;
+  } else if (deferPacket(cluster, connection, packet)) return false;
   table.close(connection, packet.node);
   return true;
 }
@@ -123,22 +123,27 @@ function isDisconnected(cluster: Cluster, table: ConnectionTable, packet: Popped
  * Returns true if a message is accepted for delivery. If its destination is down or no longer has the connection, the
  * message is dropped and the sender is notified.
  */
-function isAccepted(cluster: Cluster, table: ConnectionTable, packet: Popped): boolean {
+function tryAccept(cluster: Cluster, table: ConnectionTable, packet: ConnectionEvent): boolean {
   const { node: to, peer: from, cause } = packet;
-  const id = numberIn(packet.extra);
-  const mine = table.at(to, from);
-  const theirs = table.at(from, to);
-  const connection = mine?.id === id ? mine : theirs?.id === id ? theirs : undefined;
+  const id = connectionIdOf(packet.extra);
+  const receiverConnection = table.at(to, from);
+  const senderConnection = table.at(from, to);
+  const connection =
+    receiverConnection?.id === id
+      ? receiverConnection
+      : senderConnection?.id === id
+        ? senderConnection
+        : undefined;
   if (connection === undefined || connection.isReset) return drop(cluster, packet, EventKind.dropClosed);
-  if (hasToWait(cluster, connection, packet)) return false;
+  if (deferPacket(cluster, connection, packet)) return false;
   const isDown = cluster.nodes[to]!.status === "down";
-  if (isDown || (connection !== mine && connection.isAccepted)) {
+  if (isDown || (connection !== receiverConnection && connection.isAccepted)) {
     drop(cluster, packet, isDown ? EventKind.dropDown : EventKind.dropClosed);
-    tellPeer(cluster, connection, to, connection.isAccepted ? "closed" : "refused", cause);
+    notifyPeerOfClose(cluster, connection, to, connection.isAccepted ? "closed" : "refused", cause);
     return false;
   }
-  if (connection === mine) return true;
-  if (mine !== undefined) return hearOfCloseFirst(cluster, mine, packet);
+  if (connection === receiverConnection) return true;
+  if (receiverConnection !== undefined) return deliverDisconnectFirst(cluster, receiverConnection, packet);
   table.accept(connection, to);
   return true;
 }
@@ -152,7 +157,7 @@ function isCut({ network }: Cluster, one: NodeId, other: NodeId): boolean {
 }
 
 /** Requeues a packet that did not get through, or that follows one that did not. Returns true if it was requeued. */
-function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): boolean {
+function deferPacket(cluster: Cluster, connection: Connection, packet: ConnectionEvent): boolean {
   const { node: to, peer: from, extra } = packet;
   const { nowUs, network } = cluster;
   const end = endOf(connection, from);
@@ -160,17 +165,17 @@ function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): bo
   // A dropped packet is included in the retransmission that got through, unless that retransmission left before the
   // packet was sent, which can happen on a slow link.
   const isCarried =
-    reasonIn(extra) !== DropReason.none &&
+    dropReasonOf(extra) !== DropReason.none &&
     end.resends === 0 &&
     nowUs <= end.resendUs &&
-    sinceUs + network.drawSlowDelayUs(from, to) < end.resendUs;
-  const reason = isCarried ? DropReason.none : reasonIn(extra);
+    sinceUs + network.sampleSlowDelayUs(from, to) < end.resendUs;
+  const reason = isCarried ? DropReason.none : dropReasonOf(extra);
   if (end.resendUs > nowUs) {
-    putBack(cluster, packet, end.resendUs, reason);
+    requeuePacket(cluster, packet, end.resendUs, reason);
     return true;
   }
   // The loss of a first transmission was sampled when it was sent. The loss of a retransmission is sampled now.
-  const isLost = (end.resends > 0 ? network.drawPacketDrop(from, to) : reason) !== DropReason.none;
+  const isLost = (end.resends > 0 ? network.samplePacketDrop(from, to) : reason) !== DropReason.none;
   if (isLost || isCut(cluster, from, to)) {
     // RFC 6298, section 5.5: the timeout doubles after each failure.
     const timeoutUs = network.connectionOf(from, to)!.resendUs * (1 << Math.min(end.resends, MAX_DOUBLINGS));
@@ -181,10 +186,10 @@ function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): bo
     if (end.resends === 0) return false;
     end.resends = 0;
     // The retransmission left `backoffUs` after the first transmission, and a `slow-link` fault delays it from then on.
-    end.resendUs = Math.max(nowUs, sinceUs + end.backoffUs + network.drawSlowDelayUs(from, to));
+    end.resendUs = Math.max(nowUs, sinceUs + end.backoffUs + network.sampleSlowDelayUs(from, to));
     if (end.resendUs === nowUs) return false;
   }
-  putBack(cluster, packet, end.resendUs);
+  requeuePacket(cluster, packet, end.resendUs);
   return true;
 }
 
@@ -192,10 +197,15 @@ function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): bo
  * Requeues a packet with its original sequence number, which preserves the order of the connection among simultaneous
  * events.
  */
-function putBack(cluster: Cluster, packet: Popped, timeUs: number, reason: number = DropReason.none): void {
+function requeuePacket(
+  cluster: Cluster,
+  packet: ConnectionEvent,
+  timeUs: number,
+  reason: number = DropReason.none,
+): void {
   const { queue } = cluster.kernel;
   const sinceUs = queue.since[packet.slot]!;
-  const extra = packet.extra - reasonIn(packet.extra) + reason;
+  const extra = packet.extra - dropReasonOf(packet.extra) + reason;
   const slot = queue.scheduleRanked(timeUs, queue.sequence[packet.slot]!, { ...packet, extra });
   queue.since[slot] = sinceUs;
 }
@@ -204,13 +214,13 @@ function putBack(cluster: Cluster, packet: Popped, timeUs: number, reason: numbe
  * Delivers the disconnect of the old connection before the first packet of a new one, which implies that the old one is
  * closed.
  */
-function hearOfCloseFirst(cluster: Cluster, old: Connection, packet: Popped): false {
+function deliverDisconnectFirst(cluster: Cluster, old: Connection, packet: ConnectionEvent): false {
   const { queue } = cluster.kernel;
   const rank = queue.sequence[packet.slot]!;
   const end = endOf(old, packet.peer);
   end.resendUs = 0;
   end.resends = 0;
-  putBack(cluster, packet, queue.nowUs);
+  requeuePacket(cluster, packet, queue.nowUs);
   queue.scheduleRanked(queue.nowUs, rank - 0.5, {
     ...packet,
     kind: EventKind.disconnect,
@@ -221,7 +231,11 @@ function hearOfCloseFirst(cluster: Cluster, old: Connection, packet: Popped): fa
   return false;
 }
 
-function drop(cluster: Cluster, { node, peer, tag, cause, payload }: Popped, fate: EventKind): false {
-  recordFate(cluster, fate, node, peer, tag, cause, payload);
+function drop(
+  cluster: Cluster,
+  { node, peer, tag, cause, payload }: ConnectionEvent,
+  outcome: EventKind,
+): false {
+  recordMessageOutcome(cluster, outcome, node, peer, tag, cause, payload);
   return false;
 }

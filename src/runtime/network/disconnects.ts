@@ -3,11 +3,11 @@ import {
   arriveInOrder,
   endOf,
   extraOf,
-  numberIn,
+  connectionIdOf,
   peerEnd,
   type Connection,
   type ConnectionEnd,
-  type Popped,
+  type ConnectionEvent,
 } from "./connection-table.ts";
 import { EventKind } from "../event-kind.ts";
 import type { Node } from "../node/node.ts";
@@ -26,7 +26,7 @@ export function closeAll(cluster: Cluster, node: Node): void {
   const table = cluster.connections;
   for (const connection of table?.allAt(node.id) ?? []) {
     table!.close(connection, node.id);
-    tellPeer(cluster, connection, node.id, "closed", cluster.kernel.current);
+    notifyPeerOfClose(cluster, connection, node.id, "closed", cluster.kernel.current);
   }
 }
 
@@ -34,7 +34,7 @@ export function closeAll(cluster: Cluster, node: Node): void {
  * Sends the peer a close notification from a node's operating system. It is sent at most once, and arrives after all
  * earlier packets.
  */
-export function tellPeer(
+export function notifyPeerOfClose(
   cluster: Cluster,
   connection: Connection,
   from: NodeId,
@@ -57,7 +57,7 @@ export function tellPeer(
  * Schedules a timeout check for one end of a connection. At most one check is queued per end, regardless of how many
  * messages are sent.
  */
-export function watchForSilence(
+export function scheduleTimeoutCheck(
   cluster: Cluster,
   connection: Connection,
   end: ConnectionEnd,
@@ -75,17 +75,17 @@ export function watchForSilence(
  * Runs a timeout check. Returns false if nothing has been acknowledged within the timeout, so that the process now
  * closes the connection.
  */
-export function isStillAnswered(cluster: Cluster, connection: Connection, look: Popped): boolean {
-  const node = cluster.nodes[look.node]!;
+export function isPeerResponsive(cluster: Cluster, connection: Connection, check: ConnectionEvent): boolean {
+  const node = cluster.nodes[check.node]!;
   if (node.status === "paused") {
-    node.backlog.push({ ...look, dueUs: cluster.nowUs, arrivalUs: cluster.nowUs });
+    node.backlog.push({ ...check, dueUs: cluster.nowUs, arrivalUs: cluster.nowUs });
     return true;
   }
-  const end = endOf(connection, look.node);
+  const end = endOf(connection, check.node);
   end.isWatched = false;
   if (end.unanswered === 0) return true;
-  const dueUs = end.silentSinceUs + cluster.network.connectionOf(look.node, look.peer)!.timeoutUs;
-  if (dueUs > cluster.nowUs) watchForSilence(cluster, connection, end, dueUs);
+  const dueUs = end.silentSinceUs + cluster.network.connectionOf(check.node, check.peer)!.timeoutUs;
+  if (dueUs > cluster.nowUs) scheduleTimeoutCheck(cluster, connection, end, dueUs);
   return dueUs > cluster.nowUs;
 }
 
@@ -102,7 +102,7 @@ export function hearOfDisconnect(
 ): void {
   const reason = cluster.tagNames[tag] as DisconnectReason;
   const other = cluster.connections!.at(peer, node.id);
-  if (reason === "silent" && other?.id === numberIn(extra))
-    tellPeer(cluster, other, node.id, "closed", cluster.kernel.current);
+  if (reason === "silent" && other?.id === connectionIdOf(extra))
+    notifyPeerOfClose(cluster, other, node.id, "closed", cluster.kernel.current);
   node.program.onDisconnect?.(node.state, peer, reason, cluster.contexts[node.id]!);
 }

@@ -4,20 +4,20 @@ import { ARRIVED, EventKind, kindOf } from "../event-kind.ts";
 import type { ClientReply, ClientRequest, NodeId } from "../program/program.ts";
 
 /** Records the outcome of a message: delivered, or dropped with a cause. */
-export function recordFate(
+export function recordMessageOutcome(
   cluster: Cluster,
-  fate: EventKind,
+  eventKind: EventKind,
   to: NodeId,
   from: NodeId,
   tag: number,
   cause: number,
   payload: unknown,
 ): void {
-  cluster.kernel.record(fate, to, from, tag, cause, payload);
-  cluster.arrivals[fate]!++;
-  if (fate !== EventKind.deliver && cluster.nodes[to]!.program.answersFirst && isSuccess(payload))
+  cluster.kernel.record(eventKind, to, from, tag, cause, payload);
+  cluster.arrivals[eventKind]!++;
+  if (eventKind !== EventKind.deliver && cluster.nodes[to]!.program.answersFirst && isSuccess(payload))
     pushTo(cluster.recorder.droppedReplies, { from, to, id: payload.id });
-  cluster.observer?.onArrival(cluster.kernel.nowUs, from, to, fate);
+  cluster.observer?.onArrival(cluster.kernel.nowUs, from, to, eventKind);
 }
 
 function isSuccess(payload: unknown): payload is ClientReply {
@@ -65,7 +65,7 @@ export interface PendingMessage {
 /** Returns the messages in the network and those queued at a node, in the order of the events that sent them. */
 export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingMessage[] {
   const pending: PendingMessage[] = [];
-  queue.forEachWaiting((slot) => {
+  queue.forEachPending((slot) => {
     const kind = queue.kind[slot]!;
     if (kindOf(kind) !== EventKind.deliver) return;
     const isQueued = (kind & ARRIVED) !== 0;

@@ -1,5 +1,5 @@
 import {
-  drawUs,
+  sampleUs,
   meanUs,
   type Distribution,
   type RandomStream,
@@ -109,7 +109,7 @@ interface Link {
 }
 
 /** Above this many nodes, a link without overrides uses its sender's random stream instead of its own. */
-const OWN_STREAM_NODES = 128;
+const MAX_NODES_WITH_LINK_STREAMS = 128;
 
 /**
  * Models directed links between all pairs of nodes, and decides the delay and outcome of each message.
@@ -135,8 +135,8 @@ export class Network {
   /** Indexed by sender, then receiver. A row is allocated when its sender first sends. */
   readonly #links: (Link | undefined)[][] = [];
   /** In a large cluster, the link that each sender shares among all receivers without overrides. */
-  readonly #ordinary: (Link | undefined)[] = [];
-  readonly #isCrowded: boolean;
+  readonly #sharedLinks: (Link | undefined)[] = [];
+  readonly #isLarge: boolean;
   /**
    * Whether all links are shared. `#links` is then unused, because its size would be quadratic in the number of nodes.
    */
@@ -165,8 +165,8 @@ export class Network {
       links: linksAcross(from, to, names.length),
       link,
     }));
-    this.#isCrowded = names.length > OWN_STREAM_NODES;
-    this.#isUniform = this.#isCrowded && spec.overrides.length === 0;
+    this.#isLarge = names.length > MAX_NODES_WITH_LINK_STREAMS;
+    this.#isUniform = this.#isLarge && spec.overrides.length === 0;
     if (!this.#isUniform || !onlyDelays(spec.defaults, spec.defaults)) return;
     this.#latency = spec.defaults.latency;
     this.#delays = new Array<undefined>(names.length).fill(undefined);
@@ -193,16 +193,16 @@ export class Network {
     if (this.#latency !== undefined && this.conditions.length === 0) {
       const delays = (this.#delays[from] ??= this.#linkOf(from, from).delays);
       this.dropReason = DropReason.none;
-      this.delayUs = drawUs(this.#latency, delays);
+      this.delayUs = sampleUs(this.#latency, delays);
       return;
     }
     const link = this.#linkOf(from, to);
     if (link.plain) {
       this.dropReason = DropReason.none;
-      this.delayUs = drawUs(link.latency, link.delays);
+      this.delayUs = sampleUs(link.latency, link.delays);
       return;
     }
-    this.#routeWithCare(link, from * this.#names.length + to, nowUs, kind, sizeBytes);
+    this.#routeSlowPath(link, from * this.#names.length + to, nowUs, kind, sizeBytes);
   }
 
   /** Returns the connection settings between two nodes, or undefined if the link does not use connections. */
@@ -218,26 +218,28 @@ export class Network {
     const link = this.#linkOf(from, to);
     const { spec } = link;
     const latency = spec.latencyByMessage?.[kind] ?? spec.latency;
-    this.dropReason = this.#drawDrop(link);
+    this.dropReason = this.#sampleDrop(link);
     this.delayUs =
-      this.#getOntoWire(spec, from * this.#names.length + to, nowUs, sizeBytes) +
+      this.#transmit(spec, from * this.#names.length + to, nowUs, sizeBytes) +
       (this.dropReason === DropReason.none
-        ? this.#travel(link, latency, this.#chanceOf(link))
-        : drawUs(latency, link.delays));
+        ? this.#samplePropagationUs(link, latency, this.#lossStreamOf(link))
+        : sampleUs(latency, link.delays));
   }
 
   /**
    * Samples the delay, in microseconds, of a link that is currently under a `slow-link` fault. Returns 0 for other
    * links.
    */
-  drawSlowDelayUs(from: NodeId, to: NodeId): number {
+  sampleSlowDelayUs(from: NodeId, to: NodeId): number {
     const link = this.#linkOf(from, to);
-    return link.factor === 1 && link.addUs === 0 ? 0 : this.#travel(link, link.latency, this.#chanceOf(link));
+    return link.factor === 1 && link.addUs === 0
+      ? 0
+      : this.#samplePropagationUs(link, link.latency, this.#lossStreamOf(link));
   }
 
   /** Decides whether the link, in its current state, drops one transmission of a connection's packet. Returns a `DropReason`. */
-  drawPacketDrop(from: NodeId, to: NodeId): number {
-    return this.#drawDrop(this.#linkOf(from, to));
+  samplePacketDrop(from: NodeId, to: NodeId): number {
+    return this.#sampleDrop(this.#linkOf(from, to));
   }
 
   /** Whether the link is blocked or has 100% loss now. The faults on the link count as having had an effect. */
@@ -262,14 +264,14 @@ export class Network {
     return this.conditions.length > 0 && this.#linkOf(from, to).blocked;
   }
 
-  lay(condition: Condition): void {
+  addCondition(condition: Condition): void {
     this.conditions.push(condition);
     this.unusedConditions.add(condition.id);
     this.#version++;
   }
 
   /** Removes the conditions that match `isOver`. */
-  lift(isOver: (condition: Condition) => boolean): void {
+  removeConditions(isOver: (condition: Condition) => boolean): void {
     this.conditions = this.conditions.filter((condition) => !isOver(condition));
     this.#version++;
   }
@@ -306,24 +308,34 @@ export class Network {
     for (const [pair, us] of checkpoint.lastArrivalUs) this.#lastArrivalUs.set(pair, us);
   }
 
-  #routeWithCare(link: Link, pair: number, nowUs: number, kind: string, sizeBytes: number): void {
+  #routeSlowPath(link: Link, pair: number, nowUs: number, kind: string, sizeBytes: number): void {
     const { spec } = link;
     const latency = spec.latencyByMessage?.[kind] ?? spec.latency;
-    const chance = this.#chanceOf(link);
-    this.dropReason = this.#drawDrop(link);
-    const wireUs = this.#serialise(spec, pair, nowUs, sizeBytes);
-    this.delayUs = this.#inOrder(spec, pair, nowUs, wireUs + this.#travel(link, latency, chance));
+    const chance = this.#lossStreamOf(link);
+    this.dropReason = this.#sampleDrop(link);
+    const wireUs = this.#serialize(spec, pair, nowUs, sizeBytes);
+    this.delayUs = this.#inOrder(
+      spec,
+      pair,
+      nowUs,
+      wireUs + this.#samplePropagationUs(link, latency, chance),
+    );
     if (link.duplicate === 0 || chance() >= link.duplicate) return;
-    this.copyDelayUs = this.#inOrder(spec, pair, nowUs, wireUs + this.#travel(link, latency, chance));
+    this.copyDelayUs = this.#inOrder(
+      spec,
+      pair,
+      nowUs,
+      wireUs + this.#samplePropagationUs(link, latency, chance),
+    );
   }
 
-  #chanceOf(link: Link): RandomStream {
+  #lossStreamOf(link: Link): RandomStream {
     return (link.chance ??= this.#streams.get(`chance:${link.name}`));
   }
 
   /** Returns a `DropReason`. A blocked link also consumes a random number, so that later samples do not shift. */
-  #drawDrop(link: Link): number {
-    const isLost = link.loss > 0 && this.#chanceOf(link)() < link.loss;
+  #sampleDrop(link: Link): number {
+    const isLost = link.loss > 0 && this.#lossStreamOf(link)() < link.loss;
     if (link.blocked) return DropReason.cut;
     return isLost ? DropReason.loss : DropReason.none;
   }
@@ -336,16 +348,16 @@ export class Network {
     return arrivalUs - nowUs;
   }
 
-  #travel(link: Link, latency: Distribution, chance: RandomStream): number {
+  #samplePropagationUs(link: Link, latency: Distribution, chance: RandomStream): number {
     const { spec } = link;
-    let us = drawUs(latency, link.delays);
+    let us = sampleUs(latency, link.delays);
     if (link.factor !== 1 || link.addUs > 0) us = Math.round(us * link.factor) + link.addUs;
-    if (link.reorder > 0 && chance() < link.reorder) us += drawUs(spec.reorderDelay, chance);
+    if (link.reorder > 0 && chance() < link.reorder) us += sampleUs(spec.reorderDelay, chance);
     return us;
   }
 
   /** Returns the queueing and transmission delay, in microseconds. Sets `dropReason` if the buffer overflows. */
-  #serialise(spec: LinkSpec, pair: number, nowUs: number, sizeBytes: number): number {
+  #serialize(spec: LinkSpec, pair: number, nowUs: number, sizeBytes: number): number {
     if (spec.bandwidth === undefined) return 0;
     const startUs = Math.max(nowUs, this.#busyUntilUs.get(pair) ?? 0);
     const waitingBytes = (startUs - nowUs) * spec.bandwidth;
@@ -353,10 +365,10 @@ export class Network {
       if (this.dropReason === DropReason.none) this.dropReason = DropReason.overflow;
       return Math.ceil(startUs - nowUs);
     }
-    return this.#getOntoWire(spec, pair, nowUs, sizeBytes);
+    return this.#transmit(spec, pair, nowUs, sizeBytes);
   }
 
-  #getOntoWire({ bandwidth }: LinkSpec, pair: number, nowUs: number, sizeBytes: number): number {
+  #transmit({ bandwidth }: LinkSpec, pair: number, nowUs: number, sizeBytes: number): number {
     if (bandwidth === undefined) return 0;
     const startUs = Math.max(nowUs, this.#busyUntilUs.get(pair) ?? 0);
     // Only the delay is rounded. Rounding each transmission would limit every link to one message per microsecond.
@@ -368,7 +380,7 @@ export class Network {
   /** Returns the link between two nodes, with the active conditions applied. */
   #linkOf(from: NodeId, to: NodeId): Link {
     const link =
-      (this.#isUniform ? this.#ordinary[from] : this.#links[from]?.[to]) ?? this.#createLink(from, to);
+      (this.#isUniform ? this.#sharedLinks[from] : this.#links[from]?.[to]) ?? this.#createLink(from, to);
     // Faults never affect a node's link to itself.
     return this.conditions.length === 0 || from === to ? link : this.#underConditions(link, from, to);
   }
@@ -401,13 +413,13 @@ export class Network {
    */
   #createLink(from: NodeId, to: NodeId): Link {
     const overrides = this.#overrides.filter(({ links }) => hasLink(links, from, to));
-    const isShared = this.#isCrowded && overrides.length === 0;
-    let link = isShared ? this.#ordinary[from] : undefined;
+    const isShared = this.#isLarge && overrides.length === 0;
+    let link = isShared ? this.#sharedLinks[from] : undefined;
     if (link === undefined) {
-      const name = `${this.#names[from]!}>${this.#isCrowded ? "*" : this.#names[to]!}`;
+      const name = `${this.#names[from]!}>${this.#isLarge ? "*" : this.#names[to]!}`;
       const spec = overrides.reduce((base, one) => withOverride(base, one.link), this.#spec.defaults);
       link = newLink(spec, name, this.#streams.get(`link:${name}`), isShared);
-      if (isShared) this.#ordinary[from] = link;
+      if (isShared) this.#sharedLinks[from] = link;
     }
     if (!this.#isUniform) {
       const row = (this.#links[from] ??= new Array<Link | undefined>(this.#names.length).fill(undefined));
@@ -492,18 +504,18 @@ function applyCondition(link: Link, condition: Condition): void {
       link.addUs += condition.addUs ?? 0;
       return;
     case "packet-loss":
-      link.loss = either(link.loss, probability);
+      link.loss = unionProbability(link.loss, probability);
       return;
     case "duplicate":
-      link.duplicate = either(link.duplicate, probability);
+      link.duplicate = unionProbability(link.duplicate, probability);
       return;
     case "reorder":
-      link.reorder = either(link.reorder, probability);
+      link.reorder = unionProbability(link.reorder, probability);
   }
 }
 
 /** Returns the probability that at least one of two independent events occurs. */
-function either(p: number, q: number): number {
+function unionProbability(p: number, q: number): number {
   return 1 - (1 - p) * (1 - q);
 }
 

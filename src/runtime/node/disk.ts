@@ -108,7 +108,7 @@ export function issueSync(
  */
 export function completeSync(disk: DiskState, interval?: number): void {
   const sync = disk.syncs.shift();
-  if (interval !== undefined) writeOut(disk, interval);
+  if (interval !== undefined) flushIfDue(disk, interval);
   if (sync === undefined) return;
   const { pending } = disk;
   const count = sync.upTo - (disk.issued - pending.length);
@@ -125,7 +125,7 @@ export function completeSync(disk: DiskState, interval?: number): void {
 }
 
 /** Flushes the writes that were acknowledged before the current interval. */
-function writeOut(disk: DiskState, interval: number): void {
+function flushIfDue(disk: DiskState, interval: number): void {
   if (disk.interval !== interval) {
     for (const write of disk.unflushed) persist(disk, write);
     disk.unflushed = [];
@@ -140,8 +140,8 @@ function persist(disk: DiskState, write: DiskWrite): void {
 }
 
 /** Starts a `disk-lose-writes` fault. Flushes that were already due are not affected. */
-export function beginLie(disk: DiskState, interval?: number): void {
-  if (interval !== undefined) writeOut(disk, interval);
+export function startLosingWrites(disk: DiskState, interval?: number): void {
+  if (interval !== undefined) flushIfDue(disk, interval);
   disk.lying = true;
 }
 
@@ -149,7 +149,7 @@ export function beginLie(disk: DiskState, interval?: number): void {
  * Ends a `disk-lose-writes` fault. The writes that the disk falsely acknowledged become durable. `unflushed` still
  * waits for the next flush.
  */
-export function endLie(disk: DiskState): void {
+export function stopLosingWrites(disk: DiskState): void {
   for (const write of disk.lied) applyWrite(disk, write);
   disk.lied = [];
   disk.lying = false;
@@ -160,14 +160,14 @@ export function endLie(disk: DiskState): void {
  * disk falsely acknowledged.
  */
 export function loseUnsynced(disk: DiskState, interval?: number): boolean {
-  if (interval !== undefined) writeOut(disk, interval);
-  const hasLied = disk.lied.length > 0;
+  if (interval !== undefined) flushIfDue(disk, interval);
+  const hasLostWrites = disk.lied.length > 0;
   disk.pending = [];
   disk.syncs = [];
   disk.lied = [];
   disk.unflushed = [];
   disk.busyUntilUs = 0;
-  return hasLied;
+  return hasLostWrites;
 }
 
 /** Returns the content that a restart reads. The program may retain and modify it without affecting the disk. */

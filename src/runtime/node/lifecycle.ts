@@ -92,7 +92,7 @@ export function restart(cluster: Cluster, node: Node): void {
   node.state = node.program.onRestart(readDurable(node.disk), context, node.spec.options, node.accounting);
   if (node.changed !== undefined) node.program.onChange!(node.state, node.changed, context);
   settleUnapplied(cluster, node, "restart");
-  cluster.watch(node);
+  cluster.checkInvariants(node);
 }
 
 /** Pauses a node. Its work makes no progress, and events that become due are deferred. */
@@ -143,18 +143,18 @@ export function execute(node: Node, command: Command): void {
 }
 
 /** Sends an admin command to a node. If it has no effect, returns the reason. */
-export function ask(
+export function sendAdminCommand(
   cluster: Cluster,
   node: Node,
   request: string,
-  about: NodeId | undefined,
+  target: NodeId | undefined,
 ): string | undefined {
   const { name, status, program } = node;
   markUsed(cluster, node, "paused");
   if (status !== "up") return `${name} is ${status}`;
   if (program.requests?.includes(request) !== true) return `${name} does not support this command`;
-  const reason = program.onAsk!(node.state, request, about, cluster.contexts[node.id]!);
-  cluster.watch(node);
+  const reason = program.onAsk!(node.state, request, target, cluster.contexts[node.id]!);
+  cluster.checkInvariants(node);
   return reason;
 }
 

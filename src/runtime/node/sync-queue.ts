@@ -45,7 +45,7 @@ export interface SyncedSteps<T> {
 /**
  * Queues `step` until the latest write is durable. `tokenOf` derives the token of a sync from the steps that it covers.
  */
-export function followSync<T>(
+export function queueUntilSynced<T>(
   queue: SyncedSteps<T>,
   step: T,
   ctx: Context,

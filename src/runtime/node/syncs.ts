@@ -1,18 +1,18 @@
-import { drawUs, type Distribution } from "../../kernel/index.ts";
+import { sampleUs, type Distribution } from "../../kernel/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { issueSync, type DiskSpec } from "./disk.ts";
 import { EventKind } from "../event-kind.ts";
 import type { Node } from "./node.ts";
-import { forgetSlot } from "./timers.ts";
+import { removeSlot } from "./timers.ts";
 import { markUsed } from "../faults/unused-faults.ts";
 
 /** Issues a sync of a node's disk. `latency` overrides the disk's `fsyncLatency`. */
 export function sync(cluster: Cluster, node: Node, token: number, latency?: Distribution): void {
-  const { fsyncLatency: usual, flushIntervalUs } = diskOf(cluster, node);
+  const { fsyncLatency: defaultLatency, flushIntervalUs } = diskOf(cluster, node);
   const stream = (node.diskStream ??= cluster.kernel.streams.get(`disk:${node.name}`));
-  const drawnUs = drawUs(latency ?? usual, stream);
-  const latencyUs = slowedSyncUs(node, drawnUs);
-  if (latencyUs !== drawnUs) markUsed(cluster, node, "slow-disk");
+  const sampledUs = sampleUs(latency ?? defaultLatency, stream);
+  const latencyUs = slowedSyncUs(node, sampledUs);
+  if (latencyUs !== sampledUs) markUsed(cluster, node, "slow-disk");
   if (cluster.nowUs < node.disk.stalledUntilUs) cluster.recorder.unusedFaults.delete(node.disk.stalledBy!);
   const isReal = flushIntervalUs !== undefined && latency !== undefined;
   const doneUs = issueSync(node.disk, token, isReal, cluster.nowUs, latencyUs);
@@ -53,13 +53,13 @@ export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: 
   node.disk.stalledUntilUs = endUs;
   node.disk.stalledBy = faultId;
   // A completed sync that waits for the CPU has a flag on its kind, so this filter excludes it.
-  const underWay = node.syncSlots.filter((slot) => queue.kind[slot] === EventKind.disk);
-  if (underWay.length > 0) cluster.recorder.unusedFaults.delete(faultId);
-  underWay.sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!);
-  for (const slot of underWay) {
+  const inFlight = node.syncSlots.filter((slot) => queue.kind[slot] === EventKind.disk);
+  if (inFlight.length > 0) cluster.recorder.unusedFaults.delete(faultId);
+  inFlight.sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!);
+  for (const slot of inFlight) {
     const dueUs = queue.time[slot]! + longerUs;
     scheduleSync(cluster, node, dueUs, queue.extra[slot]!, queue.cause[slot]!);
-    forgetSlot(node.syncSlots, slot);
+    removeSlot(node.syncSlots, slot);
     queue.cancel(slot);
     node.disk.busyUntilUs = Math.max(node.disk.busyUntilUs, dueUs);
   }

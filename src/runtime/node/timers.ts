@@ -8,8 +8,8 @@ import { markUsed } from "../faults/unused-faults.ts";
 
 /** Sets a timer to fire after `delayUs` on the node's own clock. Setting the same name and key again resets it. */
 export function setTimer(cluster: Cluster, node: Node, name: string, delayUs: number, key: number): void {
-  const index = numberOf(name, node);
-  if (index < 0 || key !== (key & 0x7fff_ffff)) throw badTimer(node, name, key);
+  const index = timerIndexOf(name, node);
+  if (index < 0 || key !== (key & 0x7fff_ffff)) throw invalidTimerError(node, name, key);
   cancel(cluster, node, index, key);
   const { queue, current } = cluster.kernel;
   const waitUs = virtualDelayUs(node, index, delayUs);
@@ -34,14 +34,14 @@ function virtualDelayUs(node: Node, index: number, delayUs: number): number {
 
 /** Cancels a timer. Returns true if it was armed. */
 export function cancelTimer(cluster: Cluster, node: Node, name: string, key: number): boolean {
-  return cancel(cluster, node, numberOf(name, node), key);
+  return cancel(cluster, node, timerIndexOf(name, node), key);
 }
 
 /**
  * Returns the timer's index in `Program.timers`, or -1 if it is not declared. For a few names, this loop is three times
  * as fast as `indexOf`.
  */
-function numberOf(name: string, { program: { timers } }: Node): number {
+function timerIndexOf(name: string, { program: { timers } }: Node): number {
   let index = timers.length - 1;
   while (index >= 0 && timers[index] !== name) index--;
   return index;
@@ -119,7 +119,7 @@ function suspendTimers(cluster: Cluster, node: Node): SuspendedTimer[] {
 }
 
 function armedSlots(node: Node, name: string): number[] {
-  const index = numberOf(name, node);
+  const index = timerIndexOf(name, node);
   const slots = node.timerSlots[index]! < 0 ? [] : [node.timerSlots[index]!];
   node.keyedTimers[index]?.forEach((slot) => slots.push(slot));
   return slots;
@@ -150,7 +150,7 @@ export function unregister(
   tag: number,
   key: number,
 ): void {
-  if (kindOf(kind) === EventKind.disk) forgetSlot(node.syncSlots, slot);
+  if (kindOf(kind) === EventKind.disk) removeSlot(node.syncSlots, slot);
   if (kindOf(kind) !== EventKind.timer) return;
   const index = tag - cluster.tags.timerTags[node.id]!;
   if (key === 0) node.timerSlots[index] = -1;
@@ -160,7 +160,7 @@ export function unregister(
 /** Registers all timers and syncs in a restored event queue. */
 export function registerAll(cluster: Cluster): void {
   const { queue } = cluster.kernel;
-  queue.forEachWaiting((slot) => {
+  queue.forEachPending((slot) => {
     const kind = queue.kind[slot]!;
     if (kind === EventKind.fault) return;
     register(cluster, cluster.nodes[queue.node[slot]!]!, slot, kind, queue.tag[slot]!, queue.extra[slot]!);
@@ -168,12 +168,12 @@ export function registerAll(cluster: Cluster): void {
 }
 
 /** Removes one slot without preserving the order of the others. */
-export function forgetSlot(slots: number[], slot: number): void {
+export function removeSlot(slots: number[], slot: number): void {
   slots[slots.indexOf(slot)] = slots[slots.length - 1]!;
   slots.pop();
 }
 
-function badTimer({ program }: Node, name: string, key: number): Error {
+function invalidTimerError({ program }: Node, name: string, key: number): Error {
   const isDeclared = program.timers.includes(name);
   const problem = isDeclared
     ? `with the key ${key}, which is not 0 ≤ key < 2^31`

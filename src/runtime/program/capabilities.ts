@@ -1,5 +1,5 @@
 /** The capabilities and requirements of a program, against which a scenario is validated. */
-export interface ProgramFacts<O = unknown> {
+export interface Capabilities<O = unknown> {
   /** Every role that `roleOf` returns and that notes report. Default: none. */
   readonly roles?: readonly string[];
   /** Every kind of note that the program writes. A claim about any other kind is rejected. */

@@ -30,7 +30,7 @@ type Field<T> = z.ZodType<T, Text>;
 /** A non-negative duration such as `150ms`, parsed to whole microseconds. */
 export const duration: Field<number> = field("a duration", ["150ms", "2s", "400us"], (text) => {
   const us = parseDuration(text);
-  return us.ok && us.value < 0 ? refuse(`the duration ${text} is negative`, ["150ms", "2s"]) : us;
+  return us.ok && us.value < 0 ? parseError(`the duration ${text} is negative`, ["150ms", "2s"]) : us;
 });
 
 /** A duration above 0, such as a timeout or the period of a timer. A period of 0 would keep virtual time from advancing. */
@@ -87,18 +87,18 @@ export const probability: Field<number> = field("a probability", ["0.05", "5%"],
   const value = match === null ? Number.NaN : Number(match[1]) / (match[2] === "%" ? 100 : 1);
   return value >= 0 && value <= 1
     ? ok(value)
-    : refuse(`"${text}" is not a probability from 0 to 1`, ["0.05", "5%"]);
+    : parseError(`"${text}" is not a probability from 0 to 1`, ["0.05", "5%"]);
 });
 
 /** Returns a field for an integer within the given inclusive bounds. */
-export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): Field<number> {
-  const span = most === Number.MAX_SAFE_INTEGER ? `at least ${least}` : `${least} to ${most}`;
-  const description = `a whole number ${most === Number.MAX_SAFE_INTEGER ? "of" : "from"} ${span}`;
+export function wholeNumber(min: number, max = Number.MAX_SAFE_INTEGER): Field<number> {
+  const span = max === Number.MAX_SAFE_INTEGER ? `at least ${min}` : `${min} to ${max}`;
+  const description = `a whole number ${max === Number.MAX_SAFE_INTEGER ? "of" : "from"} ${span}`;
   return field<number>("a whole number", [span], (text) =>
-    typeof text === "number" && Number.isInteger(text) && text >= least && text <= most
+    typeof text === "number" && Number.isInteger(text) && text >= min && text <= max
       ? ok(text)
-      : refuse(`expected ${description}, found ${JSON.stringify(text)}`, [span]),
-  ).meta({ type: "integer", title: `a whole number, ${span}`, minimum: least, maximum: most, forms: [] });
+      : parseError(`expected ${description}, found ${JSON.stringify(text)}`, [span]),
+  ).meta({ type: "integer", title: `a whole number, ${span}`, minimum: min, maximum: max, forms: [] });
 }
 
 /**
@@ -113,13 +113,13 @@ export function field<T>(
   const input = z.unknown() as unknown as z.ZodType<Text, Text>;
   return input
     .transform((value, context) => {
-      const read = isText(value) ? parse(value) : refuse(`${what} is expected here`, accepted);
-      if (read.ok) return read.value;
+      const parsed = isText(value) ? parse(value) : parseError(`${what} is expected here`, accepted);
+      if (parsed.ok) return parsed.value;
       const params: FieldParams = {
         found: JSON.stringify(value) ?? "nothing",
-        accepted: read.error.accepted,
+        accepted: parsed.error.accepted,
       };
-      context.addIssue({ code: "custom", message: read.error.problem, params });
+      context.addIssue({ code: "custom", message: parsed.error.problem, params });
       return z.NEVER;
     })
     .meta({ type: ["string", "number"], title: what, forms: accepted });
@@ -129,6 +129,6 @@ function isText(value: unknown): value is Text {
   return typeof value === "string" || typeof value === "number";
 }
 
-function refuse(problem: string, accepted: readonly string[]): Result<never, QuantityError> {
+function parseError(problem: string, accepted: readonly string[]): Result<never, QuantityError> {
   return err({ problem, accepted });
 }

@@ -20,7 +20,7 @@ export function isHeartbeat(message: Message): message is ClientRequest {
   return message.kind === "Request" && (message as ClientRequest).f === HEARTBEAT.f;
 }
 
-export function answerHeartbeat(node: Node, from: NodeId, { session, id }: ClientRequest): void {
+export function respondToHeartbeat(node: Node, from: NodeId, { session, id }: ClientRequest): void {
   const readyUs = node.program.readySince?.(node.state, node.context) ?? 0;
   if (readyUs === Infinity) return;
   const role = node.program.roleOf?.(node.state);

@@ -48,10 +48,10 @@ function chooseVariant(what: string, variants: Variants, raw: unknown): Chosen {
     };
   }
   const shared = commonKeys(variants);
-  const strange = Object.keys(raw).find((key) => !shared.has(key));
-  return strange === undefined
+  const unknownKey = Object.keys(raw).find((key) => !shared.has(key));
+  return unknownKey === undefined
     ? { problem: `${what} needs one of these keys`, path: [] }
-    : { problem: `unknown key "${strange}"`, path: [strange] };
+    : { problem: `unknown key "${unknownKey}"`, path: [unknownKey] };
 }
 
 /** Returns the keys that every variant has. */

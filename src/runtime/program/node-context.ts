@@ -1,5 +1,5 @@
 import { BugError, foldList } from "../../base/index.ts";
-import { drawUs, type Distribution } from "../../kernel/index.ts";
+import { sampleUs, type Distribution } from "../../kernel/index.ts";
 import { readClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import { issueWrite } from "../node/disk.ts";
@@ -100,7 +100,7 @@ export class NodeContext implements Context {
   }
 
   drawUs(distribution: Distribution): number {
-    return drawUs(distribution, this.#node.stream);
+    return sampleUs(distribution, this.#node.stream);
   }
 
   localTime(): number {

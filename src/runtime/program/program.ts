@@ -2,7 +2,7 @@ import type { AppendList } from "../../base/index.ts";
 import type { Value } from "../../history/index.ts";
 import type { Distribution } from "../../kernel/index.ts";
 import type { Operation, WrittenValue } from "../faults/fault.ts";
-import type { ProgramFacts } from "./capabilities.ts";
+import type { Capabilities } from "./capabilities.ts";
 import type { NodeNames, ProgramView, Role } from "./program-view.ts";
 import type { ClientEntry } from "../recording/recorder.ts";
 
@@ -21,27 +21,27 @@ export interface Message {
  * The display style of a message kind. The family determines the hue, dash pattern and glyph. A reply has a hollow
  * glyph.
  */
-export interface MessageLook {
+export interface MessageStyle {
   readonly family: "append" | "vote" | "client" | "other";
   readonly reply?: boolean;
 }
 
 /**
  * The program that a node runs: a state machine over plain data. This interface declares what the engine needs.
- * `ProgramView` covers presentation, and `ProgramFacts` covers scenario validation.
+ * `ProgramView` covers presentation, and `Capabilities` covers scenario validation.
  *
  * A handler must access only `state` and `ctx`, and it modifies the state in place. The state must contain only plain
  * data (see `clone`), so that checkpointing, forking, diffing, hashing and display need no program-specific code. A
  * message is immutable once sent, so the sender must not modify anything that it references.
  */
 export interface Program<S = unknown, M extends Message = Message, O = unknown>
-  extends ProgramView<S, M>, ProgramFacts<O> {
+  extends ProgramView<S, M>, Capabilities<O> {
   readonly name: string;
   /**
    * Every kind of message that the program sends, with its display style. A program without `Response` does not serve
    * clients.
    */
-  readonly messages: Readonly<Record<string, MessageLook>>;
+  readonly messages: Readonly<Record<string, MessageStyle>>;
   /** The name of every timer that the program sets. */
   readonly timers: readonly string[];
   /**
@@ -368,7 +368,7 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
 
 /**
  * Notifies a server that the caller has abandoned an attempt. It is sent only to servers that declare
- * `ProgramFacts.cancels`.
+ * `Capabilities.cancels`.
  */
 export interface Cancel extends Message {
   readonly kind: "Cancel";
@@ -409,7 +409,7 @@ export interface ClientResponse extends ReceiverTime {
    */
   readonly attempt?: number;
   /**
-   * The latency breakdown from the request's arrival to this response, in microseconds, indexed by `TIME_PART`. Set
+   * The latency breakdown from the request's arrival to this response, in microseconds, indexed by `LATENCY_COMPONENT`. Set
    * only by servers that report one.
    */
   readonly spent?: readonly number[] | undefined;
@@ -433,7 +433,7 @@ export interface ClientReply extends Message, ClientResponse {
 }
 
 /** The display styles of client messages, which are the same for all stores. */
-export const CLIENT_MESSAGES: Readonly<Record<string, MessageLook>> = {
+export const CLIENT_MESSAGES: Readonly<Record<string, MessageStyle>> = {
   Request: { family: "client" },
   Response: { family: "client", reply: true },
 };

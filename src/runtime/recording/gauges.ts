@@ -3,7 +3,7 @@ import type { Node } from "../node/node.ts";
 import type { NodeId } from "../program/program.ts";
 
 /** A gauge that is tracked at every event, because periodic samples would miss the values between them. */
-export interface TrackedLevel {
+export interface TrackedGauge {
   /** The name of a `SampleColumn`. Between the events of a node, its value must not rise, unless it is an age. */
   readonly measure: string;
   /** True for an age in µs, which rises with time. It may drop without an event, but only at a fixed limit, such as a retention. */
@@ -16,13 +16,13 @@ export interface TrackedLevel {
 }
 
 /** A tracked gauge of one node. */
-export interface Probe extends TrackedLevel {
+export interface Probe extends TrackedGauge {
   readonly node: Node;
   readonly read: (nowUs: number) => number;
 }
 
 /** The results from the end of the previous interval until `endUs`, exclusive. */
-export interface LevelInterval {
+export interface GaugeInterval {
   readonly endUs: number;
   /**
    * For each probe, either a maximum or a time in microseconds. The time is Infinity if the gauge was never in its
@@ -31,8 +31,8 @@ export interface LevelInterval {
   readonly results: Float64Array;
 }
 
-export interface SavedLevels {
-  readonly intervals: AppendList<LevelInterval>;
+export interface SavedGauges {
+  readonly intervals: AppendList<GaugeInterval>;
   readonly results: Float64Array;
   readonly values: Float64Array;
   readonly sinceUs: Float64Array;
@@ -45,9 +45,9 @@ export interface SavedLevels {
  * at each virtual time, because intermediate values can be transient. For example, a resumed node moves the requests
  * that waited for it into its own queue one event at a time.
  */
-export class LevelTracker {
+export class GaugeTracker {
   readonly probes: readonly Probe[];
-  #intervals: AppendList<LevelInterval> = createAppendList();
+  #intervals: AppendList<GaugeInterval> = createAppendList();
   /**
    * Indexed by probe. `#results` holds the result of the open interval, `#values` the latest value, and `#sinceUs` the
    * time of that value.
@@ -71,7 +71,7 @@ export class LevelTracker {
   }
 
   /** The closed intervals, in time order. */
-  get intervals(): AppendList<LevelInterval> {
+  get intervals(): AppendList<GaugeInterval> {
     return this.#intervals;
   }
 
@@ -104,7 +104,7 @@ export class LevelTracker {
     return this.#results.map((_, index) => this.#resultUntil(index, nowUs, nowUs));
   }
 
-  checkpoint(): SavedLevels {
+  checkpoint(): SavedGauges {
     return {
       intervals: forkList(this.#intervals),
       results: this.#results.slice(),
@@ -113,7 +113,7 @@ export class LevelTracker {
     };
   }
 
-  restore({ intervals, results, values, sinceUs }: SavedLevels): void {
+  restore({ intervals, results, values, sinceUs }: SavedGauges): void {
     this.#intervals = forkList(intervals);
     this.#results = results.slice();
     this.#values = values.slice();

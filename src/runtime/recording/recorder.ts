@@ -9,7 +9,7 @@ import {
   pushTo,
 } from "../../base/index.ts";
 import type { AppendList, Digest } from "../../base/index.ts";
-import { valueText, type HistoryEntry, type Value } from "../../history/index.ts";
+import { toCanonicalJson, type HistoryEntry, type Value } from "../../history/index.ts";
 import { NO_NODE, type Kernel } from "../../kernel/index.ts";
 import type { Fault, WrittenValue } from "../faults/fault.ts";
 import type { NodeId } from "../program/program.ts";
@@ -19,7 +19,7 @@ import type { Observer, Recording } from "./recording.ts";
 export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
   readonly update?: UpdateStep;
   /**
-   * The latency breakdown in microseconds, indexed by `TIME_PART`. Set on the last entry of a successful request,
+   * The latency breakdown in microseconds, indexed by `LATENCY_COMPONENT`. Set on the last entry of a successful request,
    * unless a store accounts for all of its latency. For measurements only.
    */
   readonly spent?: readonly number[];
@@ -72,7 +72,7 @@ export interface FaultNote {
 }
 
 /** An immutable snapshot of a recorder. Its cost does not grow with the length of the run. */
-export interface Recorded {
+export interface RecorderCheckpoint {
   readonly history: AppendList<RecordedEntry>;
   readonly notes: AppendList<Note>;
   readonly historyDigest: Digest;
@@ -106,37 +106,37 @@ export class Recorder {
   readonly observer: Observer | undefined;
   #historyDigest: Digest = createDigest();
   readonly #kernel: Kernel;
-  readonly #keptNotes: ReadonlySet<string> | undefined;
+  readonly #recordedNoteKinds: ReadonlySet<string> | undefined;
 
   constructor(kernel: Kernel, recording?: Recording) {
     this.#kernel = kernel;
     this.observer = recording?.observer;
-    this.#keptNotes = recording?.notes;
+    this.#recordedNoteKinds = recording?.notes;
   }
 
   note(node: NodeId, kind: string, text: string, value: number): void {
-    if (this.#keptNotes?.has(kind) === false) return;
+    if (this.#recordedNoteKinds?.has(kind) === false) return;
     const { current: event, queue } = this.#kernel;
     pushTo(this.notes, { event, timeUs: queue.nowUs, node, kind, text, value });
   }
 
   noteDiscard(node: NodeId, discard: NonNullable<Note["discard"]>): void {
-    if (this.#keptNotes?.has("discard") === false) return;
-    const text = `keeps ${discard.key} = ${valueText(discard.kept.value)}, drops ${valueText(discard.dropped.value)}`;
-    pushTo(this.notes, { ...this.#place(node), kind: "discard", text, value: 0, discard });
+    if (this.#recordedNoteKinds?.has("discard") === false) return;
+    const text = `keeps ${discard.key} = ${toCanonicalJson(discard.kept.value)}, drops ${toCanonicalJson(discard.dropped.value)}`;
+    pushTo(this.notes, { ...this.#noteOrigin(node), kind: "discard", text, value: 0, discard });
   }
 
   noteFault(fault: FaultNote, text: string, value: number): void {
-    pushTo(this.notes, { ...this.#place(NO_NODE), kind: "fault", text, value, fault });
+    pushTo(this.notes, { ...this.#noteOrigin(NO_NODE), kind: "fault", text, value, fault });
   }
 
-  #place(node: NodeId): Pick<Note, "event" | "timeUs" | "node"> {
+  #noteOrigin(node: NodeId): Pick<Note, "event" | "timeUs" | "node"> {
     return { event: this.#kernel.current, timeUs: this.#kernel.queue.nowUs, node };
   }
 
   recordHistory(node: NodeId, entry: ClientEntry): void {
     const { nowUs: timeUs } = this.#kernel.queue;
-    if (this.observer === undefined) this.#keep(node, entry, timeUs);
+    if (this.observer === undefined) this.#appendToHistory(node, entry, timeUs);
     else this.observer.onEntry(timeUs, node, entry);
     const { type, process, f, key, value } = entry;
     if (type === "invoke") this.begun++;
@@ -148,7 +148,7 @@ export class Recorder {
     mixHistoryValue(digest, value);
   }
 
-  #keep(node: NodeId, entry: ClientEntry, timeUs: number): void {
+  #appendToHistory(node: NodeId, entry: ClientEntry, timeUs: number): void {
     const { type, process, f, key, value, error, update, spent } = entry;
     const event = this.#kernel.current;
     // Explicit literals, because a spread followed by more fields is slow, and a field added later needs a separate
@@ -169,7 +169,7 @@ export class Recorder {
     mix(digest, this.#historyDigest.low);
   }
 
-  checkpoint(): Recorded {
+  checkpoint(): RecorderCheckpoint {
     return {
       history: forkList(this.history),
       notes: forkList(this.notes),
@@ -191,7 +191,7 @@ export class Recorder {
     begun,
     unusedFaults,
     observed,
-  }: Recorded): void {
+  }: RecorderCheckpoint): void {
     this.history = forkList(history);
     this.notes = forkList(notes);
     this.#historyDigest = clone(historyDigest);

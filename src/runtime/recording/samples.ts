@@ -1,6 +1,6 @@
 import { createAppendList, forkList, pushTo, type AppendList } from "../../base/index.ts";
 import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
-import { LevelTracker, type SavedLevels, type TrackedLevel } from "./gauges.ts";
+import { GaugeTracker, type SavedGauges, type TrackedGauge } from "./gauges.ts";
 import type { Network } from "../network/network.ts";
 import type { Node } from "../node/node.ts";
 import type { ClientRequest, Message, NodeId, ReceiverTime } from "../program/program.ts";
@@ -89,7 +89,7 @@ export class Samples {
   /** The replicas of each entry of `Sample.stores`. */
   readonly stores: readonly (readonly NodeId[])[];
   /** Undefined if no gauge is tracked. */
-  readonly levels: LevelTracker | undefined;
+  readonly levels: GaugeTracker | undefined;
   /** Time of the next sample, µs; Infinity in a run with neither measures nor clients. */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
@@ -109,9 +109,9 @@ export class Samples {
   readonly #delayed: readonly NodeId[];
   /** The buffer that backs the newest samples. `#rows` is the number of samples in it. */
   #page = NO_PAGE;
-  #rows = ROWS_A_PAGE;
+  #rows = ROWS_PER_PAGE;
 
-  constructor(nodes: readonly Node[], sampling?: Sampling, tracked: readonly TrackedLevel[] = []) {
+  constructor(nodes: readonly Node[], sampling?: Sampling, tracked: readonly TrackedGauge[] = []) {
     const isMeasured = sampling === "all" || (sampling === undefined && hasServices(nodes));
     const columns: SampleColumn[] = [];
     const waitingColumns = new Map<NodeId, number>();
@@ -147,15 +147,15 @@ export class Samples {
     const probes = (isMeasured ? tracked : []).flatMap((level) =>
       columns
         .filter(({ name }) => name === level.measure)
-        .map(({ node, name }) => ({ ...level, node: nodes[node]!, read: levelReader(nodes[node]!, name) })),
+        .map(({ node, name }) => ({ ...level, node: nodes[node]!, read: gaugeReader(nodes[node]!, name) })),
     );
-    this.levels = probes.length === 0 ? undefined : new LevelTracker(probes, nodes.length);
+    this.levels = probes.length === 0 ? undefined : new GaugeTracker(probes, nodes.length);
     this.offGridColumns = columns.flatMap(({ node, name }, column) => {
       const role = nodes[node]!.program.measures?.[name]?.role;
       return role === "backlog" || role === "in-flight" ? column : [];
     });
     this.#offGridReaders = this.offGridColumns.map((at) =>
-      levelReader(nodes[columns[at]!.node]!, columns[at]!.name),
+      gaugeReader(nodes[columns[at]!.node]!, columns[at]!.name),
     );
     this.stores = groupReplicas(nodes);
     this.nextUs = isMeasured || nodes.some(({ isReplica }) => !isReplica) ? FIRST_STEP_US : Infinity;
@@ -214,7 +214,7 @@ export class Samples {
   }
 
   #measure(nodes: readonly Node[]): Float64Array {
-    const values = this.#row();
+    const values = this.#allocateRow();
     let at = 0;
     for (let id = 0; id < this.#sampled.length; id++) {
       const indexes = this.#sampled[id]!;
@@ -240,10 +240,10 @@ export class Samples {
    * Allocates a row for a sample from the current page. A separate buffer for each sample would cost more than polling
    * the programs.
    */
-  #row(): Float64Array {
+  #allocateRow(): Float64Array {
     const { length } = this.columns;
-    if (this.#rows === ROWS_A_PAGE) {
-      this.#page = new ArrayBuffer(ROWS_A_PAGE * length * Float64Array.BYTES_PER_ELEMENT);
+    if (this.#rows === ROWS_PER_PAGE) {
+      this.#page = new ArrayBuffer(ROWS_PER_PAGE * length * Float64Array.BYTES_PER_ELEMENT);
       this.#rows = 0;
     }
     return new Float64Array(this.#page, this.#rows++ * length * Float64Array.BYTES_PER_ELEMENT, length);
@@ -345,11 +345,11 @@ export function discountPause(node: Node, nowUs: number): void {
 }
 
 /** Returns a function that reads one gauge of a node as a sample would, without computing its other measures. */
-function levelReader(node: Node, name: string): (nowUs: number) => number {
+function gaugeReader(node: Node, name: string): (nowUs: number) => number {
   const { measures = {} } = node.program;
   if (name === "queued") {
     const waiting =
-      "queue-length" in measures ? levelReader(node, "queue-length") : () => node.held?.count ?? 0;
+      "queue-length" in measures ? gaugeReader(node, "queue-length") : () => node.held?.count ?? 0;
     return (nowUs) => waiting(nowUs) + cpuQueueLength(node);
   }
   const measure = measures[name]!;
@@ -487,13 +487,13 @@ export interface SavedSamples {
   readonly nextUs: number;
   readonly before: Float64Array | undefined;
   readonly offGrid: OffGridSample | undefined;
-  readonly levels: SavedLevels | undefined;
+  readonly levels: SavedGauges | undefined;
 }
 
 const NONE: readonly number[] = [];
 const NO_PAGE = new ArrayBuffer(0);
 const GOLDEN_RATIO = 1.618033988749895;
-const ROWS_A_PAGE = 32;
+const ROWS_PER_PAGE = 32;
 const FIRST_STEP_US = 100_000;
 const FIRST_SPAN_US = 600_000_000;
 

@@ -1,5 +1,5 @@
 import { formatDuration, isCandidateRole, isLeadingRole, valuesOf } from "../../base/index.ts";
-import { valueText, type Operation } from "../../history/index.ts";
+import { toCanonicalJson, type Operation } from "../../history/index.ts";
 import { NO_HISTORY, type CheckResult } from "../evaluate/checks.ts";
 import { formatCoverage } from "../../metrics/index.ts";
 import {
@@ -16,10 +16,10 @@ import { knownMetric } from "../metrics/metric-names.ts";
 import { hasLeader, leaderAt, replicasBySystem, rolesAt } from "../metrics/stores/role-history.ts";
 import type { Call } from "./expression.ts";
 import { MISSING, type Interval } from "./interval.ts";
-import type { QuestionName } from "./questions.ts";
+import type { ClaimFunctionName } from "./questions.ts";
 
 /** A finished run against which claims are evaluated. */
-export interface JudgedRun {
+export interface ClaimContext {
   /**
    * Set if the claim is a search condition: the metrics that an enclosing `and` bounds from below. See
    * `objectiveValue`.
@@ -39,7 +39,7 @@ export interface JudgedRun {
  * The result of a claim function. `null` represents `none`. An `unknown` result carries the reason why the value is
  * unknown.
  */
-export type Answer =
+export type ClaimCallResult =
   | {
       readonly value: boolean | number | string | null;
       /** The bounds that replace a censored or missing value in calculations and comparisons. */
@@ -54,7 +54,9 @@ export type Answer =
  * The implementations of the claim functions. They are separate from the signatures because parsing a scenario does not
  * need them.
  */
-export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun) => Answer>> = {
+export const claimEvaluators: Readonly<
+  Record<ClaimFunctionName, (call: Call, run: ClaimContext) => ClaimCallResult>
+> = {
   check(call, run) {
     const check = checkOf(call, run);
     return check?.why === NO_HISTORY ? { unknown: NO_HISTORY } : { value: check?.verdict ?? "unknown" };
@@ -92,7 +94,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (assumesBestCase && objective?.bestCase !== undefined)
       return objective.bestCase === null
         ? { value: null, interval: MISSING }
-        : { value: inClaimUnits(metric!, objective.bestCase) };
+        : { value: toClaimUnits(metric!, objective.bestCase) };
     if (objective?.text !== undefined) return { value: objective.value, text: objective.text };
     const {
       value,
@@ -106,12 +108,12 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
       value: computeMetric(metric!, view),
     };
     const answer = {
-      value: value === null ? null : inClaimUnits(metric!, value),
+      value: value === null ? null : toClaimUnits(metric!, value),
       ...(note === "" ? {} : { note }),
     };
     const bounds = isOpen ? computeBounds(metric!, value, view) : undefined;
     if (bounds === undefined) return value === null ? { ...answer, interval: MISSING } : answer;
-    const [low, high] = [inClaimUnits(metric!, bounds.low), inClaimUnits(metric!, bounds.high)];
+    const [low, high] = [toClaimUnits(metric!, bounds.low), toClaimUnits(metric!, bounds.high)];
     return {
       ...answer,
       interval: { ...bounds, low, high, isNone: value === null },
@@ -131,10 +133,10 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
   role: (call, run) => ({ value: roleOf(call, run)?.role || null }),
   term: (call, run) => ({ value: roleOf(call, run)?.term ?? null }),
   candidates({ args }, { view }) {
-    const standing = view.notes.filter(
+    const candidacies = view.notes.filter(
       ({ kind, text, value }) => kind === "role" && isCandidateRole(text) && value === Number(args[0]),
     );
-    return { value: new Set(standing.map(({ node }) => node)).size };
+    return { value: new Set(candidacies.map(({ node }) => node)).size };
   },
   outcome: (call, run) =>
     run.view.counted === undefined
@@ -143,7 +145,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
   result(call, run) {
     if (run.view.counted !== undefined) return { unknown: NO_HISTORY };
     const output = operationOf(call, run)?.output ?? null;
-    return { value: typeof output === "object" && output !== null ? valueText(output) : output };
+    return { value: typeof output === "object" && output !== null ? toCanonicalJson(output) : output };
   },
   count({ args, times }, { view }) {
     const { notes } = partOf(view, { fromUs: times.from, toUs: times.to });
@@ -151,23 +153,23 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
   },
 };
 
-function checkOf({ args }: Call, { checks }: JudgedRun): CheckResult | undefined {
+function checkOf({ args }: Call, { checks }: ClaimContext): CheckResult | undefined {
   return checks.find(({ name }) => name === args[0]);
 }
 
 /** Converts a metric's value to the units of expressions: microseconds, or events per microsecond. */
-function inClaimUnits(request: MetricRequest, value: number): number {
+function toClaimUnits(request: MetricRequest, value: number): number {
   const { unit } = knownMetric(request.name)!;
   if (unit === "ms") return value * 1000;
   return unit === "per s" ? value / 1e6 : value;
 }
 
-function roleOf({ args, times }: Call, { view }: JudgedRun): { role: string; term: number } | undefined {
+function roleOf({ args, times }: Call, { view }: ClaimContext): { role: string; term: number } | undefined {
   const node = view.cluster.nodes.find(({ name }) => name === args[0])!;
   return rolesAt(view.notes, times.at ?? Infinity).get(node.id);
 }
 
-function operationOf({ args }: Call, { view }: JudgedRun): Operation | undefined {
+function operationOf({ args }: Call, { view }: ClaimContext): Operation | undefined {
   const client = view.cluster.nodes.find(({ name }) => name === args[0])!;
   const history = valuesOf(view.cluster.history);
   const own = view.operations.filter((operation) => history[operation.invokeEntry]!.node === client.id);

@@ -1,55 +1,55 @@
-import { problemInText, type Problem } from "../parse/diagnostic.ts";
+import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import { valueAtPath } from "../parse/source-location.ts";
 import type { Sections } from "../parse/readable-sections.ts";
-import { readValue } from "../settings/setting-value.ts";
+import { parseSettingValue } from "../settings/setting-value.ts";
 import { findSetting, type SettingText } from "../settings/settings.ts";
-import type { DocumentData } from "../parse/yaml-text.ts";
-import { parseClaim, type Claim, type ClaimElsewhere } from "./claim.ts";
+import type { ScenarioData } from "../parse/yaml-text.ts";
+import { parseClaim, type Claim, type VariantClaim } from "./claim.ts";
 import type { KnownNames } from "./questions.ts";
 
-interface CheckedClaims {
+interface ValidatedClaims {
   readonly claims: readonly Claim[];
-  readonly elsewhere: readonly ClaimElsewhere[];
-  readonly problems: readonly Problem[];
+  readonly elsewhere: readonly VariantClaim[];
+  readonly problems: readonly Diagnostic[];
 }
 
 /**
  * Parses all claims and selects those that apply to this run. A claim applies if the run has all settings in its `with`
  * and no other matching claim lists more settings.
  */
-export function checkClaims(
+export function validateClaims(
   { claims: written = [] }: Sections,
-  yaml: DocumentData,
+  yaml: ScenarioData,
   known: KnownNames & { readonly areClientsKnown: boolean; readonly areReplicasKnown: boolean },
-): CheckedClaims {
-  const problems: Problem[] = [];
-  const read = written.flatMap(({ description, expect, with: settings = {} }, index) => {
-    const unknown = Object.keys(settings).flatMap((name) => problemsWith(yaml, name, index));
+): ValidatedClaims {
+  const problems: Diagnostic[] = [];
+  const parsed = written.flatMap(({ description, expect, with: settings = {} }, index) => {
+    const unknown = Object.keys(settings).flatMap((name) => validateSettingName(yaml, name, index));
     problems.push(...unknown);
     const claim = parseClaim(description, expect, known);
     if (!claim.ok && known.areReplicasKnown && known.areClientsKnown)
-      problems.push(problemInText(["claims", index, "expect"], claim.error));
+      problems.push(diagnosticInText(["claims", index, "expect"], claim.error));
     return claim.ok && unknown.length === 0
       ? [{ claim: claim.value, settings: Object.entries(settings) }]
       : [];
   });
-  const most = read.reduce(
-    (length, { settings }) => (isSet(yaml, settings) ? Math.max(length, settings.length) : length),
+  const maxSettings = parsed.reduce(
+    (length, { settings }) => (matchesSettings(yaml, settings) ? Math.max(length, settings.length) : length),
     0,
   );
-  const isMeant = ({ settings }: (typeof read)[number]): boolean =>
-    settings.length === most && isSet(yaml, settings);
+  const isApplicable = ({ settings }: (typeof parsed)[number]): boolean =>
+    settings.length === maxSettings && matchesSettings(yaml, settings);
   return {
-    claims: read
-      .filter(isMeant)
+    claims: parsed
+      .filter(isApplicable)
       .map(({ claim, settings }) =>
         isForOtherSettings(claim, settings, yaml) ? { ...claim, isForOtherSettings: true } : claim,
       ),
-    elsewhere: read
-      .filter((one) => !isMeant(one))
+    elsewhere: parsed
+      .filter((one) => !isApplicable(one))
       .map(({ claim, settings }) => ({
         description: claim.description,
-        set: settings.map(([name, value]): SettingText => [name, textOf(value)]),
+        set: settings.map(([name, value]): SettingText => [name, formatSettingValue(value)]),
       })),
     problems,
   };
@@ -76,7 +76,7 @@ const MODEL_SECTIONS = [
 function isForOtherSettings(
   { description, expect }: Claim,
   settings: readonly (readonly [name: string, value: unknown])[],
-  yaml: DocumentData,
+  yaml: ScenarioData,
 ): boolean {
   const { data, original = data } = yaml;
   const claims = valueAtPath(original, ["claims"]);
@@ -114,7 +114,7 @@ export function hasOtherSettings(
   return differs(["run", "until"]) || MODEL_SECTIONS.some((section) => differs([section]));
 }
 
-function problemsWith(yaml: DocumentData, name: string, index: number): Problem[] {
+function validateSettingName(yaml: ScenarioData, name: string, index: number): Diagnostic[] {
   const found = findSetting(yaml, name);
   if (!("problem" in found)) return [];
   const { nearest, ...refusal } = found;
@@ -128,18 +128,21 @@ function problemsWith(yaml: DocumentData, name: string, index: number): Problem[
   ];
 }
 
-function isSet(yaml: DocumentData, settings: readonly (readonly [name: string, value: unknown])[]): boolean {
+function matchesSettings(
+  yaml: ScenarioData,
+  settings: readonly (readonly [name: string, value: unknown])[],
+): boolean {
   return settings.every(([name, value]) => {
     const path = findSetting(yaml, name);
     if ("problem" in path) return false;
     return (
       JSON.stringify(valueAtPath(yaml.data, path)) ===
-      JSON.stringify(typeof value === "string" ? readValue(value) : value)
+      JSON.stringify(typeof value === "string" ? parseSettingValue(value) : value)
     );
   });
 }
 
 /** Formats a value for `--set`. JSON is valid here because it is a subset of YAML. */
-function textOf(value: unknown): string {
+function formatSettingValue(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }

@@ -1,13 +1,13 @@
 import { err, ok, type Result } from "../../base/index.ts";
 import type { Verdict } from "../scenario.ts";
 import type { SettingText } from "../settings/settings.ts";
-import type { TextProblem } from "../parse/diagnostic.ts";
+import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import type { Expression } from "./expression.ts";
 import { parseExpression } from "./parse-expression.ts";
 import type { KnownNames } from "./questions.ts";
 
 /** A claim that applies to a run with overridden settings. */
-export interface ClaimElsewhere {
+export interface VariantClaim {
   readonly description: string;
   readonly set: readonly SettingText[];
 }
@@ -44,7 +44,7 @@ export function parseClaim(
   description: string,
   expect: string,
   known: KnownNames,
-): Result<Claim, TextProblem> {
+): Result<Claim, TextDiagnostic> {
   const expression = parseExpression(expect, known);
   return expression.ok ? ok({ description, expect, expression: expression.value }) : err(expression.error);
 }

@@ -92,13 +92,13 @@ const NEGATED: Readonly<Record<string, string>> = {
 };
 
 /** Matches the unitless metrics that are gauges and so do not accumulate. */
-const LEVEL =
+const GAUGE_METRIC =
   /^(in-flight mean|queue-length max|consumer-lag max|operations-in-flight|staleness-versions .*)$/;
 
 function isCount({ metric }: Call): boolean {
   if (metric === undefined || !isDelayed(metric)) return false;
   const { name } = metric;
-  return knownMetric(name)!.unit === "" && !FRACTION_METRICS.includes(name) && !LEVEL.test(name);
+  return knownMetric(name)!.unit === "" && !FRACTION_METRICS.includes(name) && !GAUGE_METRIC.test(name);
 }
 
 function isDelayed({ name, toUs }: MetricRequest): boolean {

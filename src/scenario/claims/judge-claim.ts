@@ -2,15 +2,15 @@ import { formatDuration } from "../../base/index.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
 import { findBacklog, findUncertainDiscards } from "../metrics/objective-value.ts";
 import { whyUnreached } from "../metrics/unreached.ts";
-import { answers, type Answer, type JudgedRun } from "./answers.ts";
+import { claimEvaluators, type ClaimCallResult, type ClaimContext } from "./answers.ts";
 import { callsIn } from "./calls-in.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
 import type { Call, Expression, Operator } from "./expression.ts";
 import { calculate, compare, isArithmetic, isLess, MISSING, type Interval } from "./interval.ts";
-import type { QuestionName } from "./questions.ts";
+import type { ClaimFunctionName } from "./questions.ts";
 
 /** Evaluates a claim against a finished run. The verdict is `unknown` if it depends on an unknown value. */
-export function judgeClaim({ description, expect, expression }: Claim, run: JudgedRun): ClaimResult {
+export function evaluateClaim({ description, expect, expression }: Claim, run: ClaimContext): ClaimResult {
   const found: string[] = [];
   const failed: string[] = [];
   const value = evaluate(expression, run, found, failed);
@@ -86,7 +86,7 @@ type Value = boolean | number | string | Interval | null | undefined;
  */
 function evaluate(
   expression: Expression,
-  run: JudgedRun,
+  run: ClaimContext,
   found: string[],
   failed: string[] = [],
   limit?: number,
@@ -96,10 +96,10 @@ function evaluate(
       return expression.value;
     case "call": {
       const { call, kind } = expression;
-      const answer = answerOf(call, run);
+      const answer = evaluateCall(call, run);
       const note = "note" in answer ? ` (${answer.note})` : "";
       found.push(
-        `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : (answer.text ?? describe(answer.value, kind, limit))}${note}`,
+        `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : (answer.text ?? formatValue(answer.value, kind, limit))}${note}`,
       );
       return "unknown" in answer ? undefined : (answer.interval ?? answer.value);
     }
@@ -137,10 +137,10 @@ function evaluate(
   }
 }
 
-function answerOf(call: Call, run: JudgedRun): Answer {
+function evaluateCall(call: Call, run: ClaimContext): ClaimCallResult {
   const { at, from, to } = call.times;
   const unknown = whyUnreached(call.metric ?? { atUs: at, fromUs: from, toUs: to }, run.view);
-  return unknown === undefined ? answers[call.name as QuestionName](call, run) : { unknown };
+  return unknown === undefined ? claimEvaluators[call.name as ClaimFunctionName](call, run) : { unknown };
 }
 
 function numberOf(expression: Expression): number | undefined {
@@ -196,7 +196,11 @@ function orNone(value: Value): Value {
   return isInterval(value) ? (value.isNone === true ? null : value.low) : value;
 }
 
-function describe(value: boolean | number | string | null, kind: Expression["kind"], limit?: number): string {
+function formatValue(
+  value: boolean | number | string | null,
+  kind: Expression["kind"],
+  limit?: number,
+): string {
   if (value === null) return "none";
   if (typeof value !== "number") return String(value);
   if (Math.abs(value) === Infinity) return value > 0 ? "unbounded" : "unbounded below";

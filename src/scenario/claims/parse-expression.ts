@@ -1,12 +1,12 @@
 import { err, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
-import { parseMetric, spanProblem } from "../metrics/metric-request.ts";
-import type { TextProblem } from "../parse/diagnostic.ts";
+import { parseMetric, validateTimeSpan } from "../metrics/metric-request.ts";
+import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import type { Call, Expression, Kind, Operator, TimeName } from "./expression.ts";
-import { acceptedArguments, questions, type ArgumentKind, type KnownNames } from "./questions.ts";
+import { acceptedArguments, claimFunctions, type ArgumentKind, type KnownNames } from "./questions.ts";
 import { tokenize, type Token } from "./tokens.ts";
 
-const MOST_CHARACTERS = 1000;
-const MOST_DEPTH = 40;
+const MAX_LENGTH = 1000;
+const MAX_DEPTH = 40;
 
 /**
  * Parses a claim expression:
@@ -19,9 +19,9 @@ const MOST_DEPTH = 40;
  *
  * `and` binds more tightly than `or`. The parser also checks kinds, so a duration cannot be compared with a count.
  */
-export function parseExpression(source: string, known: KnownNames): Result<Expression, TextProblem> {
-  if (source.length > MOST_CHARACTERS) {
-    return err({ problem: `a claim has at most ${MOST_CHARACTERS} characters`, offset: 0 });
+export function parseExpression(source: string, known: KnownNames): Result<Expression, TextDiagnostic> {
+  if (source.length > MAX_LENGTH) {
+    return err({ problem: `a claim has at most ${MAX_LENGTH} characters`, offset: 0 });
   }
   const tokens = tokenize(source);
   if (!tokens.ok) return tokens;
@@ -29,15 +29,15 @@ export function parseExpression(source: string, known: KnownNames): Result<Expre
     const parser = new Parser(source, tokens.value, known);
     return ok(parser.parse());
   } catch (error) {
-    if (error instanceof Refused) return err(error.details);
+    if (error instanceof ParseError) return err(error.details);
     throw error;
   }
 }
 
 /** Thrown within the parser at the first syntax or type error. */
-class Refused extends Error {
-  readonly details: TextProblem;
-  constructor(details: TextProblem) {
+class ParseError extends Error {
+  readonly details: TextDiagnostic;
+  constructor(details: TextDiagnostic) {
     super(details.problem);
     this.details = details;
   }
@@ -45,7 +45,7 @@ class Refused extends Error {
 
 const COMPARISONS: readonly string[] = ["==", "!=", "<", "<=", ">", ">="];
 const NUMERIC: readonly Kind[] = ["number", "duration", "rate"];
-const WORDS_OF: Readonly<Partial<Record<Kind, readonly string[]>>> = {
+const VALUES_BY_KIND: Readonly<Partial<Record<Kind, readonly string[]>>> = {
   verdict: ["valid", "invalid", "unknown", "inapplicable"],
   outcome: ["ok", "fail", "info", "none"],
 };
@@ -68,7 +68,7 @@ class Parser {
     const expression = this.#or();
     const rest = this.#peek();
     if (rest.is !== "end")
-      throw refuse(`"${rest.text}" is not expected here`, rest, [
+      throw parseError(`"${rest.text}" is not expected here`, rest, [
         "and",
         "or",
         ...COMPARISONS,
@@ -78,7 +78,7 @@ class Parser {
         "/",
       ]);
     if (expression.kind !== "boolean") {
-      throw refuse("a claim is true or false; this is neither", start, [
+      throw parseError("a claim is true or false; this is neither", start, [
         "check(linearizable) == valid",
         "metric(max-term) <= 3",
       ]);
@@ -138,7 +138,7 @@ class Parser {
       const operator = token.text as Operator;
       const kind = kindOfArithmetic(operator, left.kind, right.kind);
       if (kind === undefined)
-        throw refuse(`a ${left.kind} and a ${right.kind} cannot be joined by ${operator}`, token, []);
+        throw parseError(`a ${left.kind} and a ${right.kind} cannot be joined by ${operator}`, token, []);
       left = { is: "binary", kind, operator, left, right };
     }
     return left;
@@ -152,34 +152,36 @@ class Parser {
     if (token.is === "word") return wordLiteral(token.text);
     if (token.text === "-") {
       const of = this.#deeper(() => this.#factor());
-      if (!NUMERIC.includes(of.kind)) throw refuse("only numbers can be negated", token, []);
+      if (!NUMERIC.includes(of.kind)) throw parseError("only numbers can be negated", token, []);
       return { is: "negate", kind: of.kind, of };
     }
     if (token.text !== "(")
-      throw refuse(
+      throw parseError(
         token.is === "end" ? "the claim ends too early" : `"${token.text}" is not expected here`,
         token,
         ["a number", "a function", "("],
       );
     const inside = this.#deeper(() => this.#or());
     const close = this.#next();
-    if (close.text !== ")") throw refuse("the parenthesis is not closed", close, [")"]);
+    if (close.text !== ")") throw parseError("the parenthesis is not closed", close, [")"]);
     return inside;
   }
 
   #call(token: Extract<Token, { is: "call" }>): Expression {
-    const question = Object.hasOwn(questions, token.name) ? questions[token.name] : undefined;
-    if (question === undefined) {
-      throw refuse(`unknown function "${token.name}"`, token, Object.keys(questions), token.name);
+    const claimFunction = Object.hasOwn(claimFunctions, token.name) ? claimFunctions[token.name] : undefined;
+    if (claimFunction === undefined) {
+      throw parseError(`unknown function "${token.name}"`, token, Object.keys(claimFunctions), token.name);
     }
-    const { needsRole } = question;
+    const { needsRole } = claimFunction;
     if (needsRole !== undefined && !this.#known.roles.some(needsRole))
-      throw refuse(`no node of this program ever has a role that ${token.name} could tell`, token, []);
+      throw parseError(`no node of this program ever has a role that ${token.name} could tell`, token, []);
     const call =
-      token.name === "metric" ? this.#metric(token) : this.#arguments(token, question.args, question.times);
+      token.name === "metric"
+        ? this.#metric(token)
+        : this.#arguments(token, claimFunction.args, claimFunction.times);
     return {
       is: "call",
-      kind: question.kindOf(call.args),
+      kind: claimFunction.kindOf(call.args),
       call: { name: token.name, text: token.text, ...call },
     };
   }
@@ -191,11 +193,11 @@ class Parser {
   #metric(token: Extract<Token, { is: "call" }>): Pick<Call, "args" | "times" | "metric"> {
     const text = withClauses(token);
     if (/^\s*((of|from|to|number)\b|$)/.test(text))
-      throw refuse("metric needs a metric", token, [questions["metric"]!.form]);
+      throw parseError("metric needs a metric", token, [claimFunctions["metric"]!.form]);
     const request = parseMetric(text, this.#known);
     if (!request.ok) {
       const { problem, offset, accepted = [], found, nearest } = request.error;
-      throw refuse(problem, { offset: token.insideOffset + offset }, accepted, found, nearest);
+      throw parseError(problem, { offset: token.insideOffset + offset }, accepted, found, nearest);
     }
     return { args: [request.value.name], times: {}, metric: request.value };
   }
@@ -210,44 +212,50 @@ class Parser {
     let offset = token.insideOffset;
     const parts = token.inside.trim() === "" ? [] : token.inside.split(",");
     for (const part of parts) {
-      const place = { ...token, offset: offset + (part.length - part.trimStart().length), text: part.trim() };
+      const location = {
+        ...token,
+        offset: offset + (part.length - part.trimStart().length),
+        text: part.trim(),
+      };
       const named = /^\s*(\w+)\s*=\s*(.*?)\s*$/.exec(part);
       if (named !== null && Object.hasOwn(times, named[1]!))
-        throw refuse(`"${named[1]}" is given twice`, place, []);
-      if (named !== null) times[this.#timeName(named[1]!, place, timeNames)] = readTime(named[2]!, place);
-      else args.push(this.#argument(part.trim().replace(/^(["'])(.*)\1$/, "$2"), kinds[args.length], place));
+        throw parseError(`"${named[1]}" is given twice`, location, []);
+      if (named !== null)
+        times[this.#timeName(named[1]!, location, timeNames)] = parseTime(named[2]!, location);
+      else
+        args.push(this.#argument(part.trim().replace(/^(["'])(.*)\1$/, "$2"), kinds[args.length], location));
       offset += part.length + 1;
     }
-    const outside = outsideOf(times, this.#known.untilUs);
-    if (outside !== undefined) throw refuse(outside, token, []);
+    const outside = validateTimes(times, this.#known.untilUs);
+    if (outside !== undefined) throw parseError(outside, token, []);
     // As in a metric, a span that ends with the run includes its last instant.
     if (times.to === this.#known.untilUs) times.to++;
     if (args.length < kinds.length)
-      throw refuse(
+      throw parseError(
         `${token.name} needs ${kinds.length === 1 ? `a ${kinds[0]}` : kinds.join(" and ")}`,
         token,
-        [questions[token.name]!.form],
+        [claimFunctions[token.name]!.form],
       );
     return { args, times };
   }
 
-  #timeName(name: string, place: Token, accepted: readonly TimeName[]): TimeName {
+  #timeName(name: string, location: Token, accepted: readonly TimeName[]): TimeName {
     if (accepted.includes(name as TimeName)) return name as TimeName;
-    throw refuse(
+    throw parseError(
       `unknown argument "${name}"`,
-      place,
+      location,
       accepted.map((one) => `${one}=`),
       name,
     );
   }
 
-  #argument(text: string, kind: ArgumentKind | undefined, place: Token): string {
-    if (kind === undefined) throw refuse(`"${text}" is one argument too many`, place, []);
+  #argument(text: string, kind: ArgumentKind | undefined, location: Token): string {
+    if (kind === undefined) throw parseError(`"${text}" is one argument too many`, location, []);
     const accepted = acceptedArguments(kind, this.#known);
     if (accepted !== undefined && !accepted.includes(text))
-      throw refuse(`unknown ${kind} "${text}"`, place, accepted, text);
+      throw parseError(`unknown ${kind} "${text}"`, location, accepted, text);
     if (kind === "ordinal" && !/^[1-9]\d{0,8}$/.test(text))
-      throw refuse(`"${text}" is not a number from 1`, place, ["1", "2"]);
+      throw parseError(`"${text}" is not a number from 1`, location, ["1", "2"]);
     return text;
   }
 
@@ -265,18 +273,18 @@ class Parser {
     const kind = left.kind === "word" ? right.kind : left.kind;
     const isOrdered = !["==", "!="].includes(operator.text);
     if (isOrdered && !NUMERIC.includes(kind)) {
-      throw refuse(`a ${kind} is equal or not, neither less nor more`, operator, ["==", "!="]);
+      throw parseError(`a ${kind} is equal or not, neither less nor more`, operator, ["==", "!="]);
     }
     if (left.kind === "word") return { left: this.#asKind(left, kind, start), right };
     if (right.kind === "word") return { left, right: this.#asKind(right, kind, rightStart) };
     const isValue = [left.kind, right.kind].includes("value") && [left.kind, right.kind].includes("number");
     if (left.kind !== right.kind && !isValue) {
-      throw refuse(`a ${left.kind} is compared with a ${right.kind}`, operator, [exampleOf(left.kind)]);
+      throw parseError(`a ${left.kind} is compared with a ${right.kind}`, operator, [exampleOf(left.kind)]);
     }
     return { left, right };
   }
 
-  #asKind(word: Expression, kind: Kind, place: Token): Expression {
+  #asKind(word: Expression, kind: Kind, location: Token): Expression {
     if (word.is !== "literal" || word.value === null || kind === "word") return word;
     const accepted =
       kind === "node"
@@ -285,15 +293,15 @@ class Parser {
           ? [exampleOf(kind)]
           : kind === "role"
             ? [...this.#known.roles, "none"]
-            : WORDS_OF[kind];
+            : VALUES_BY_KIND[kind];
     if (accepted === undefined) return { ...word, kind };
     if (accepted.includes(String(word.value)))
       return { ...word, kind, value: word.value === "none" ? null : word.value };
-    throw refuse(`"${String(word.value)}" is no ${kind}`, place, accepted, String(word.value));
+    throw parseError(`"${String(word.value)}" is no ${kind}`, location, accepted, String(word.value));
   }
 
   #deeper<T>(read: () => T): T {
-    if (++this.#depth > MOST_DEPTH) throw refuse("the claim is nested too deeply", this.#peek(), []);
+    if (++this.#depth > MAX_DEPTH) throw parseError("the claim is nested too deeply", this.#peek(), []);
     const result = read();
     this.#depth--;
     return result;
@@ -337,7 +345,7 @@ function withClauses({ inside, insideOffset }: Extract<Token, { is: "call" }>): 
     const clause = Object.hasOwn(CLAUSE_OF, name as string) ? CLAUSE_OF[name as string]! : undefined;
     const offset = insideOffset + Number(at) + String(before).length;
     if (clause === undefined)
-      throw refuse(
+      throw parseError(
         `unknown argument "${String(name)}"`,
         { offset },
         Object.keys(CLAUSE_OF).map((one) => `${one}=`),
@@ -348,9 +356,9 @@ function withClauses({ inside, insideOffset }: Extract<Token, { is: "call" }>): 
 }
 
 /** Returns an error message if a call's times are invalid for the run, and undefined otherwise. */
-function outsideOf({ at, from, to }: Call["times"], untilUs: number): string | undefined {
-  if (at !== undefined && at > untilUs) return spanProblem(at, undefined, untilUs);
-  return from === undefined && to === undefined ? undefined : spanProblem(from, to, untilUs);
+function validateTimes({ at, from, to }: Call["times"], untilUs: number): string | undefined {
+  if (at !== undefined && at > untilUs) return validateTimeSpan(at, undefined, untilUs);
+  return from === undefined && to === undefined ? undefined : validateTimeSpan(from, to, untilUs);
 }
 
 function wordLiteral(word: string): Expression {
@@ -358,15 +366,15 @@ function wordLiteral(word: string): Expression {
   return { is: "literal", kind: "word", value: word === "none" ? null : word };
 }
 
-function readTime(text: string, place: Token): number {
+function parseTime(text: string, location: Token): number {
   const us = parseDuration(text);
   if (us.ok && us.value >= 0) return us.value;
-  throw refuse(us.ok ? `the time ${text} is negative` : us.error.problem, place, ["at=3s", "from=2s"]);
+  throw parseError(us.ok ? `the time ${text} is negative` : us.error.problem, location, ["at=3s", "from=2s"]);
 }
 
-function requireBoolean(expression: Expression, place: Token): void {
+function requireBoolean(expression: Expression, location: Token): void {
   if (expression.kind !== "boolean")
-    throw refuse(`a ${expression.kind} is neither true nor false`, place, [
+    throw parseError(`a ${expression.kind} is neither true nor false`, location, [
       "a comparison, such as … == valid",
     ]);
 }
@@ -386,19 +394,19 @@ function exampleOf(kind: Kind): string {
   return `a ${kind}`;
 }
 
-function refuse(
+function parseError(
   problem: string,
   { offset }: Pick<Token, "offset">,
   accepted: readonly string[],
   found?: string,
-  meant?: string,
-): Refused {
-  const nearest = meant ?? (found === undefined ? undefined : nearestName(found, accepted));
-  return new Refused({
+  suggestion?: string,
+): ParseError {
+  const nearest = suggestion ?? (found === undefined ? undefined : nearestName(found, accepted));
+  return new ParseError({
     problem,
     offset,
     ...(found === undefined ? {} : { found }),
-    ...(meant === undefined ? {} : { nearest: meant }),
+    ...(suggestion === undefined ? {} : { nearest: suggestion }),
     accepted:
       nearest === undefined || accepted.length <= 20
         ? accepted

@@ -17,7 +17,7 @@ export interface KnownNames extends MetricNames {
 export type ArgumentKind = "check" | "metric" | "replica" | "client" | "ordinal" | "kind of note";
 
 /** The signature and documentation of a claim function. Its implementation is in `evaluators.ts`. */
-export interface Question {
+export interface ClaimFunction {
   /** An example call for the reference. */
   readonly form: string;
   readonly says: string;
@@ -123,11 +123,11 @@ const all = {
     times: ["from", "to"],
     kindOf: () => "number",
   },
-} satisfies Readonly<Record<string, Question>>;
+} satisfies Readonly<Record<string, ClaimFunction>>;
 
 /** All claim functions. To add one, add an entry above and an implementation in `evaluators.ts`. */
-export const questions: Readonly<Record<string, Question>> = all;
-export type QuestionName = keyof typeof all;
+export const claimFunctions: Readonly<Record<string, ClaimFunction>> = all;
+export type ClaimFunctionName = keyof typeof all;
 
 /** Returns the accepted values of an argument, or undefined for an ordinal. */
 export function acceptedArguments(kind: ArgumentKind, known: KnownNames): readonly string[] | undefined {

@@ -1,5 +1,5 @@
 import { err, ok, parseExactDuration, parseRate, type Result } from "../../base/index.ts";
-import type { TextProblem } from "../parse/diagnostic.ts";
+import type { TextDiagnostic } from "../parse/diagnostic.ts";
 
 /** A token of an expression. `offset` is the character offset from the start of the expression. */
 export type Token = { readonly offset: number; readonly text: string } & (
@@ -21,7 +21,7 @@ const TEXT = /"([^"]*)"|'([^']*)'/y;
 const SYMBOL = /==|!=|<=|>=|[<>()+\-*/]/y;
 
 /** Splits an expression into tokens. The last token is always `end`. */
-export function tokenize(source: string): Result<readonly Token[], TextProblem> {
+export function tokenize(source: string): Result<readonly Token[], TextDiagnostic> {
   const tokens: Token[] = [];
   let offset = 0;
   for (;;) {
@@ -35,7 +35,7 @@ export function tokenize(source: string): Result<readonly Token[], TextProblem> 
   return ok([...tokens, { is: "end", offset: source.length, text: "" }]);
 }
 
-function readToken(source: string, offset: number): Result<Token, TextProblem> {
+function readToken(source: string, offset: number): Result<Token, TextDiagnostic> {
   const call = matchAt(CALL, source, offset);
   if (call !== undefined && !["and", "or", "not"].includes(call[1]!))
     return readCall(source, offset, call[1]!, offset + call[0].length);
@@ -52,7 +52,12 @@ function readToken(source: string, offset: number): Result<Token, TextProblem> {
   return err({ problem: `"${found}" cannot stand in a claim`, offset, ...accepted });
 }
 
-function readCall(source: string, offset: number, name: string, inside: number): Result<Token, TextProblem> {
+function readCall(
+  source: string,
+  offset: number,
+  name: string,
+  inside: number,
+): Result<Token, TextDiagnostic> {
   let quote = "";
   for (let end = inside; end < source.length; end++) {
     const character = source[end]!;
@@ -67,7 +72,7 @@ function readCall(source: string, offset: number, name: string, inside: number):
   return err({ problem: `the parenthesis after ${name} is not closed`, offset: inside - 1, accepted: [")"] });
 }
 
-function readNumber(text: string, offset: number): Result<Token, TextProblem> {
+function readNumber(text: string, offset: number): Result<Token, TextDiagnostic> {
   if (/^[\d.]+(?:e[+-]?\d+)?$/.test(text))
     return ok({ is: "number", kind: "number", offset, text, value: Number(text) });
   if (text.endsWith("%"))

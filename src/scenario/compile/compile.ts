@@ -1,10 +1,10 @@
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { ClusterSpec, NodeSpec } from "../../runtime/index.ts";
-import { checksAskedFor } from "../claims/checks-asked-for.ts";
+import { checksReferencedBy } from "../claims/checks-asked-for.ts";
 import { samplingOf, trackedLevelsOf } from "./requested-metrics.ts";
 import { networkOf } from "./network.ts";
-import { withPlannedOrder } from "./planned-order.ts";
-import { planOf, strikingFaults } from "./plan.ts";
+import { withManualScheduling } from "./planned-order.ts";
+import { planOf, enabledFaults } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
 import {
   clientGroupsOf,
@@ -36,7 +36,7 @@ export function withPlan(
   const { document, untilUs } = scenario;
   const started = new Set(plan.entries.flatMap(({ atUs, entry }) => (atUs <= untilUs ? entry : [])));
   const lateFaults = document.faults.filter(({ disabled }, entry) => !disabled && !started.has(entry)).length;
-  return { ...spec, faults: strikingFaults(plan), drawnFaults: plan.drawn, lateFaults, untilUs };
+  return { ...spec, faults: enabledFaults(plan), drawnFaults: plan.drawn, lateFaults, untilUs };
 }
 
 function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFaults"> {
@@ -47,14 +47,14 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
     nodes: [...replicaSpecs(systems, scenario), ...clientSpecs(systems, scenario)],
     network: networkOf(scenario),
     disk: toDisk(disk),
-    invariants: [...scenario.checks, ...checksAskedFor(scenario.claims)].filter((check) =>
+    invariants: [...scenario.checks, ...checksReferencedBy(scenario.claims)].filter((check) =>
       check.includes("/"),
     ),
     untilUs,
     sampling: samplingOf(scenario),
     trackedLevels: trackedLevelsOf(scenario),
   };
-  return document.run.scheduling === "manual" ? withPlannedOrder(spec) : spec;
+  return document.run.scheduling === "manual" ? withManualScheduling(spec) : spec;
 }
 
 function toDisk({ fsyncLatency, flushInterval }: ClusterSettings["disk"]): ClusterSpec["disk"] {
@@ -95,7 +95,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
     const earlierCallers = callerCounts.get(system) ?? 0;
     callerCounts.set(system, earlierCallers + group.clients.length);
     const directory = systemsByName.get(group.discovery)?.replicas;
-    const surroundings = {
+    const environment = {
       nodeIds: idsOf(system.replicas),
       untilUs,
       others,
@@ -106,7 +106,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
         ? {}
         : { discovery: [...idsOf(directory).values()] }),
     };
-    const clients = workloadOf(group.workload).build(group.workload, surroundings);
+    const clients = workloadOf(group.workload).build(group.workload, environment);
     const key = workloadKey(group, roundLimits);
     const workloadId = workloadIds.get(key) ?? workloadIds.size;
     workloadIds.set(key, workloadId);

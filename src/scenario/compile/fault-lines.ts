@@ -1,5 +1,5 @@
 /** Maps the entries of `faults` to their lines in the scenario. */
-import { placeOfPath } from "../parse/source-location.ts";
+import { locatePath } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
@@ -10,7 +10,7 @@ const lines = new WeakMap<Scenario["document"], readonly number[]>();
 export function recordFaultLines({ document }: Scenario, yaml: YamlText): void {
   lines.set(
     document,
-    document.faults.map((_, index) => placeOfPath(yaml, ["faults", index])?.line ?? 0),
+    document.faults.map((_, index) => locatePath(yaml, ["faults", index])?.line ?? 0),
   );
 }
 

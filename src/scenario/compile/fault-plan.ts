@@ -1,9 +1,9 @@
 import type { Fault, Operation, PlannedFault, Selector } from "../../runtime/index.ts";
-import { drawUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
+import { sampleUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
 import { workloads } from "../../workloads/index.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import type { Path } from "../parse/source-location.ts";
-import { takesOperation } from "./workload.ts";
+import { acceptsOperation } from "./workload.ts";
 
 /** A planned fault and the scenario entry that it comes from. */
 export interface PlannedEntry extends PlannedFault {
@@ -25,22 +25,22 @@ export function planFaults(
   return entries.flatMap((one, entry) => {
     const { at, every, until, disabled } = one;
     const planned = { entry, disabled: disabled, fault: toFault(one) };
-    const firstUs = drawUs(at, random);
+    const firstUs = sampleUs(at, random);
     if (every === undefined || firstUs > untilUs) return [{ ...planned, atUs: firstUs }];
     const repeated: PlannedEntry[] = [];
     const endUs = Math.min(until ?? untilUs, untilUs);
     for (let atUs = firstUs; atUs < endUs; atUs += every) repeated.push({ ...planned, atUs });
-    const isCutShort = firstUs + repeated.length * every < (until ?? Infinity);
+    const isTruncated = firstUs + repeated.length * every < (until ?? Infinity);
     const series = { everyUs: every, isEndless: until === undefined };
-    return isCutShort ? repeated.map((strike) => ({ ...strike, series })) : repeated;
+    return isTruncated ? repeated.map((injection) => ({ ...injection, series })) : repeated;
   });
 }
 
 /** The maximum number of faults in a plan. The cluster reserves this number of ranks. */
-export const MOST_FAULTS = 32_000;
+export const MAX_PLANNED_FAULTS = 32_000;
 
 /** Returns the maximum number of times that an entry can be injected. */
-export function countStrikes({ at, every, until }: FaultEntry, untilUs: number): number {
+export function countInjections({ at, every, until }: FaultEntry, untilUs: number): number {
   if (every === undefined) return 1;
   return Math.max(0, Math.ceil((Math.min(until ?? untilUs, untilUs) - earliestUs(at)) / every));
 }
@@ -57,7 +57,7 @@ export function earliestUs(at: Distribution): number {
     case "percentiles":
       return at.points[0]![1];
     case "mix":
-      return at.parts.reduce((least, [, part]) => Math.min(least, earliestUs(part)), Infinity);
+      return at.parts.reduce((minUs, [, part]) => Math.min(minUs, earliestUs(part)), Infinity);
     case "sum":
       return at.parts.reduce((total, part) => total + earliestUs(part), 0);
     case "exponential":
@@ -137,7 +137,7 @@ function messageOf({ sent, type, nth }: Extract<FaultEntry, { sent: number }>): 
  * scenario's own workload accepts it.
  */
 export function toOperation(form: object): Operation {
-  return workloads.find((kind) => takesOperation(kind, form))!.toOperation(form);
+  return workloads.find((kind) => acceptsOperation(kind, form))!.toOperation(form);
 }
 
 /** A node name or selector keyword in a fault, with its path relative to the entry. */

@@ -1,28 +1,28 @@
 import type { Fault, PlannedFault } from "../../runtime/index.ts";
-import { drawUs, meanUs, type RandomStream } from "../../kernel/index.ts";
+import { sampleUs, meanUs, type RandomStream } from "../../kernel/index.ts";
 import { earliestUs } from "./fault-plan.ts";
 import type { Nemesis, NemesisKind } from "../schema/fault-schema.ts";
 
 /** The default quiet period at the end of the run, which lets the system recover. */
-const QUIET_US = 5_000_000;
+const DEFAULT_QUIET_PERIOD_US = 5_000_000;
 /** The maximum expected number of faults that a nemesis may generate. */
-export const MOST_STRIKES = 10_000;
+export const MAX_NEMESIS_FAULTS = 10_000;
 /** A hard limit for distributions without a useful mean. Other valid distributions never approach it. */
-const STOP_AFTER = 2 * MOST_STRIKES;
+const HARD_FAULT_LIMIT = 2 * MAX_NEMESIS_FAULTS;
 
 /** Returns the expected number of faults that a nemesis generates. */
-export function expectStrikes(nemesis: Nemesis, untilUs: number): number {
+export function expectedNemesisFaults(nemesis: Nemesis, untilUs: number): number {
   const gapUs = Math.max(1, meanUs(nemesis.every));
   return Math.max(0, (endOf(nemesis, untilUs) - nemesis.from) / gapUs);
 }
 
 /** Returns whether the earliest possible fault occurs before the nemesis stops. */
-export function canStrike(nemesis: Nemesis, untilUs: number): boolean {
+export function canInjectFault(nemesis: Nemesis, untilUs: number): boolean {
   return nemesis.from + Math.max(1, earliestUs(nemesis.every)) < endOf(nemesis, untilUs);
 }
 
 function endOf(nemesis: Nemesis, untilUs: number): number {
-  return nemesis.until ?? Math.max(0, untilUs - (nemesis.quietPeriod ?? QUIET_US));
+  return nemesis.until ?? Math.max(0, untilUs - (nemesis.quietPeriod ?? DEFAULT_QUIET_PERIOD_US));
 }
 
 /**
@@ -37,24 +37,24 @@ export function planNemesis(
   random: RandomStream,
 ): PlannedFault[] {
   const endUs = endOf(nemesis, untilUs);
-  if (!canStrike(nemesis, untilUs)) return [];
+  if (!canInjectFault(nemesis, untilUs)) return [];
   const planned: PlannedFault[] = [];
   let atUs = nemesis.from;
-  while (planned.length < STOP_AFTER) {
-    atUs += Math.max(1, drawUs(nemesis.every, random));
+  while (planned.length < HARD_FAULT_LIMIT) {
+    atUs += Math.max(1, sampleUs(nemesis.every, random));
     if (atUs >= endUs) break;
     const kind = nemesis.kinds[Math.floor(random() * nemesis.kinds.length)]!;
-    const forUs = Math.min(Math.max(1, drawUs(nemesis.for, random)), endUs - atUs);
+    const forUs = Math.min(Math.max(1, sampleUs(nemesis.for, random)), endUs - atUs);
     planned.push({ atUs, fault: drawFault(kind, replicas, forUs, random) });
   }
-  return [...planned, ...quiet(endUs, untilUs)];
+  return [...planned, ...planQuietPeriod(endUs, untilUs)];
 }
 
 /**
  * Returns the faults that start the quiet period. No fault reverts a slow node, clock drift or disk stall, so
  * `planNemesis` limits their durations instead.
  */
-function quiet(endUs: number, untilUs: number): PlannedFault[] {
+function planQuietPeriod(endUs: number, untilUs: number): PlannedFault[] {
   if (endUs >= untilUs) return [];
   const all = ["all"];
   const faults: Fault[] = [
@@ -71,13 +71,13 @@ function drawFault(
   forUs: number,
   random: RandomStream,
 ): Fault {
-  const one = (): string => replicas[Math.floor(random() * replicas.length)]!;
-  const everyone = { from: ["all"], to: ["all"] };
+  const pickReplica = (): string => replicas[Math.floor(random() * replicas.length)]!;
+  const allLinks = { from: ["all"], to: ["all"] };
   switch (kind) {
     case "crash":
     case "pause":
     case "isolate":
-      return { do: kind, nodes: [one()], forUs };
+      return { do: kind, nodes: [pickReplica()], forUs };
     case "crash-leader":
       return { do: "crash", nodes: ["leader"], forUs };
     case "pause-leader":
@@ -94,7 +94,7 @@ function drawFault(
     case "slow-link":
       return {
         do: "slow-link",
-        from: [one()],
+        from: [pickReplica()],
         to: ["all"],
         factor: 1 + Math.floor(random() * 20),
         addUs: 0,
@@ -103,15 +103,26 @@ function drawFault(
     case "packet-loss":
     case "duplicate":
     case "reorder":
-      return { do: kind, ...everyone, probability: Math.round(random() * 50) / 100, forUs };
+      return { do: kind, ...allLinks, probability: Math.round(random() * 50) / 100, forUs };
     case "clock-step":
-      return { do: "clock-step", nodes: [one()], byUs: Math.round((random() - 0.5) * 2_000_000) };
+      return { do: "clock-step", nodes: [pickReplica()], byUs: Math.round((random() - 0.5) * 2_000_000) };
     case "clock-drift":
-      return { do: "clock-drift", nodes: [one()], ppm: Math.round((random() - 0.5) * 200_000), forUs };
+      return {
+        do: "clock-drift",
+        nodes: [pickReplica()],
+        ppm: Math.round((random() - 0.5) * 200_000),
+        forUs,
+      };
     case "disk-stall":
-      return { do: "disk-stall", nodes: [one()], forUs };
+      return { do: "disk-stall", nodes: [pickReplica()], forUs };
     case "slow-node":
-      return { do: "slow-node", nodes: [one()], costUs: Math.floor(random() * 5_000), factor: 1, forUs };
+      return {
+        do: "slow-node",
+        nodes: [pickReplica()],
+        costUs: Math.floor(random() * 5_000),
+        factor: 1,
+        forUs,
+      };
   }
 }
 
@@ -126,11 +137,11 @@ function drawLink(replicas: readonly string[], random: RandomStream): { from: st
 
 /** Shuffles the replicas and splits them at a random index. Given two or more replicas, neither side is empty. */
 function drawHalves(replicas: readonly string[], random: RandomStream): string[][] {
-  const row = replicas.slice();
-  for (let index = row.length - 1; index > 0; index--) {
+  const order = replicas.slice();
+  for (let index = order.length - 1; index > 0; index--) {
     const other = Math.floor(random() * (index + 1));
-    [row[index], row[other]] = [row[other]!, row[index]!];
+    [order[index], order[other]] = [order[other]!, order[index]!];
   }
-  const cut = 1 + Math.floor(random() * Math.max(1, row.length - 1));
-  return [row.slice(0, cut), row.slice(cut)];
+  const cut = 1 + Math.floor(random() * Math.max(1, order.length - 1));
+  return [order.slice(0, cut), order.slice(cut)];
 }

@@ -38,10 +38,10 @@ export function isPlanEmpty({ document: { faults, nemesis } }: Scenario): boolea
 }
 
 /** Returns the enabled faults, excluding those of the nemesis. Their order breaks ties between simultaneous faults. */
-export function strikingFaults({ initial, entries }: Plan): PlannedFault[] {
-  const heard = entries.filter(({ disabled }) => !disabled);
+export function enabledFaults({ initial, entries }: Plan): PlannedFault[] {
+  const enabled = entries.filter(({ disabled }) => !disabled);
   return [
     ...initial,
-    ...heard.map(({ atUs, fault, series }) => ({ atUs, fault, ...(series && { series }) })),
+    ...enabled.map(({ atUs, fault, series }) => ({ atUs, fault, ...(series && { series }) })),
   ];
 }

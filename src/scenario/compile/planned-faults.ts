@@ -1,11 +1,11 @@
 import { describeFault } from "../../runtime/index.ts";
-import { flowText } from "../edit/flow-text.ts";
+import { formatFlowYaml } from "../edit/flow-text.ts";
 import { planOf } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
 import { withoutKeys } from "../edit/yaml-edit.ts";
 
 /** A fault as displayed on a timeline. */
-export interface MarkedFault {
+export interface TimelineFault {
   readonly atUs: number;
   /** A short description, such as `crash n3 for 2s`. */
   readonly text: string;
@@ -21,9 +21,9 @@ export interface MarkedFault {
  * Returns all planned faults: every occurrence of the scenario's entries in order, then the crash of the initially down
  * nodes, then the faults of the nemesis.
  */
-export function plannedFaults(scenario: Scenario, seed: string): readonly MarkedFault[] {
+export function plannedFaults(scenario: Scenario, seed: string): readonly TimelineFault[] {
   const { entries, initial, drawn } = planOf(scenario, seed);
-  const yaml = scenario.writtenFaults.map((entry) => flowText(withoutKeys(entry, ["at", "disabled"])));
+  const yaml = scenario.writtenFaults.map((entry) => formatFlowYaml(withoutKeys(entry, ["at", "disabled"])));
   return [
     ...entries.map(({ atUs, fault, entry, disabled }) => ({
       atUs,

@@ -2,11 +2,11 @@ import type { ClusterSpec, Recording } from "../../runtime/index.ts";
 import { RunMetrics } from "../../metrics/index.ts";
 import { CONVERGENCE } from "../evaluate/checks.ts";
 import { callsIn } from "../claims/calls-in.ts";
-import { checksAskedFor } from "../claims/checks-asked-for.ts";
+import { checksReferencedBy } from "../claims/checks-asked-for.ts";
 import type { Call } from "../claims/expression.ts";
 import { partOfRequest, usesTally } from "../metrics/compute-metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
-import { metricsAskedFor } from "./requested-metrics.ts";
+import { requestedMetrics } from "./requested-metrics.ts";
 import { findMetric } from "../metrics/registry.ts";
 import { groupNames } from "../metrics/request-log.ts";
 import type { Scenario } from "../scenario.ts";
@@ -15,10 +15,10 @@ import type { Scenario } from "../scenario.ts";
  * The kinds of notes that metrics, role queries and fault reports depend on. They are infrequent, so they are always
  * recorded.
  */
-const NEEDED_NOTES = ["role", "status", "elected", "leader-heard", "fault", "fault-end"];
+const REQUIRED_NOTES = ["role", "status", "elected", "leader-heard", "fault", "fault-end"];
 
 /** The claim functions that inspect individual operations. */
-const HISTORY_QUESTIONS: readonly string[] = ["outcome", "result"];
+const HISTORY_FUNCTIONS: readonly string[] = ["outcome", "result"];
 
 /**
  * Returns the recording configuration for a run without a history. It records the metrics that the scenario requests
@@ -30,16 +30,16 @@ export function countingOnly(
   hasSeries: boolean,
 ): Recording {
   const calls = callsOf(scenario);
-  const parts = metricsAskedFor(scenario)
+  const parts = requestedMetrics(scenario)
     .filter(usesTally)
     .flatMap((request) =>
       request.name === "error-budget" ? [request, ...perGroup(request, nodes)] : [request],
     )
     .map((request) => partOfRequest(request, nodes));
   const counted = calls.flatMap(({ name, args }) => (name === "count" ? [args[0]!] : []));
-  const moments = nodes.flatMap(({ program }) => program.moments ?? []);
+  const keyEventKinds = nodes.flatMap(({ program }) => program.moments ?? []);
   return {
-    notes: new Set([...NEEDED_NOTES, ...moments, ...counted]),
+    notes: new Set([...REQUIRED_NOTES, ...keyEventKinds, ...counted]),
     observer: new RunMetrics(hasSeries ? nodes.length : 0, parts, groupNames(nodes)),
   };
 }
@@ -51,9 +51,9 @@ export function needsHistory(scenario: Scenario): boolean {
   const isCounted = (check: string): boolean => check.includes("/") || (check === CONVERGENCE && hasOneStore);
   const calls = callsOf(scenario);
   return (
-    ![...scenario.checks, ...checksAskedFor(scenario.claims)].every(isCounted) ||
-    calls.some(({ name }) => HISTORY_QUESTIONS.includes(name)) ||
-    metricsAskedFor(scenario).some(
+    ![...scenario.checks, ...checksReferencedBy(scenario.claims)].every(isCounted) ||
+    calls.some(({ name }) => HISTORY_FUNCTIONS.includes(name)) ||
+    requestedMetrics(scenario).some(
       (request) => requiresHistory(request) || findMetric(request.name)!.isEstimated === true,
     )
   );

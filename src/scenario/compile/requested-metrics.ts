@@ -1,18 +1,18 @@
-import type { TrackedLevel } from "../../runtime/index.ts";
+import type { TrackedGauge } from "../../runtime/index.ts";
 import { callsIn } from "../claims/calls-in.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
 import { knownMetric, rangeOf, TRACKED_MEASURES } from "../metrics/metric-names.ts";
 import type { Scenario } from "../scenario.ts";
 
 /** Returns the metrics that a scenario reports or uses in its claims. */
-export function metricsAskedFor({ metrics, claims }: Scenario): readonly MetricRequest[] {
+export function requestedMetrics({ metrics, claims }: Scenario): readonly MetricRequest[] {
   const calls = claims.flatMap(({ expression }) => callsIn(expression));
   return [...metrics, ...calls.flatMap(({ metric }) => (metric === undefined ? [] : [metric]))];
 }
 
 /** Returns whether any requested metric is computed from the nodes' sampled time series. */
-export function asksForSamples(scenario: Scenario): boolean {
-  return metricsAskedFor(scenario).some(({ name }) => knownMetric(name)!.isSampled);
+export function requiresSamples(scenario: Scenario): boolean {
+  return requestedMetrics(scenario).some(({ name }) => knownMetric(name)!.isSampled);
 }
 
 /**
@@ -20,13 +20,13 @@ export function asksForSamples(scenario: Scenario): boolean {
  * by default.
  */
 export function samplingOf(scenario: Scenario): "all" | undefined {
-  return asksForSamples(scenario) ? "all" : undefined;
+  return requiresSamples(scenario) ? "all" : undefined;
 }
 
 /** Returns the distinct gauges whose maximum or first-crossing time a metric requires. */
-export function trackedLevelsOf(scenario: Scenario): readonly TrackedLevel[] {
-  const levels = new Map<string, TrackedLevel>();
-  for (const request of metricsAskedFor(scenario)) {
+export function trackedLevelsOf(scenario: Scenario): readonly TrackedGauge[] {
+  const levels = new Map<string, TrackedGauge>();
+  for (const request of requestedMetrics(scenario)) {
     const measure = TRACKED_MEASURES[request.name];
     if (measure === undefined) continue;
     const level = { measure, isAge: measure === "age", range: rangeOf(request) };
@@ -36,6 +36,6 @@ export function trackedLevelsOf(scenario: Scenario): readonly TrackedLevel[] {
 }
 
 /** Returns whether a metric or a claim depends on the recovery verdict. */
-export function asksForRecovery(scenario: Scenario): boolean {
-  return metricsAskedFor(scenario).some(({ name }) => knownMetric(name)!.readsRecovery);
+export function requiresRecovery(scenario: Scenario): boolean {
+  return requestedMetrics(scenario).some(({ name }) => knownMetric(name)!.readsRecovery);
 }

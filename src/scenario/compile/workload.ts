@@ -7,6 +7,6 @@ export function workloadOf(workload: object): WorkloadKind {
 }
 
 /** Returns whether `form` matches the schema of one of the workload's operations. */
-export function takesOperation({ operations }: WorkloadKind, form: object): boolean {
+export function acceptsOperation({ operations }: WorkloadKind, form: object): boolean {
   return Object.values(operations).some((known) => known.safeParse(form).success);
 }

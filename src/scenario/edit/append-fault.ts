@@ -1,12 +1,12 @@
 import { isMap, isSeq, type YAMLMap, type YAMLSeq } from "yaml";
 import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
-import { flowText } from "./flow-text.ts";
+import { formatFlowYaml } from "./flow-text.ts";
 import {
   addItem,
   addPairs,
   columnOf,
   endOf,
-  holds,
+  parsesTo,
   insert,
   lineEnd,
   splice,
@@ -33,19 +33,21 @@ export function appendFault(
 ): Result<string, readonly InputError[]> {
   const yaml = readYaml(text, file);
   if (!yaml.ok) return yaml;
-  const fault = readFault(faultYaml);
+  const fault = parseFaultYaml(faultYaml);
   if (!fault.ok) return fault;
   const entry = { at: formatDuration(atUs), ...fault.value };
   const { data } = yaml.value;
   if (!isMap(yaml.value.document.contents))
     return err([{ file, line: 1, column: 1, problem: "a scenario is a map" }]);
-  const after = splice(text, additions(yaml.value, entry));
+  const after = splice(text, appendSplices(yaml.value, entry));
   const faults = [...((data as { faults?: unknown[] }).faults ?? []), entry];
-  return ok(holds(after, { ...(data as object), faults }) ? after : byDocument(yaml.value, entry));
+  return ok(
+    parsesTo(after, { ...(data as object), faults }) ? after : appendByReserializing(yaml.value, entry),
+  );
 }
 
 /** Parses a fault from YAML and drops its `at` and `disabled` keys. */
-export function readFault(faultYaml: string): Result<Entry, readonly InputError[]> {
+export function parseFaultYaml(faultYaml: string): Result<Entry, readonly InputError[]> {
   // Links and saved runs can contain faults in version 1 syntax.
   const [, migrated] = migrateSetting(["faults[0]", faultYaml], {});
   const read = readYaml(migrated, "the fault");
@@ -65,20 +67,20 @@ export function readFault(faultYaml: string): Result<Entry, readonly InputError[
   ]);
 }
 
-function additions(yaml: YamlText, entry: Entry): Splice[] {
+function appendSplices(yaml: YamlText, entry: Entry): Splice[] {
   const root = yaml.document.contents as YAMLMap;
   const faults: unknown = yaml.document.get("faults", true);
   if (isSeq(faults) && faults.items.length > 0) return [addItem(yaml, faults, entry)];
   if (root.flow === true) return faults === undefined ? addPairs(yaml, root, [["faults", [entry]]]) : [];
   const indent = `\n${" ".repeat(columnOf(yaml, root) - 1)}`;
-  const line = `${indent}  - ${flowText(entry)}`;
+  const line = `${indent}  - ${formatFlowYaml(entry)}`;
   if (faults === undefined)
     return [insert(lineEnd(yaml.text, endOf(yaml.text, root)), `${indent}faults:${line}`)];
-  return isSeq(faults) ? [inPlaceOfEmpty(yaml, faults, line)] : [];
+  return isSeq(faults) ? [replaceEmptyList(yaml, faults, line)] : [];
 }
 
 /** Returns the splice that turns `faults: []` into a block sequence containing `line`. */
-function inPlaceOfEmpty({ text }: YamlText, faults: YAMLSeq, line: string): Splice {
+function replaceEmptyList({ text }: YamlText, faults: YAMLSeq, line: string): Splice {
   const from = startOf(faults);
   const blanks = /[ \t]*$/.exec(text.slice(0, from))![0].length;
   return { from: from - blanks, to: endOf(text, faults), text: line };
@@ -88,7 +90,7 @@ function inPlaceOfEmpty({ text }: YamlText, faults: YAMLSeq, line: string): Spli
  * Appends the fault by reserializing the whole YAML document, including its comments. This is the fallback when
  * splicing fails.
  */
-function byDocument({ document, text }: YamlText, entry: Entry): string {
+function appendByReserializing({ document, text }: YamlText, entry: Entry): string {
   const before: unknown = document.get("faults", true);
   const faults = isSeq(before) ? before : (document.createNode([]) as YAMLSeq);
   const node = document.createNode(entry);

@@ -1,11 +1,11 @@
 import { isMap, isSeq, type YAMLMap, type YAMLSeq } from "yaml";
 import { err, hashValue, ok, type InputError, type Result } from "../../base/index.ts";
-import { flowText } from "./flow-text.ts";
+import { formatFlowYaml } from "./flow-text.ts";
 import {
   addItem,
   changeMap,
   endOf,
-  holds,
+  parsesTo,
   nodeOf,
   removeItem,
   splice,
@@ -33,40 +33,43 @@ export function editData(
   const yaml = readYaml(text, file);
   if (!yaml.ok) return yaml;
   const { data, document } = yaml.value;
-  if (!isEntry(data) || !isMap(document.contents)) return refuse(file, "a scenario is a map");
+  if (!isEntry(data) || !isMap(document.contents)) return editError(file, "a scenario is a map");
   const wanted = change(data);
-  const edited = splice(text, mapPieces(yaml.value, document.contents, data, wanted));
-  return holds(edited, wanted)
+  const edited = splice(text, mapSplices(yaml.value, document.contents, data, wanted));
+  return parsesTo(edited, wanted)
     ? ok(edited)
-    : refuse(file, "the text is laid out in a way that only you can change: edit it as text");
+    : editError(file, "the text is laid out in a way that only you can change: edit it as text");
 }
 
-function refuse(file: string, problem: string): Result<string, readonly InputError[]> {
+function editError(file: string, problem: string): Result<string, readonly InputError[]> {
   return err([{ file, line: 0, column: 0, problem }]);
 }
 
 /** Returns the splices that update a map, recursing to the innermost maps that differ. */
-function mapPieces(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): readonly Splice[] {
+function mapSplices(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): readonly Splice[] {
   const inner = map.items.flatMap(({ key, value }): readonly (readonly [string, readonly Splice[]])[] => {
     const name = String(nodeOf(key).toJSON());
-    const pieces = innerPieces(yaml, value, before[name], after[name]);
-    return pieces === undefined ? [] : [[name, pieces]];
+    const splices = nestedSplices(yaml, value, before[name], after[name]);
+    return splices === undefined ? [] : [[name, splices]];
   });
-  const kept = Object.fromEntries(inner.map(([name]) => [name, before[name]]));
-  return [...changeMap(yaml, map, before, { ...after, ...kept }), ...inner.flatMap(([, pieces]) => pieces)];
+  const unchanged = Object.fromEntries(inner.map(([name]) => [name, before[name]]));
+  return [
+    ...changeMap(yaml, map, before, { ...after, ...unchanged }),
+    ...inner.flatMap(([, splices]) => splices),
+  ];
 }
 
 /** Returns the splices that update a nested collection, or undefined if the whole value must be replaced. */
-function innerPieces(
+function nestedSplices(
   yaml: YamlText,
   node: unknown,
   before: unknown,
   after: unknown,
 ): readonly Splice[] | undefined {
   if (isMap(node) && isEntry(before) && isEntry(after) && Object.keys(after).length > 0)
-    return mapPieces(yaml, node, before, after);
+    return mapSplices(yaml, node, before, after);
   return isSeq(node) && Array.isArray(before) && Array.isArray(after) && after.length > 0
-    ? listPieces(yaml, node, before, after)
+    ? listSplices(yaml, node, before, after)
     : undefined;
 }
 
@@ -74,7 +77,7 @@ function innerPieces(
  * Returns the splices that update a list. Supports changing items in a list of the same length, appending one item, and
  * removing items. Returns undefined for any other change.
  */
-function listPieces(
+function listSplices(
   yaml: YamlText,
   list: YAMLSeq,
   before: readonly unknown[],
@@ -83,15 +86,17 @@ function listPieces(
   if (after.length === before.length)
     return list.items.flatMap((item, index) => {
       const node = nodeOf(item);
-      const whole = { from: startOf(node), to: endOf(yaml.text, node), text: flowText(after[index]) };
+      const whole = { from: startOf(node), to: endOf(yaml.text, node), text: formatFlowYaml(after[index]) };
       if (isSame(before[index], after[index])) return [];
-      return innerPieces(yaml, item, before[index], after[index]) ?? [whole];
+      return nestedSplices(yaml, item, before[index], after[index]) ?? [whole];
     });
   if (after.length === before.length + 1 && before.every((item, index) => isSame(item, after[index])))
     return [addItem(yaml, list, after.at(-1))];
-  const gone = before.flatMap((item, index) => (after.some((other) => isSame(item, other)) ? [] : [index]));
-  return before.length - gone.length === after.length
-    ? gone.map((index) => removeItem(yaml, list, index))
+  const removed = before.flatMap((item, index) =>
+    after.some((other) => isSame(item, other)) ? [] : [index],
+  );
+  return before.length - removed.length === after.length
+    ? removed.map((index) => removeItem(yaml, list, index))
     : undefined;
 }
 

@@ -1,14 +1,14 @@
 import { isAlias, isMap, isSeq, type Pair, type YAMLSeq } from "yaml";
 import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
 import { parseDistribution } from "../../kernel/index.ts";
-import { readFault } from "./append-fault.ts";
-import { placeOfPath } from "../parse/source-location.ts";
+import { parseFaultYaml } from "./append-fault.ts";
+import { locatePath } from "../parse/source-location.ts";
 import {
   changeMap,
   dashLine,
   columnOf,
   endOf,
-  holds,
+  parsesTo,
   insert,
   nodeOf,
   removeItem,
@@ -21,7 +21,7 @@ import {
 } from "./yaml-edit.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
-type Edited = Result<string, readonly InputError[]>;
+type EditResult = Result<string, readonly InputError[]>;
 
 /**
  * Replaces one fault and preserves all other comments and formatting. The entry retains its `at` and `disabled` keys.
@@ -30,51 +30,51 @@ type Edited = Result<string, readonly InputError[]>;
  * @param index - The zero-based index in `faults`.
  * @param faultYaml - The entry without its time, as for `appendFault`.
  */
-export function replaceFault(text: string, file: string, index: number, faultYaml: string): Edited {
-  const fault = readFault(faultYaml);
+export function replaceFault(text: string, file: string, index: number, faultYaml: string): EditResult {
+  const fault = parseFaultYaml(faultYaml);
   if (!fault.ok) return fault;
   return changeEntry(text, file, index, ({ data }) =>
-    ok({ ...keep(data, ["at", "disabled"]), ...fault.value }),
+    ok({ ...pickKeys(data, ["at", "disabled"]), ...fault.value }),
   );
 }
 
 /**
  * Sets the time of a fault, or the start time of a repeating fault. Fails if the current time is a random distribution.
  */
-export function moveFault(text: string, file: string, index: number, atUs: number): Edited {
+export function moveFault(text: string, file: string, index: number, atUs: number): EditResult {
   return changeEntry(text, file, index, ({ data, yaml }) => {
     const { at } = data;
     const read = typeof at === "string" || typeof at === "number" ? parseDistribution(at) : undefined;
     if (read?.ok === true && read.value.kind === "constant") return ok({ ...data, at: formatDuration(atUs) });
     const problem =
       "the time of this fault is drawn from the seed, so it cannot be moved; write a time instead";
-    return refuse(yaml, ["faults", index, "at"], problem, ["2s"]);
+    return editError(yaml, ["faults", index, "at"], problem, ["2s"]);
   });
 }
 
 /** Disables or enables a fault. A disabled fault stays in the plan but has no effect. */
-export function muteFault(text: string, file: string, index: number, muted: boolean): Edited {
+export function setFaultDisabled(text: string, file: string, index: number, muted: boolean): EditResult {
   return changeEntry(text, file, index, ({ data }) => {
     return ok(muted ? { ...data, disabled: true } : withoutKeys(data, ["disabled"]));
   });
 }
 
 /** Removes a fault. Removing the only fault leaves an empty list. */
-export function removeFault(text: string, file: string, index: number): Edited {
+export function removeFault(text: string, file: string, index: number): EditResult {
   const found = findEntry(text, file, index);
   if (!found.ok) return found;
   const { yaml, faults, list } = found.value;
-  const pieces = list.items.length > 1 ? [removeItem(yaml, list, index)] : emptyList(yaml, list);
-  return settle(yaml, index, pieces, faults.toSpliced(index, 1));
+  const splices = list.items.length > 1 ? [removeItem(yaml, list, index)] : emptyList(yaml, list);
+  return applyAndVerify(yaml, index, splices, faults.toSpliced(index, 1));
 }
 
-interface Found {
+interface FaultList {
   readonly yaml: YamlText;
   readonly list: YAMLSeq;
   readonly faults: readonly unknown[];
 }
 
-interface FoundEntry extends Found {
+interface FoundEntry extends FaultList {
   readonly data: Entry;
 }
 
@@ -83,32 +83,37 @@ function changeEntry(
   file: string,
   index: number,
   change: (found: FoundEntry) => Result<Entry, readonly InputError[]>,
-): Edited {
+): EditResult {
   const found = findEntry(text, file, index);
   if (!found.ok) return found;
   const { yaml, list, faults } = found.value;
   const map = list.items[index];
   if (isAlias(map))
-    return refuse(yaml, ["faults", index], "the fault is an alias; edit the entry that it stands for");
-  if (!isMap(map)) return refuse(yaml, ["faults", index], "a fault is a map", ["{ at: 2s, crash: n1 }"]);
+    return editError(yaml, ["faults", index], "the fault is an alias; edit the entry that it stands for");
+  if (!isMap(map)) return editError(yaml, ["faults", index], "a fault is a map", ["{ at: 2s, crash: n1 }"]);
   const data = faults[index] as Entry;
   const after = change({ ...found.value, data });
   if (!after.ok) return after;
-  return settle(yaml, index, changeMap(yaml, map, data, after.value), faults.with(index, after.value));
+  return applyAndVerify(
+    yaml,
+    index,
+    changeMap(yaml, map, data, after.value),
+    faults.with(index, after.value),
+  );
 }
 
-function findEntry(text: string, file: string, index: number): Result<Found, readonly InputError[]> {
+function findEntry(text: string, file: string, index: number): Result<FaultList, readonly InputError[]> {
   const read = readYaml(text, file);
   if (!read.ok) return read;
   const yaml = read.value;
   const list = pairOfFaults(yaml)?.value;
   if (isAlias(list))
-    return refuse(yaml, ["faults"], "the plan is an alias; edit the list that it stands for");
-  if (!isSeq(list)) return refuse(yaml, ["faults"], "the document has no list of faults");
+    return editError(yaml, ["faults"], "the plan is an alias; edit the list that it stands for");
+  if (!isSeq(list)) return editError(yaml, ["faults"], "the document has no list of faults");
   const item = list.items[index];
   if (item === undefined) {
     const count = list.items.length;
-    return refuse(yaml, ["faults"], `there is no fault ${index}: the plan has ${count}, counted from 0`);
+    return editError(yaml, ["faults"], `there is no fault ${index}: the plan has ${count}, counted from 0`);
   }
   return ok({ yaml, list, faults: (yaml.data as { faults: unknown[] }).faults });
 }
@@ -135,31 +140,31 @@ function emptyList(yaml: YamlText, list: YAMLSeq): Splice[] {
  * Applies the splices and verifies that the new text has the intended data. An edit to a YAML anchor could otherwise
  * change other values.
  */
-function settle(
+function applyAndVerify(
   yaml: YamlText,
   index: number,
-  pieces: readonly Splice[],
+  splices: readonly Splice[],
   faults: readonly unknown[],
-): Edited {
-  const text = splice(yaml.text, pieces);
-  if (holds(text, { ...(yaml.data as object), faults })) return ok(text);
-  return refuse(
+): EditResult {
+  const text = splice(yaml.text, splices);
+  if (parsesTo(text, { ...(yaml.data as object), faults })) return ok(text);
+  return editError(
     yaml,
     ["faults", index],
     "this fault cannot be edited in place, for example because it uses a YAML anchor or a multiline string; edit the scenario text",
   );
 }
 
-function keep(data: Entry, keys: readonly string[]): Entry {
+function pickKeys(data: Entry, keys: readonly string[]): Entry {
   return Object.fromEntries(Object.entries(data).filter(([key]) => keys.includes(key)));
 }
 
-function refuse(
+function editError(
   yaml: YamlText,
   path: readonly (string | number)[],
   problem: string,
   accepted?: readonly string[],
 ): Result<never, readonly InputError[]> {
-  const place = placeOfPath(yaml, path) ?? { line: 1, column: 1 };
-  return err([{ file: yaml.file, ...place, problem, ...(accepted === undefined ? {} : { accepted }) }]);
+  const location = locatePath(yaml, path) ?? { line: 1, column: 1 };
+  return err([{ file: yaml.file, ...location, problem, ...(accepted === undefined ? {} : { accepted }) }]);
 }

@@ -1,7 +1,7 @@
 import { isAlias, isMap, isSeq } from "yaml";
 import { hashValue } from "../../base/index.ts";
-import { flowText } from "./flow-text.ts";
-import { readValue } from "../settings/setting-value.ts";
+import { formatFlowYaml } from "./flow-text.ts";
+import { parseSettingValue } from "../settings/setting-value.ts";
 import { withValueAt, type Path } from "../parse/source-location.ts";
 import type { Setting } from "../settings/settings.ts";
 import { changeMap, endOf, nodeOf, splice, startOf, type Entry, type Splice } from "./yaml-edit.ts";
@@ -13,12 +13,13 @@ import { readYaml, type YamlText } from "../parse/yaml-text.ts";
  * scenario.
  */
 export function withValues(text: string, settings: readonly Setting[]): YamlText | undefined {
-  let yaml = read(text);
+  let yaml = parseCached(text);
   for (const { path, value } of settings) {
     if (yaml === undefined) return undefined;
-    const wanted = withValueAt(yaml.data, path, readValue(value));
-    const pieces = piecesFor(yaml, path, wanted);
-    const after: YamlText | undefined = pieces === undefined ? undefined : read(splice(yaml.text, pieces));
+    const wanted = withValueAt(yaml.data, path, parseSettingValue(value));
+    const splices = splicesFor(yaml, path, wanted);
+    const after: YamlText | undefined =
+      splices === undefined ? undefined : parseCached(splice(yaml.text, splices));
     yaml = after !== undefined && hashValue(after.data) === hashValue(wanted) ? after : undefined;
   }
   return yaml;
@@ -27,24 +28,24 @@ export function withValues(text: string, settings: readonly Setting[]): YamlText
 /**
  * An LRU cache of parsed texts. A sweep edits the same scenario repeatedly, and its first settings are often identical.
  */
-const known = new Map<string, YamlText | undefined>();
-const MOST_KNOWN = 16;
+const parseCache = new Map<string, YamlText | undefined>();
+const MAX_CACHE_SIZE = 16;
 
-function read(text: string): YamlText | undefined {
-  const yaml = known.has(text) ? known.get(text) : readNew(text);
-  known.delete(text);
-  known.set(text, yaml);
-  if (known.size > MOST_KNOWN) known.delete(known.keys().next().value!);
+function parseCached(text: string): YamlText | undefined {
+  const yaml = parseCache.has(text) ? parseCache.get(text) : parseUncached(text);
+  parseCache.delete(text);
+  parseCache.set(text, yaml);
+  if (parseCache.size > MAX_CACHE_SIZE) parseCache.delete(parseCache.keys().next().value!);
   return yaml;
 }
 
-function readNew(text: string): YamlText | undefined {
+function parseUncached(text: string): YamlText | undefined {
   const yaml = readYaml(text, "");
   return yaml.ok ? yaml.value : undefined;
 }
 
 /** Returns the splices that update the innermost existing map or list on `path`. */
-function piecesFor(yaml: YamlText, path: Path, wanted: unknown): Splice[] | undefined {
+function splicesFor(yaml: YamlText, path: Path, wanted: unknown): Splice[] | undefined {
   let node: unknown = yaml.document.contents;
   let before: unknown = yaml.data;
   let after = wanted;
@@ -56,7 +57,7 @@ function piecesFor(yaml: YamlText, path: Path, wanted: unknown): Splice[] | unde
       return changeMap(yaml, node, before as Entry, after as Entry);
     if (isSeq(node) && child !== undefined && (isLast || part === path.at(-1))) {
       const item = nodeOf(child);
-      const text = flowText((after as readonly unknown[])[Number(part)]);
+      const text = formatFlowYaml((after as readonly unknown[])[Number(part)]);
       return [{ from: startOf(item), to: endOf(yaml.text, item), text }];
     }
     if (isLast) return undefined;

@@ -1,6 +1,6 @@
 import { isMap, stringify, type YAMLMap } from "yaml";
 import type { Scenario } from "../scenario.ts";
-import { changeMap, holds, splice, withLineEndsOf, withoutKeys, type Entry } from "./yaml-edit.ts";
+import { changeMap, parsesTo, splice, withLineEndsOf, withoutKeys, type Entry } from "./yaml-edit.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
@@ -8,10 +8,10 @@ import { readYaml, type YamlText } from "../parse/yaml-text.ts";
  * to a neighboring file. Preserves comments and formatting.
  */
 export function standaloneText({ text, file, document }: Scenario, seed: string): string {
-  const alone = changed(text, file, (data) => withoutKeys(data, ["lesson"]));
+  const withoutLesson = applyChange(text, file, (data) => withoutKeys(data, ["lesson"]));
   return document.seed === seed
-    ? alone
-    : changed(alone, file, (data) => ({ ...data, seed: seedValue(seed) }));
+    ? withoutLesson
+    : applyChange(withoutLesson, file, (data) => ({ ...data, seed: seedValue(seed) }));
 }
 
 /** Converts an integer seed to a number, so that it is written without quotes: `seed: 42`. */
@@ -23,16 +23,16 @@ function seedValue(seed: string): string | number {
  * Applies `change` to the text. If the change affects a YAML anchor, the scenario is reserialized and loses its
  * comments.
  */
-function changed(text: string, file: string, change: (data: Entry) => Entry): string {
-  const before = readDocument(text, file);
+function applyChange(text: string, file: string, change: (data: Entry) => Entry): string {
+  const before = parseValidScenario(text, file);
   const data = before.data as Entry;
   const after = change(data);
   const spliced = splice(text, changeMap(before, before.document.contents as YAMLMap, data, after));
-  return holds(spliced, after) ? spliced : withLineEndsOf(text, stringify(after, { lineWidth: 0 }));
+  return parsesTo(spliced, after) ? spliced : withLineEndsOf(text, stringify(after, { lineWidth: 0 }));
 }
 
 /** Parses text that is already known to be a valid scenario. */
-function readDocument(text: string, file: string): YamlText {
+function parseValidScenario(text: string, file: string): YamlText {
   const read = readYaml(text, file);
   if (!read.ok || !isMap(read.value.document.contents)) throw new Error(`${file} is no scenario`);
   return read.value;

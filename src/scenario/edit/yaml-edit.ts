@@ -1,6 +1,6 @@
 import { isCollection, isMap, isPair, type Node, type Pair, type YAMLMap, type YAMLSeq } from "yaml";
 import { hashValue } from "../../base/index.ts";
-import { flowText } from "./flow-text.ts";
+import { formatFlowYaml } from "./flow-text.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
@@ -39,7 +39,7 @@ export function withLineEndsOf(text: string, written: string): string {
 }
 
 /** Returns whether `text` is valid YAML that parses to `data`. */
-export function holds(text: string, data: unknown): boolean {
+export function parsesTo(text: string, data: unknown): boolean {
   const read = readYaml(text, "");
   return read.ok && hashValue(read.value.data) === hashValue(data);
 }
@@ -49,10 +49,10 @@ export function holds(text: string, data: unknown): boolean {
  * with added keys in order, so changing `crash: n1` to `pause: n1` preserves the entry's position and comments.
  */
 export function changeMap(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): Splice[] {
-  const gone = Object.keys(before).filter((key) => !Object.hasOwn(after, key));
-  const fresh = Object.keys(after).filter((key) => !Object.hasOwn(before, key));
-  const renamed = new Map(gone.slice(0, fresh.length).map((key, index) => [key, fresh[index]!]));
-  const removed = gone.slice(fresh.length);
+  const oldKeys = Object.keys(before).filter((key) => !Object.hasOwn(after, key));
+  const newKeys = Object.keys(after).filter((key) => !Object.hasOwn(before, key));
+  const renamed = new Map(oldKeys.slice(0, newKeys.length).map((key, index) => [key, newKeys[index]!]));
+  const removed = oldKeys.slice(newKeys.length);
   const pairs = map.items;
   return [
     ...pairs.flatMap((pair) => {
@@ -65,7 +65,7 @@ export function changeMap(yaml: YamlText, map: YAMLMap, before: Entry, after: En
     ...addPairs(
       yaml,
       map,
-      fresh.slice(gone.length).map((key) => [key, after[key]]),
+      newKeys.slice(oldKeys.length).map((key) => [key, after[key]]),
     ),
   ];
 }
@@ -78,12 +78,17 @@ function changePair(text: string, pair: Pair, name: string, value: readonly [unk
   const key = nodeOf(pair.key);
   const isJson = isQuoted(text, key);
   const rename =
-    key.toJSON() === name ? [] : [{ from: startOf(key), to: endOf(text, key), text: flowText(name, isJson) }];
+    key.toJSON() === name
+      ? []
+      : [{ from: startOf(key), to: endOf(text, key), text: formatFlowYaml(name, isJson) }];
   if (value === undefined || pair.value === null) return rename;
   const old = nodeOf(pair.value);
   const isBelow = /^\s*:\s*\n\s*$/.test(text.slice(endOf(text, key), startOf(old)));
   const from = isBelow ? text.indexOf(":", endOf(text, key)) + 1 : startOf(old);
-  return [...rename, { from, to: endOf(text, old), text: (isBelow ? " " : "") + flowText(value[0], isJson) }];
+  return [
+    ...rename,
+    { from, to: endOf(text, old), text: (isBelow ? " " : "") + formatFlowYaml(value[0], isJson) },
+  ];
 }
 
 /**
@@ -98,7 +103,9 @@ export function addPairs(
   const last = map.items.at(-1);
   if (added.length === 0 || last === undefined) return [];
   const isJson = isQuoted(text, nodeOf(last.key));
-  const lines = added.map(([key, value]) => `${flowText(key, isJson)}: ${flowText(value, isJson)}`);
+  const lines = added.map(
+    ([key, value]) => `${formatFlowYaml(key, isJson)}: ${formatFlowYaml(value, isJson)}`,
+  );
   if (map.flow === true) return [insert(endOfPair(text, last), lines.map((line) => `, ${line}`).join(""))];
   const indent = `\n${" ".repeat(columnOf(yaml, map) - 1)}`;
   return [insert(lineEnd(text, endOfPair(text, last)), lines.map((line) => indent + line).join(""))];
@@ -139,7 +146,7 @@ export function addItem(yaml: YamlText, list: YAMLSeq, value: unknown): Splice {
   const { text } = yaml;
   const last = nodeOf(list.items.at(-1));
   const end = endOf(text, last);
-  const item = flowText(
+  const item = formatFlowYaml(
     value,
     isMap(last) && last.items.length > 0 && isQuoted(text, nodeOf(last.items[0]!.key)),
   );

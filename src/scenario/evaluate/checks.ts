@@ -1,7 +1,7 @@
 import { LEVEL_NAMES, type Family } from "../../checkers/index.ts";
 import type { Program } from "../../runtime/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
-import { unknownAt, type Problem } from "../parse/diagnostic.ts";
+import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
 import type { CheckVerdict, Verdict } from "../scenario.ts";
 
@@ -51,7 +51,7 @@ export function isSelfCheck(check: string): boolean {
 }
 
 /** The checks that apply to the history of one kind of workload. */
-interface JudgedBy {
+interface WorkloadChecks {
   /** The family of consistency levels, or undefined if the workload has none. */
   readonly family: Family | undefined;
   /** The model of the object stored under each key. */
@@ -61,38 +61,38 @@ interface JudgedBy {
 }
 
 /** The checks for each kind of workload. Kinds that are not listed have no consistency levels. */
-const judgedBy: Readonly<Record<string, JudgedBy>> = {
+const CHECKS_BY_WORKLOAD: Readonly<Record<string, WorkloadChecks>> = {
   "key-value": { family: "objects", model: "key-value", unlessNamed: ["linearizable"] },
   "write-then-read": { family: "objects", model: "key-value", unlessNamed: [] },
   transactions: { family: "transactions", model: "list-append", unlessNamed: ["strict-serializable"] },
 };
 
 /** A workload without consistency levels can still be checked for convergence. */
-const WITHOUT_LEVELS: JudgedBy = { family: undefined, model: "key-value", unlessNamed: [CONVERGENCE] };
+const WITHOUT_LEVELS: WorkloadChecks = { family: undefined, model: "key-value", unlessNamed: [CONVERGENCE] };
 
 /**
  * Returns the checks for a kind of workload. Defaults to `key-value`, so that a scenario without a workload can still
  * list consistency levels in `checks`.
  */
-export function judgementOf(kind = "key-value"): JudgedBy {
-  return judgedBy[kind] ?? WITHOUT_LEVELS;
+export function workloadChecksOf(kind = "key-value"): WorkloadChecks {
+  return CHECKS_BY_WORKLOAD[kind] ?? WITHOUT_LEVELS;
 }
 
 /** Returns the consistency levels that a workload's history can be checked against. */
 export function levelNamesOf(kind: string | undefined): readonly string[] {
-  const { family } = judgementOf(kind);
+  const { family } = workloadChecksOf(kind);
   return family === undefined ? [] : LEVEL_NAMES[family];
 }
 
 /** Returns the names of the program-independent checks for these kinds of workload. */
-function checksOfRuns(kinds: readonly string[]): readonly string[] {
+function genericCheckNames(kinds: readonly string[]): readonly string[] {
   const levels = kinds.length === 0 ? levelNamesOf(undefined) : kinds.flatMap((kind) => levelNamesOf(kind));
   return [...new Set(levels), CONVERGENCE, ...Object.keys(DELIVERY_CHECKS)];
 }
 
 /** Returns the names of all checks available for these programs and kinds of workload. */
 export function checkNamesOf(running: readonly Program[], kinds: readonly string[]): string[] {
-  return [...checksOfRuns(kinds), ...running.flatMap((program) => invariantNames(program))];
+  return [...genericCheckNames(kinds), ...running.flatMap((program) => invariantNames(program))];
 }
 
 /** An entry of `checks`: a name, or a name with its expected verdict. */
@@ -113,10 +113,10 @@ export function expandChecks(
 ): {
   readonly names: readonly string[];
   readonly violations: readonly string[];
-  readonly problems: readonly Problem[];
+  readonly problems: readonly Diagnostic[];
 } {
   if (wanted === undefined) {
-    const levels = kindsOfData.flatMap((kind) => judgementOf(kind).unlessNamed);
+    const levels = kindsOfData.flatMap((kind) => workloadChecksOf(kind).unlessNamed);
     const invariants = running.flatMap((program) => invariantNames(program));
     return { names: Array.from(new Set([...levels, ...invariants])), violations: [], problems: [] };
   }
@@ -131,18 +131,20 @@ export function expandChecks(
   const names = entries.flatMap(({ name }) => aliases.get(name) ?? [name]);
   const violations = entries.filter(({ verdict }) => verdict === "invalid").map(({ name }) => name);
   const accepted = [...checkNamesOf(running, kinds), ...aliases.keys()];
-  const problems = entries.flatMap(({ name, verdict }, index): Problem[] => {
+  const problems = entries.flatMap(({ name, verdict }, index): Diagnostic[] => {
     const path = verdict === undefined ? ["checks", index] : ["checks", index, name];
-    const place = { path, atKey: verdict !== undefined };
+    const location = { path, atKey: verdict !== undefined };
     if (running.length === 0) return [];
     if (!accepted.includes(name))
-      return [{ ...unknownAt(path, "check", name, accepted), ...foreignInvariant(name, accepted), ...place }];
+      return [
+        { ...unknownAt(path, "check", name, accepted), ...foreignInvariant(name, accepted), ...location },
+      ];
     if (verdict === "valid" && violations.includes(name))
-      return [{ ...place, problem: `"${name}" is expected to be both valid and invalid` }];
+      return [{ ...location, problem: `"${name}" is expected to be both valid and invalid` }];
     const invariants = aliases.get(name);
     if (invariants === undefined || verdict !== "invalid") return [];
     const problem = `"${name}" stands for several checks: name the one that is violated`;
-    return [{ ...place, problem, accepted: invariants }];
+    return [{ ...location, problem, accepted: invariants }];
   });
   return { names: Array.from(new Set(names)), violations, problems };
 }
@@ -151,14 +153,14 @@ export function expandChecks(
  * If `name` is an invariant of a program that no system runs, returns a specific message that suggests an available
  * invariant of the same name.
  */
-function foreignInvariant(name: string, accepted: readonly string[]): Partial<Problem> {
+function foreignInvariant(name: string, accepted: readonly string[]): Partial<Diagnostic> {
   const [program = "", property = ""] = name.split("/");
   const entry = Object.hasOwn(programs, program) ? programs[program] : undefined;
   if (entry === undefined || !invariantNames(entry.program).includes(name)) return {};
-  const alike = accepted.find((one) => one.endsWith(`/${property}`));
+  const similar = accepted.find((one) => one.endsWith(`/${property}`));
   return {
     problem: `"${name}" is an invariant of the program "${program}", which no system here runs`,
-    ...(alike === undefined ? {} : { elsewhere: () => `the nearest here is "${alike}"` }),
+    ...(similar === undefined ? {} : { elsewhere: () => `the nearest here is "${similar}"` }),
   };
 }
 

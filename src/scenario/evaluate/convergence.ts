@@ -20,7 +20,7 @@ const NO_KEYS = { verdict: "inapplicable", why: "no replica that is up holds a k
  * violation only if the replicas were connected and had time to converge. Equal replicas always count as converged,
  * however early the run ends.
  */
-export function judgeConvergence(
+export function checkConvergence(
   cluster: Cluster,
   lastUpdateUs: number,
   untilUs: number,
@@ -31,24 +31,24 @@ export function judgeConvergence(
   const copies = copiesOf(cluster, among);
   const isEmpty = copies.every(({ contents }) => contents.size === 0);
   if (copies.length < 2) {
-    const found = tooFew(cluster, copies, among);
+    const found = checkTooFewCopies(cluster, copies, among);
     return isEmpty && found.verdict === "valid" ? NO_KEYS : found;
   }
   if (isEmpty) return NO_KEYS;
   const first = findDifference(copies);
-  if (first === undefined) return { verdict: "valid", why: agreement(copies) };
-  const isPending = isFedLater(cluster, among) ? pendingKeys(cluster, copies) : undefined;
+  if (first === undefined) return { verdict: "valid", why: describeAgreement(copies) };
+  const isPending = hasAsyncWriter(cluster, among) ? pendingKeys(cluster, copies) : undefined;
   const settled = isPending === undefined ? first : findDifference(copies, isPending);
   const difference = settled ?? first;
-  const apart = findApart(cluster, copies);
-  if (apart !== undefined) return { verdict: "unknown", why: `${difference}, but ${apart}` };
+  const partition = describePartition(cluster, copies);
+  if (partition !== undefined) return { verdict: "unknown", why: `${difference}, but ${partition}` };
   const quietUs = untilUs - lastChangeUs(cluster, lastUpdateUs);
   const since = `${quietUs === 0 ? "0s" : formatDuration(quietUs)} after the last update or fault`;
   if (quietUs < SETTLE_US) return { verdict: "unknown", why: `${difference}, but the run ends ${since}` };
   if (settled === undefined)
     return { verdict: "unknown", why: `${difference}, but an update of that key is still pending` };
   return isPending === undefined ||
-    isLasting({ cluster, untilUs, ...(counted && { counted }) }, difference, among, isPending)
+    isPersistent({ cluster, untilUs, ...(counted && { counted }) }, difference, among, isPending)
     ? { verdict: "invalid", why: `${difference}, ${since}` }
     : {
         verdict: "unknown",
@@ -60,7 +60,7 @@ export function judgeConvergence(
  * Returns whether a queue, cache or outbox can deliver an update long after the client's operation. If so, idle clients
  * do not imply that the downstream store is idle.
  */
-function isFedLater({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
+function hasAsyncWriter({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
   return nodes.some(
     (node) => node.program.owes !== undefined && (among?.has(node.id) === false || callsOf(node).length > 0),
   );
@@ -76,7 +76,7 @@ function pendingKeys(cluster: Cluster, copies: readonly Copy[]): (key: string) =
 }
 
 /** Continues a copy of the run and returns whether the difference persists. */
-function isLasting(
+function isPersistent(
   run: Parameters<typeof copyOf>[0],
   difference: string,
   among: ReadonlySet<NodeId> | undefined,
@@ -89,31 +89,31 @@ function isLasting(
   return isFinished && findDifference(copiesOf(copy, among), isPending) === difference;
 }
 
-function tooFew(
+function checkTooFewCopies(
   cluster: Cluster,
   copies: readonly Copy[],
   among?: ReadonlySet<NodeId>,
 ): { verdict: Verdict; why: string } {
   const replicas = cluster.nodes.filter(({ id, isReplica }) => isReplica && among?.has(id) !== false);
-  const gone = replicas.filter(({ status }) => status !== "up");
+  const unavailable = replicas.filter(({ status }) => status !== "up");
   if (replicas.every(({ program }) => program.contents === undefined))
     return { verdict: "unknown", why: `${replicas[0]?.program.name} does not say what its replicas hold` };
   const left = copies.length === 0 ? "no replica with a copy is up" : `only ${copies[0]!.name} has a copy`;
-  return gone.length === 0
+  return unavailable.length === 0
     ? { verdict: "valid", why: `no other node must hold the same data as ${copies[0]?.name}` }
     : {
         verdict: "unknown",
-        why: `${left} at the end: ${namesOf(gone)} ${gone.length === 1 ? "is" : "are"} not up`,
+        why: `${left} at the end: ${namesOf(unavailable)} ${unavailable.length === 1 ? "is" : "are"} not up`,
       };
 }
 
-function agreement(copies: readonly Copy[]): string {
+function describeAgreement(copies: readonly Copy[]): string {
   const keys = new Set(copies.flatMap(({ contents }) => Array.from(contents.keys()))).size;
   return `${namesOf(copies)} hold the same under ${keys} ${keys === 1 ? "key" : "keys"}`;
 }
 
 /** Describes a pair of replicas that are partitioned in at least one direction. Returns undefined if there is none. */
-function findApart({ network }: Cluster, copies: readonly Copy[]): string | undefined {
+function describePartition({ network }: Cluster, copies: readonly Copy[]): string | undefined {
   for (const from of copies) {
     for (const to of copies) {
       if (from !== to && network.isCutOff(from.id, to.id)) return `${to.name} is cut off from ${from.name}`;

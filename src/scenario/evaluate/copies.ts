@@ -3,7 +3,7 @@ import type { Cluster, NodeId } from "../../runtime/index.ts";
 import type { Value } from "../../history/index.ts";
 import { replicaSplitter } from "../topology/published-stores.ts";
 import { keyNames } from "./store-histories.ts";
-import { calledReplicas, dataOf, frontsIn } from "../topology/stores.ts";
+import { calledReplicas, dataReplicasOf, entrySystemsOf } from "../topology/stores.ts";
 
 /** The keys and values of a running replica, as reported by its program. */
 export interface Copy {
@@ -43,8 +43,8 @@ export function convergingCopies(cluster: Cluster): Copy[][] {
     .filter(({ f }) => f !== "read")
     .map(({ node }) => cluster.nodes[node]!.spec.calls);
   const splitByWrites = replicaSplitter(writers, cluster);
-  return frontsIn(cluster)
-    .flatMap((front) => splitByWrites(dataOf(front, cluster)))
+  return entrySystemsOf(cluster)
+    .flatMap((front) => splitByWrites(dataReplicasOf(front, cluster)))
     .map((replicas) => copiesOf(cluster, new Set(replicas.map(({ id }) => id))));
 }
 

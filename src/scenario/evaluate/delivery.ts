@@ -1,4 +1,4 @@
-import { counted, formatInstant, formatList, groupBy } from "../../base/index.ts";
+import { pluralize, formatInstant, formatList, groupBy } from "../../base/index.ts";
 import { describeOperation, type Cluster, type Note } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
@@ -8,7 +8,7 @@ import { acknowledgedAt } from "./pending-updates.ts";
 import type { CheckVerdict } from "../scenario.ts";
 import { updatedFronts } from "./store-histories.ts";
 import { describeSplitBrain, hadCrashOrFailover, type Receipt } from "./store-logs.ts";
-import { allDataBehind, frontsIn } from "../topology/stores.ts";
+import { reachableStores, entrySystemsOf } from "../topology/stores.ts";
 
 const ANOMALIES = ["lost", "doubled", "reordered"] as const;
 
@@ -125,8 +125,8 @@ export function whyUninspected(
   cluster: Cluster,
   systems?: ReadonlySet<string | undefined>,
 ): string | undefined {
-  const replicas = (systems === undefined ? updatedFronts(cluster) : frontsIn(cluster))
-    .flatMap((front) => allDataBehind(front, cluster).flat())
+  const replicas = (systems === undefined ? updatedFronts(cluster) : entrySystemsOf(cluster))
+    .flatMap((front) => reachableStores(front, cluster).flat())
     .filter(({ spec }) => systems?.has(spec.group) !== false);
   return (
     describeUnloggedStore(replicas) ?? describeDownStore(replicas) ?? describeSplitBrain(replicas, cluster)
@@ -165,16 +165,16 @@ function findReordered(
   });
 }
 
-function waitingWords(deliveries: readonly Delivery[]): string {
+function formatPendingUpdates(deliveries: readonly Delivery[]): string {
   const open = Math.max(...deliveries.map((delivery) => delivery.open.length));
-  return open === 0 ? "" : `; ${counted(open, "update")} not delivered yet`;
+  return open === 0 ? "" : `; ${pluralize(open, "update")} not delivered yet`;
 }
 
 /**
  * Evaluates a delivery check, with the first violating update as the witness. `down` describes a store that cannot be
  * inspected.
  */
-export function judgeDelivery(
+export function checkDelivery(
   name: string,
   all: readonly Delivery[],
   down?: string,
@@ -189,14 +189,14 @@ export function judgeDelivery(
       why: down ?? "no store with a log must receive every update, because of `only: reads` or `probability`",
     };
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
-  const doubt = down ?? whyUndercounted(deliveries, breaks);
-  if (broken === undefined && doubt !== undefined) return { verdict: "unknown", why: doubt };
+  const uncertainty = down ?? whyUndercounted(deliveries, breaks);
+  if (broken === undefined && uncertainty !== undefined) return { verdict: "unknown", why: uncertainty };
   if (!deliveries.some(({ hasUpdates }) => hasUpdates))
     return { verdict: "inapplicable", why: "no update was acknowledged or applied" };
   if (broken === undefined)
     return {
       verdict: "valid",
-      why: `it holds for ${formatList(deliveries.map(({ system }) => system))}${waitingWords(deliveries)}`,
+      why: `it holds for ${formatList(deliveries.map(({ system }) => system))}${formatPendingUpdates(deliveries)}`,
     };
   const offenders = broken[breaks];
   const [first] = offenders;

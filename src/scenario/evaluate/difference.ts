@@ -1,4 +1,4 @@
-import { valueText, type Value } from "../../history/index.ts";
+import { toCanonicalJson, type Value } from "../../history/index.ts";
 import { copiesWith, type Copy } from "./copies.ts";
 
 /** Describes the first key, in sorted order, on which two copies differ. Returns undefined if all copies agree. */
@@ -11,7 +11,9 @@ export function findDifference(
     if (isIgnored?.(key)) continue;
     const [one, ...others] = copiesWith(copies, key);
     const first = one?.contents.get(key);
-    const other = others.find(({ contents }) => textOf(contents.get(key)) !== textOf(first));
+    const other = others.find(
+      ({ contents }) => formatOptionalValue(contents.get(key)) !== formatOptionalValue(first),
+    );
     if (other !== undefined)
       return `${key} ${describe(one!.name, first, other.name, other.contents.get(key))}`;
   }
@@ -29,26 +31,26 @@ function describe(
   other: Value | undefined,
 ): string {
   if (Array.isArray(value) && Array.isArray(other)) {
-    const extra = elementOfOne(value, other);
-    if (extra !== undefined) return `has ${shortText(extra)} at ${name} and not at ${otherName}`;
-    const missing = elementOfOne(other, value);
-    if (missing !== undefined) return `has ${shortText(missing)} at ${otherName} and not at ${name}`;
+    const extra = findExtraElement(value, other);
+    if (extra !== undefined) return `has ${formatTruncated(extra)} at ${name} and not at ${otherName}`;
+    const missing = findExtraElement(other, value);
+    if (missing !== undefined) return `has ${formatTruncated(missing)} at ${otherName} and not at ${name}`;
   }
-  return `is ${shortText(value)} at ${name} and ${shortText(other)} at ${otherName}`;
+  return `is ${formatTruncated(value)} at ${name} and ${formatTruncated(other)} at ${otherName}`;
 }
 
-function elementOfOne(one: readonly Value[], other: readonly Value[]): Value | undefined {
-  const held = new Set(other.map(valueText));
-  return one.find((element) => !held.has(valueText(element)));
+function findExtraElement(one: readonly Value[], other: readonly Value[]): Value | undefined {
+  const held = new Set(other.map(toCanonicalJson));
+  return one.find((element) => !held.has(toCanonicalJson(element)));
 }
 
-const MOST_CHARACTERS = 60;
+const MAX_VALUE_LENGTH = 60;
 
-function shortText(value: Value | undefined): string {
-  const text = textOf(value);
-  return text.length <= MOST_CHARACTERS ? text : `${text.slice(0, MOST_CHARACTERS - 1)}…`;
+function formatTruncated(value: Value | undefined): string {
+  const text = formatOptionalValue(value);
+  return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH - 1)}…`;
 }
 
-function textOf(value: Value | undefined): string {
-  return value === undefined ? "nothing" : valueText(value);
+function formatOptionalValue(value: Value | undefined): string {
+  return value === undefined ? "nothing" : toCanonicalJson(value);
 }

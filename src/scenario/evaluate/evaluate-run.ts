@@ -10,8 +10,8 @@ import {
 } from "../../metrics/index.ts";
 import { isSelfCheck, NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
 import type { Claim, ClaimResult } from "../claims/claim.ts";
-import { checksAskedFor } from "../claims/checks-asked-for.ts";
-import { judgeClaim } from "../claims/judge-claim.ts";
+import { checksReferencedBy } from "../claims/checks-asked-for.ts";
+import { evaluateClaim } from "../claims/judge-claim.ts";
 import { describeShortRun } from "../topology/cycles.ts";
 import {
   computeBounds,
@@ -23,7 +23,7 @@ import {
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { countUndelivered, deliveriesOf } from "./delivery.ts";
 import { isUpdate } from "./missing-updates.ts";
-import { discarded } from "../metrics/stores/discarded-writes.ts";
+import { discardedWritesMetric } from "../metrics/stores/discarded-writes.ts";
 import { failedElections, failedTakeovers } from "../metrics/stores/election-metrics.ts";
 import type { ExtraRunOptions } from "../metrics/recovery/extra-run.ts";
 import { hasSizedUpdates, lostUpdates } from "../metrics/stores/lost-updates.ts";
@@ -56,12 +56,12 @@ import { withKeyNames, workloadKinds } from "./store-histories.ts";
 import { hasUnstoredWrites } from "../topology/request-paths.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
-const NOT_OVER = "the run is not over";
+const RUN_UNFINISHED = "the run is not over";
 
 type OperationCounts = Readonly<Record<EntryType | "inFlight", number>>;
 
 /** The verdicts, claims and metrics of a run. They are provisional until the run is done. */
-export interface Judgement {
+export interface RunReport {
   readonly summary: Summary;
   readonly done: boolean;
   /** The number of operations by outcome. As in the history, `info` includes operations in flight. */
@@ -91,21 +91,21 @@ export interface Judgement {
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** A qualification of a value, such as an assumption, by metric. Not set in a search. */
   readonly metricNotes?: Readonly<Record<string, string>>;
-  /** The reason why a value is infinite, by metric. Set only with `JudgeOptions.isObjective`. */
+  /** The reason why a value is infinite, by metric. Set only with `EvaluateOptions.isObjective`. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** See `RunResult.metricBounds`. */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
-  /** The outcomes of all client requests. Set only with `JudgeOptions.isObjective`. */
+  /** The outcomes of all client requests. Set only with `EvaluateOptions.isObjective`. */
   readonly requests?: Outcomes;
   /**
-   * The queues, streams and caches that discarded messages or lost writes. Set only with `JudgeOptions.isObjective`.
+   * The queues, streams and caches that discarded messages or lost writes. Set only with `EvaluateOptions.isObjective`.
    */
   readonly discards?: readonly Discards[];
-  /** See `JudgeOptions.countsDiscarded`. Omitted if the count is zero. */
+  /** See `EvaluateOptions.countsDiscarded`. Omitted if the count is zero. */
   readonly discarded?: number;
 }
 
-export interface JudgeOptions {
+export interface EvaluateOptions {
   /**
    * Whether to evaluate claims and metrics as the condition and cost of a search, so that leaving requests unserved
    * cannot improve them. See `objectiveValue`.
@@ -132,14 +132,14 @@ export interface JudgeOptions {
   readonly onProgress?: ExtraRunOptions["onProgress"];
 }
 
-export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOptions = {}): Judgement {
+export function evaluateRun(scenario: Scenario, cluster: Cluster, options: EvaluateOptions = {}): RunReport {
   const done = isDone(cluster);
   const history = valuesOf(cluster.history);
   const operations = toOperations(history);
   const counted = cluster.observer instanceof RunMetrics ? cluster.observer : undefined;
   const named = withKeyNames(operations, cluster);
   const stores = storesWithForwarded(storesOf(scenario, cluster, operations), named, cluster);
-  const asked = done ? checksAskedFor(scenario.claims) : [];
+  const claimChecks = done ? checksReferencedBy(scenario.claims) : [];
   const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;
   const run = { cluster, counted, stores, operations: named, untilUs, ...options };
   // A default check covers only the stores for whose clients it is a default. A check that a claim names covers all
@@ -149,11 +149,11 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       ? stores
       : stores.filter(({ defaultChecks }) => defaultChecks.includes(name));
   const complete = scenario.checks.filter((name) => storesFor(name).length === stores.length);
-  const judged = runChecks([...new Set([...complete, ...asked])], run);
+  const checkResults = runChecks([...new Set([...complete, ...claimChecks])], run);
   const checks = scenario.checks
     .map((name) =>
       complete.includes(name)
-        ? judged.find((check) => check.name === name)!
+        ? checkResults.find((check) => check.name === name)!
         : withScope(runChecks([name], { ...run, stores: storesFor(name) })[0]!, storesFor(name), stores),
     )
     .map((check) => {
@@ -183,14 +183,14 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   };
   const claims = scenario.claims.map((claim) => ({
     ...(done
-      ? judgeClaim(claim, {
+      ? evaluateClaim(claim, {
           view,
-          checks: judged,
+          checks: checkResults,
           ...(options.isObjective === true
             ? { bounded: [], shortRun: describeShortRun(scenario, view.untilUs) }
             : {}),
         })
-      : notYet(claim)),
+      : pendingClaimResult(claim)),
     ...(claim.isForOtherSettings && { isForOtherSettings: claim.isForOtherSettings }),
   }));
   const verdicts = [...checks.map(outcomeOf), ...claims.map(({ verdict }) => verdict)];
@@ -207,17 +207,18 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       isIdle ||
       counted !== undefined,
   );
-  if (!done || (claims.length === 0 && (isIdle || foundNothingToJudge(relevant)))) verdicts.push("unknown");
+  if (!done || (claims.length === 0 && (isIdle || hasOnlyInapplicableChecks(relevant))))
+    verdicts.push("unknown");
   const skippedChecks = findSkippedChecks(scenario, stores);
   const isCounting = done && options.countsDiscarded === true && counted === undefined;
-  const isAsked = scenario.metrics.some(({ text }) => text === discarded.name);
+  const isDiscardedRequested = scenario.metrics.some(({ text }) => text === discardedWritesMetric.name);
   const countsLoss = isCounting && !hasUnstoredWrites(cluster);
-  const lost = countsLoss ? discarded.compute(view) : null;
+  const lost = countsLoss ? discardedWritesMetric.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
   const unreached = scenario.metrics.map((metric) => {
     // Without `to`, a recovery verdict concerns the last fault of the run, which may not have started yet.
     const needsEnd = knownMetric(metric.name)!.readsRecovery && metric.toUs === undefined;
-    return whyUnreached(metric, view) ?? (needsEnd && !done ? NOT_OVER : undefined);
+    return whyUnreached(metric, view) ?? (needsEnd && !done ? RUN_UNFINISHED : undefined);
   });
   const costs =
     done && options.isObjective === true
@@ -272,7 +273,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     stalled: done && growth === undefined ? findStalledDeliveries(cluster) : [],
     lostUpdates: countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined,
     lossKind: lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates",
-    whyLossIsUnknown: hasAcknowledged && lost === null ? discarded.whyUnknown!(view) : undefined,
+    whyLossIsUnknown: hasAcknowledged && lost === null ? discardedWritesMetric.whyUnknown!(view) : undefined,
     // A recovery verdict already reports backlogs. Count them anyway if a delivery check would lead the summary.
     undelivered: recovery === undefined || hasDeliveryCheck ? countUndelivered(deliveries, view.untilUs) : 0,
     skippedChecks,
@@ -324,7 +325,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     ...(options.isObjective === true && { requests }),
     ...(options.isObjective === true && losses.length > 0 && { discards: losses }),
     verdict: worstVerdict(verdicts),
-    ...(isAsked || lost === null || lost === 0 ? {} : { discarded: lost }),
+    ...(isDiscardedRequested || lost === null || lost === 0 ? {} : { discarded: lost }),
   };
 }
 
@@ -342,9 +343,9 @@ function countMismatches({ counted, operations }: RunView): number {
  * because they also hold in a total outage and in an idle system. Checks that were skipped for lack of a history do not
  * make this true, because such a run is not meant to be checked.
  */
-function foundNothingToJudge(all: readonly CheckResult[]): boolean {
-  const ofHistory = all.filter(({ name }) => !name.includes("/"));
-  const checks = ofHistory.length > 0 ? ofHistory : all;
+function hasOnlyInapplicableChecks(all: readonly CheckResult[]): boolean {
+  const historyChecks = all.filter(({ name }) => !name.includes("/"));
+  const checks = historyChecks.length > 0 ? historyChecks : all;
   return (
     checks.length > 0 && checks.every(({ verdict, why }) => verdict === "inapplicable" && why !== NO_HISTORY)
   );
@@ -358,8 +359,8 @@ function withExpectation(check: CheckResult): CheckResult {
   return check.why === NO_HISTORY ? check : { ...check, expected: "invalid" };
 }
 
-function notYet({ description, expect }: Claim): ClaimResult {
-  return { description, expect, verdict: "unknown", found: NOT_OVER };
+function pendingClaimResult({ description, expect }: Claim): ClaimResult {
+  return { description, expect, verdict: "unknown", found: RUN_UNFINISHED };
 }
 
 /** Returns whether no events remain before the end of the run. */

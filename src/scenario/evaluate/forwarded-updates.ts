@@ -8,7 +8,7 @@ import type { Operation } from "../../history/index.ts";
 import { isUpdate } from "./missing-updates.ts";
 import { frontsOf, keyNames, plainKeys, type Store } from "./store-histories.ts";
 import { reachedByEveryWrite } from "../topology/request-paths.ts";
-import { allDataBehind, calledReplicas, frontsIn } from "../topology/stores.ts";
+import { reachableStores, calledReplicas, entrySystemsOf } from "../topology/stores.ts";
 
 type Run = Pick<Cluster, "nodes" | "history">;
 
@@ -66,11 +66,12 @@ export function whyStalenessIsUnknown(
   cluster: Run,
 ): string | undefined {
   const nameOf = keyNames(cluster);
-  const doubts = new Map<string | undefined, string>();
+  const reasonsByKey = new Map<string | undefined, string>();
   for (const { to, update, doubt } of forwardedUpdates(all, cluster))
-    if (doubt !== undefined) doubts.set(nameOf(update.key!, to), doubt);
-  const read = doubts.size === 0 ? undefined : reads.find(({ f, key }) => f === "read" && doubts.has(key));
-  return read && doubts.get(read.key);
+    if (doubt !== undefined) reasonsByKey.set(nameOf(update.key!, to), doubt);
+  const read =
+    reasonsByKey.size === 0 ? undefined : reads.find(({ f, key }) => f === "read" && reasonsByKey.has(key));
+  return read && reasonsByKey.get(read.key);
 }
 
 /** Returns the stores with their forwarded updates merged into their operations. */
@@ -123,7 +124,7 @@ interface Route {
 
 /** Returns, for each system that clients call, the other called stores that its updates can reach. */
 function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
-  const fronts = frontsIn(cluster);
+  const fronts = entrySystemsOf(cluster);
   if (fronts.length < 2) return new Map();
   const nameOf = keyNames(cluster);
   const called = new Set(calledReplicas(cluster));
@@ -134,7 +135,7 @@ function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
   return new Map(
     fronts.map((front) => {
       const store = nameOf("", clients.get(front)![0]!.id);
-      const reached = allDataBehind(front, cluster)
+      const reached = reachableStores(front, cluster)
         .map(([first]) => first!)
         .filter((node) => called.has(node) && nameOf("", node.id) !== store);
       const targets = Array.from(

@@ -1,4 +1,4 @@
-import { judgementOf } from "./checks.ts";
+import { workloadChecksOf } from "./checks.ts";
 import { workloadOf } from "../compile/workload.ts";
 
 /**
@@ -6,7 +6,7 @@ import { workloadOf } from "../compile/workload.ts";
  * consistency levels. For transactions, the model depends on the workload's `style`.
  */
 export function historyModelOf(workload: object): string | undefined {
-  const { family, model } = judgementOf(workloadOf(workload).name);
+  const { family, model } = workloadChecksOf(workloadOf(workload).name);
   const { style } = workload as { readonly style?: string };
   return family === undefined ? undefined : (style ?? model);
 }

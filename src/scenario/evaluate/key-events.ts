@@ -2,7 +2,7 @@ import { valuesOf } from "../../base/index.ts";
 import { toOperations, type Operation } from "../../history/index.ts";
 import { RunMetrics } from "../../metrics/index.ts";
 import { computeMetric } from "../metrics/compute-metric.ts";
-import { discarded } from "../metrics/stores/discarded-writes.ts";
+import { discardedWritesMetric } from "../metrics/stores/discarded-writes.ts";
 import { electionMetrics } from "../metrics/stores/election-metrics.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
@@ -12,7 +12,7 @@ import { createRun, type Run } from "../run/run.ts";
 import type { Scenario } from "../scenario.ts";
 
 /** A position in a run. */
-export interface RunMoment {
+export interface RunPosition {
   readonly atUs: number;
   /** The event number, which distinguishes events at the same time. */
   readonly event?: number;
@@ -23,13 +23,13 @@ export interface RunMoment {
  * the metric: the completion of the slowest operation for a latency, the last change in value for an event-driven
  * metric, and the first fault (or time 0) for any other.
  */
-export function interestingMoment(scenario: Scenario, seed: string, metric: string): RunMoment {
+export function findKeyEvent(scenario: Scenario, seed: string, metric: string): RunPosition {
   const run = runUntil(scenario, seed, Infinity);
   const violations = run.result().checks.filter(({ verdict }) => verdict === "invalid");
   const event = Math.min(...violations.map((check) => check.event ?? Infinity));
   if (event < Infinity) return { atUs: runUntil(scenario, seed, event + 1).cluster.nowUs, event };
   const request = scenario.metrics.find(({ text }) => text === metric);
-  const atUs = request === undefined ? undefined : momentOfMetric(request, viewOf(run));
+  const atUs = request === undefined ? undefined : keyEventTimeUs(request, viewOf(run));
   return { atUs: atUs ?? firstFaultUs(scenario, seed) };
 }
 
@@ -50,26 +50,28 @@ function viewOf({ cluster }: Run): RunView {
   };
 }
 
-function momentOfMetric(request: MetricRequest, view: RunView): number | undefined {
+function keyEventTimeUs(request: MetricRequest, view: RunView): number | undefined {
   const latency = /^(?:(read|write|cas)-)?latency (?:mean|sd|max|p[\d.]+)$/.exec(request.name);
   if (latency !== null) return slowestUs(request, view, latency[1]);
-  return SETTLING.has(request.name) ? lastChangeUs(request, view) : undefined;
+  return EVENT_DRIVEN_METRICS.has(request.name) ? lastChangeUs(request, view) : undefined;
 }
 
 function slowestUs(request: MetricRequest, view: RunView, kind: string | undefined): number | undefined {
   const { fromUs, toUs } = request;
-  const tookUs = ({ completeUs = 0, invokeUs = completeUs }: Operation): number => completeUs - invokeUs;
+  const latencyUs = ({ completeUs = 0, invokeUs = completeUs }: Operation): number => completeUs - invokeUs;
   const counted = partOf(view, { fromUs, toUs }).operations.filter(
     ({ type, f }) => type === "ok" && (kind === undefined || f === kind),
   );
-  return counted.toSorted((a, b) => tookUs(b) - tookUs(a))[0]?.completeUs;
+  return counted.toSorted((a, b) => latencyUs(b) - latencyUs(a))[0]?.completeUs;
 }
 
 /**
  * Metrics that change only at discrete events. Any prefix of the run that includes the last such event has the final
  * value.
  */
-const SETTLING = new Set([...electionMetrics, staleReads, discarded].map(({ name }) => name));
+const EVENT_DRIVEN_METRICS = new Set(
+  [...electionMetrics, staleReads, discardedWritesMetric].map(({ name }) => name),
+);
 
 /** Finds by bisection the time at which a metric reached its final value. */
 function lastChangeUs(request: MetricRequest, view: RunView): number | undefined {

@@ -5,7 +5,7 @@ import { coalescedUpdates, pendingUpdates, type UpdateKeys } from "./pending-upd
 import { frontsOf } from "./store-histories.ts";
 import { receiptsFromLog, type Receipt, type Receipts } from "./store-logs.ts";
 import { reachedByEveryWrite, writtenStores } from "../topology/request-paths.ts";
-import { allDataBehind, frontsIn } from "../topology/stores.ts";
+import { reachableStores, entrySystemsOf } from "../topology/stores.ts";
 
 /** The progress of the clients' updates toward one store. Updates are identified by `Operation.index`. */
 export interface StoreTrace {
@@ -52,8 +52,8 @@ export function traceUpdates(
   receiptsOf = receiptsFromLog,
 ): StoreTrace[] {
   const restarted = cluster.withAllRestarted();
-  const paths = frontsIn(cluster).flatMap((front) =>
-    allDataBehind(front, cluster).map((members) => ({ front, members })),
+  const paths = entrySystemsOf(cluster).flatMap((front) =>
+    reachableStores(front, cluster).map((members) => ({ front, members })),
   );
   const stores = Array.from(groupBy(paths, ({ members }) => members[0]!)).flatMap(([store, own]) => {
     const received = receiptsOf(own[0]!.members, notes, restarted);

@@ -1,7 +1,7 @@
 import { valueAt, valuesOf } from "../../base/index.ts";
 import {
   checkLevels,
-  judgeNothing,
+  checkEmptyHistory,
   models,
   type LevelResult,
   type LevelWitness,
@@ -9,10 +9,10 @@ import {
 import { unmetCondition, type Cluster } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { RunMetrics } from "../../metrics/index.ts";
-import { CONVERGENCE, judgementOf, levelNamesOf, NO_HISTORY, type CheckResult } from "./checks.ts";
-import { judgeConvergence } from "./convergence.ts";
+import { CONVERGENCE, workloadChecksOf, levelNamesOf, NO_HISTORY, type CheckResult } from "./checks.ts";
+import { checkConvergence } from "./convergence.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
-import { deliveriesOf, judgeDelivery, type Delivery, whyUninspected } from "./delivery.ts";
+import { deliveriesOf, checkDelivery, type Delivery, whyUninspected } from "./delivery.ts";
 import { isUpdate } from "./missing-updates.ts";
 import { replicaSetsOf } from "../topology/published-stores.ts";
 import { frontsOf, type Store } from "./store-histories.ts";
@@ -32,14 +32,14 @@ interface CheckedRun {
   readonly shouldStop?: () => boolean;
 }
 
-type Found = Omit<CheckResult, "name">;
-type Finding = readonly [store: Pick<Store, "name">, found: Found];
+type CheckOutcome = Omit<CheckResult, "name">;
+type Finding = readonly [store: Pick<Store, "name">, found: CheckOutcome];
 
 /** Runs the named checks on a run, which may be unfinished. */
 export function runChecks(names: readonly string[], run: CheckedRun): CheckResult[] {
   const isCounted = run.counted !== undefined;
   const levels = (isCounted ? [] : run.stores).map((store) =>
-    judgeLevels(
+    checkStoreLevels(
       names.filter((name) => levelNamesOf(store.kind).includes(name)),
       store,
       run,
@@ -51,9 +51,9 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
   return names.map((name) => {
     if (name.includes("/")) return { name, ...findViolation(name, run.cluster) };
     if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name))
-      return { name, ...judgeDelivery(name, deliveries(), whyUninspected(run.cluster)) };
+      return { name, ...checkDelivery(name, deliveries(), whyUninspected(run.cluster)) };
     if (isCounted && name !== CONVERGENCE) return { name, verdict: "inapplicable", why: NO_HISTORY };
-    if (name === CONVERGENCE) return { name, ...worstOf(judgeCopies(run), name, run) };
+    if (name === CONVERGENCE) return { name, ...worstOf(checkReplicaSets(run), name, run) };
     const found = run.stores.flatMap((store, index): Finding[] => {
       const one = levels[index]![name];
       return one === undefined ? [] : [[store, one]];
@@ -62,7 +62,7 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
   });
 }
 
-function judgeCopies({ cluster, counted, stores, operations, untilUs }: CheckedRun): Finding[] {
+function checkReplicaSets({ cluster, counted, stores, operations, untilUs }: CheckedRun): Finding[] {
   const writers =
     counted === undefined
       ? operations.filter(isUpdate).map(frontsOf(cluster))
@@ -70,7 +70,7 @@ function judgeCopies({ cluster, counted, stores, operations, untilUs }: CheckedR
   return replicaSetsOf(stores, writers, cluster).map((set) => {
     const lastUpdateUs = counted === undefined ? findLastUpdateUs(set.operations) : counted.lastUpdateUs;
     const among = set.name === undefined ? undefined : set.replicas;
-    return [set, judgeConvergence(cluster, lastUpdateUs, untilUs, among, counted)];
+    return [set, checkConvergence(cluster, lastUpdateUs, untilUs, among, counted)];
   });
 }
 
@@ -83,26 +83,28 @@ function findLastUpdateUs(operations: readonly Operation[]): number {
     .reduce((last, { invokeUs = 0, completeUs = 0 }) => Math.max(last, invokeUs, completeUs), 0);
 }
 
-const GRAVITY = ["inapplicable", "valid", "unknown", "invalid"];
+const VERDICTS_BY_SEVERITY = ["inapplicable", "valid", "unknown", "invalid"];
 
 /** Returns the most severe finding. With several systems, prefixes each reason with the system's name. */
-function worstOf(found: readonly Finding[], name: string, run: CheckedRun): Found {
-  if (found.length === 0) return judgeWithoutClients(name, run);
+function worstOf(found: readonly Finding[], name: string, run: CheckedRun): CheckOutcome {
+  if (found.length === 0) return checkWithoutClients(name, run);
   const [, worst] = found.reduce((first, next) =>
-    GRAVITY.indexOf(next[1].verdict) > GRAVITY.indexOf(first[1].verdict) ? next : first,
+    VERDICTS_BY_SEVERITY.indexOf(next[1].verdict) > VERDICTS_BY_SEVERITY.indexOf(first[1].verdict)
+      ? next
+      : first,
   );
   if (found.length === 1) return worst;
-  const alike = found.filter(([, { verdict }]) => verdict === worst.verdict);
-  const reasons = alike.map(([{ name: store }, { why }]) => `${store}: ${why}`);
+  const worstFindings = found.filter(([, { verdict }]) => verdict === worst.verdict);
+  const reasons = worstFindings.map(([{ name: store }, { why }]) => `${store}: ${why}`);
   return { ...worst, why: reasons.join(worst.why.endsWith(".") ? " " : "; ") };
 }
 
 /** Evaluates a check in a run without clients. Convergence still applies, but consistency levels require responses. */
-function judgeWithoutClients(name: string, { cluster, untilUs }: CheckedRun): Found {
-  return name === CONVERGENCE ? judgeConvergence(cluster, 0, untilUs) : nothingAnswered;
+function checkWithoutClients(name: string, { cluster, untilUs }: CheckedRun): CheckOutcome {
+  return name === CONVERGENCE ? checkConvergence(cluster, 0, untilUs) : NO_RESPONSES;
 }
 
-function findViolation(name: string, cluster: Cluster): Found {
+function findViolation(name: string, cluster: Cluster): CheckOutcome {
   // Report a violation even if another system that runs the same program does not guarantee the invariant.
   const violation = cluster.violations.find((one) => one.invariant === name);
   if (violation !== undefined) return { verdict: "invalid", why: violation.message, event: violation.event };
@@ -113,25 +115,25 @@ function findViolation(name: string, cluster: Cluster): Found {
 }
 
 /** A history without responses trivially satisfies every model, so it says nothing about the store. */
-const nothingAnswered: Found = { verdict: "inapplicable", why: "no operation was answered" };
+const NO_RESPONSES: CheckOutcome = { verdict: "inapplicable", why: "no operation was answered" };
 
 /** Returns the result for a program that stores no data, whose responses cannot contradict each other. */
-function keepsNothing(program: string): Found {
+function noDataOutcome(program: string): CheckOutcome {
   return { verdict: "inapplicable", why: `${program} keeps no data` };
 }
 
-function judgeLevels(
+function checkStoreLevels(
   names: readonly string[],
   { operations, kind, replicas, doubt }: Store,
   { cluster, shouldStop }: CheckedRun,
-): Readonly<Record<string, Found>> {
+): Readonly<Record<string, CheckOutcome>> {
   if (names.length === 0) return {};
   const programs = Array.from(replicas, (id) => cluster.nodes[id]!.program);
   if (programs.every(({ contents }) => contents === undefined))
-    return Object.fromEntries(names.map((name) => [name, keepsNothing(programs[0]!.name)]));
-  if (judgeNothing(operations) !== undefined)
-    return Object.fromEntries(names.map((name) => [name, nothingAnswered]));
-  const { family, model } = judgementOf(kind);
+    return Object.fromEntries(names.map((name) => [name, noDataOutcome(programs[0]!.name)]));
+  if (checkEmptyHistory(operations) !== undefined)
+    return Object.fromEntries(names.map((name) => [name, NO_RESPONSES]));
+  const { family, model } = workloadChecksOf(kind);
   const { results } = checkLevels(operations, models[model]!, names, {
     ...(family === undefined ? {} : { family }),
     callerOf: nameCallers(cluster),
@@ -141,16 +143,16 @@ function judgeLevels(
     doubt !== undefined && results[name]!.verdict === "valid"
       ? { verdict: "unknown", why: doubt }
       : results[name]!;
-  return Object.fromEntries(names.map((name) => [name, toFound(resultOf(name), cluster)]));
+  return Object.fromEntries(names.map((name) => [name, toCheckOutcome(resultOf(name), cluster)]));
 }
 
-function toFound({ verdict, why, witness }: LevelResult, cluster: Cluster): Found {
+function toCheckOutcome({ verdict, why, witness }: LevelResult, cluster: Cluster): CheckOutcome {
   if (witness === undefined) return { verdict, why };
   const entries = witness.operations.flatMap(({ invokeEntry, completeEntry }) => [
     invokeEntry,
     completeEntry,
   ]);
-  const event = valueAt(cluster.history, lastOf(witness).completeEntry)?.event;
+  const event = valueAt(cluster.history, lastWitnessOperation(witness).completeEntry)?.event;
   return {
     verdict,
     why,
@@ -160,9 +162,9 @@ function toFound({ verdict, why, witness }: LevelResult, cluster: Cluster): Foun
 }
 
 /** Returns the operation that completes a witness: the last to complete among the targets of its relations. */
-function lastOf({ operations, relations }: LevelWitness): Operation {
-  const pointedAt = relations.map(({ to }) => operations[to]!);
-  const candidates = pointedAt.length > 0 ? pointedAt : operations;
+function lastWitnessOperation({ operations, relations }: LevelWitness): Operation {
+  const targets = relations.map(({ to }) => operations[to]!);
+  const candidates = targets.length > 0 ? targets : operations;
   return candidates.reduce((last, one) => (one.completeEntry > last.completeEntry ? one : last));
 }
 
@@ -170,21 +172,21 @@ function lastOf({ operations, relations }: LevelWitness): Operation {
  * Returns a function that names an operation's caller: `c1`, or `process 4 of c1` if the client has several processes.
  */
 function nameCallers(cluster: Cluster): (operation: Operation) => string {
-  let crowded: ReadonlySet<number> | undefined;
+  let multiProcessClients: ReadonlySet<number> | undefined;
   return ({ invokeEntry, process }) => {
-    crowded ??= findCrowded(cluster);
+    multiProcessClients ??= findMultiProcessClients(cluster);
     const { node } = valueAt(cluster.history, invokeEntry)!;
-    return `${crowded.has(node) ? `process ${process} of ` : ""}${cluster.nameOf(node)}`;
+    return `${multiProcessClients.has(node) ? `process ${process} of ` : ""}${cluster.nameOf(node)}`;
   };
 }
 
 /** Returns the clients that have several processes. */
-function findCrowded(cluster: Cluster): Set<number> {
+function findMultiProcessClients(cluster: Cluster): Set<number> {
   const processes = new Map<number, number>();
-  const crowded = new Set<number>();
+  const multiProcessClients = new Set<number>();
   for (const { node, process } of valuesOf(cluster.history)) {
-    if ((processes.get(node) ?? process) !== process) crowded.add(node);
+    if ((processes.get(node) ?? process) !== process) multiProcessClients.add(node);
     processes.set(node, process);
   }
-  return crowded;
+  return multiProcessClients;
 }

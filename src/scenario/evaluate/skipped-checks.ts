@@ -1,4 +1,4 @@
-import { judgementOf, type CheckResult } from "./checks.ts";
+import { workloadChecksOf, type CheckResult } from "./checks.ts";
 import { isStore, systemsBehind } from "./default-checks.ts";
 import type { Scenario } from "../scenario.ts";
 import type { Store } from "./store-histories.ts";
@@ -18,7 +18,7 @@ export function findSkippedChecks({ document }: Scenario, stores: readonly Store
     const store = callers.length === 0 ? undefined : systemsBehind(front, systems, isStore).find(isStore);
     if (store === undefined) continue;
     const { defaultChecks } = stores.find(({ fronts }) => fronts.includes(front.name))!;
-    for (const name of callers.flatMap(({ kind }) => judgementOf(kind).unlessNamed)) {
+    for (const name of callers.flatMap(({ kind }) => workloadChecksOf(kind).unlessNamed)) {
       const why = `not run by default, because clients reach "${store.name}" through "${front.name}", which may repeat or delay writes; add \`checks: [${name}]\` to run it`;
       if (!defaultChecks.includes(name)) skipped.set(name, { name, verdict: "inapplicable", why });
     }

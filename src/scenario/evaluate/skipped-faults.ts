@@ -3,12 +3,12 @@ import { describeFault, type Cluster } from "../../runtime/index.ts";
 import { lineOf } from "../compile/fault-lines.ts";
 import { toFault } from "../compile/fault-plan.ts";
 import { disturbancesOf } from "../metrics/recovery/disturbances.ts";
-import { missedReasons } from "../metrics/skipped-faults.ts";
+import { skippedFaultReasons } from "../metrics/skipped-faults.ts";
 import { planOf } from "../compile/plan.ts";
 import type { Scenario } from "../scenario.ts";
 
 /** An entry of `faults` that had no effect on at least one occurrence. */
-export interface MissedFault {
+export interface SkippedFault {
   /** The entry's line in the scenario. */
   readonly line: number;
   /** The first time that the entry had no effect. */
@@ -24,7 +24,7 @@ export interface MissedFault {
 }
 
 /** The first entry of `faults` that never had an effect in a run. */
-export interface MissedEntry extends Pick<MissedFault, "text" | "why"> {
+export interface SkippedFaultEntry extends Pick<SkippedFault, "text" | "why"> {
   /**
    * Whether no other fault had an effect either. A repair, such as `resume`, counts as part of the fault that it ends.
    */
@@ -35,10 +35,10 @@ export interface MissedEntry extends Pick<MissedFault, "text" | "why"> {
  * Returns the entries that had no effect, ordered by when they were first skipped. Excludes nemesis faults, which are
  * generated without knowing the cluster's state.
  */
-export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster): MissedFault[] {
+export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Cluster): SkippedFault[] {
   const { faults } = scenario.document;
   if (faults.length === 0) return [];
-  const reasons = missedReasons(cluster);
+  const reasons = skippedFaultReasons(cluster);
   if (reasons.size === 0 && cluster.spec.lateFaults === 0) return [];
   const { initial, entries } = planOf(scenario, seed);
   // Identical faults at the same time start in the order of their entries.
@@ -46,10 +46,10 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
     entries.filter(({ disabled }) => !disabled).toReversed(),
     ({ atUs, fault }) => `${atUs} ${describeFault(fault)}`,
   );
-  const missed = new Map<number, MissedFault>();
+  const skipped = new Map<number, SkippedFault>();
   const add = (entry: number, timeUs: number, text: string, why: string): void => {
-    const first = missed.get(entry) ?? { line: lineOf(scenario, entry), timeUs, text, why, count: 0 };
-    missed.set(entry, { ...first, count: first.count + 1 });
+    const first = skipped.get(entry) ?? { line: lineOf(scenario, entry), timeUs, text, why, count: 0 };
+    skipped.set(entry, { ...first, count: first.count + 1 });
   };
   // In a run with spares, the first fault is the crash that keeps them down.
   for (const note of valuesOf(cluster.notes)
@@ -79,7 +79,7 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
         "the drawn time is not before `until`",
       );
   });
-  return Array.from(missed, ([entry, fault]) =>
+  return Array.from(skipped, ([entry, fault]) =>
     fault.count < (planned.get(entry) ?? 0) ? { ...fault, isPartial: true } : fault,
   );
 }
@@ -88,8 +88,11 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
  * Reduces the `missedFaults` of a finished run to a constant-size summary. Returns undefined if every entry had an
  * effect at least once.
  */
-export function firstMissedEntry(cluster: Cluster, missed: readonly MissedFault[]): MissedEntry | undefined {
-  const first = missed.find(({ isPartial }) => !isPartial);
+export function firstSkippedEntry(
+  cluster: Cluster,
+  skipped: readonly SkippedFault[],
+): SkippedFaultEntry | undefined {
+  const first = skipped.find(({ isPartial }) => !isPartial);
   if (first === undefined) return undefined;
   const { text, why } = first;
   const faults = disturbancesOf(cluster, cluster.spec.untilUs).filter(({ id }) => id !== undefined);

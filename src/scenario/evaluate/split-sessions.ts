@@ -1,5 +1,5 @@
 import { valueAt } from "../../base/index.ts";
-import type { CallerOptions } from "../../rpc/index.ts";
+import type { RpcClientOptions } from "../../rpc/index.ts";
 import { LEVEL_NAMES } from "../../checkers/index.ts";
 import type { CheckResult } from "./checks.ts";
 import type { RunView } from "../metrics/metric.ts";
@@ -32,7 +32,7 @@ export function findSplitSessions(
   const split = new Set<string>();
   for (const { invokeEntry, completeEntry } of operations) {
     const { name, spec } = cluster.nodes[valueAt(cluster.history, invokeEntry)!.node]!;
-    if (!scripted.has(name) || !(isChecked || (spec.options as CallerOptions).hasToken === true)) continue;
+    if (!scripted.has(name) || !(isChecked || (spec.options as RpcClientOptions).hasToken === true)) continue;
     if (invokeEntry < (lastEntries.get(name) ?? 0)) split.add(name);
     lastEntries.set(name, completeEntry < 0 ? Infinity : completeEntry);
   }

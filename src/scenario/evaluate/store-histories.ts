@@ -3,7 +3,7 @@ import { valueAt, valuesOf } from "../../base/index.ts";
 import type { Cluster, Node, NodeId } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { Scenario } from "../scenario.ts";
-import { calledSystems, dataOf, frontsIn, keepsData } from "../topology/stores.ts";
+import { calledSystems, dataReplicasOf, entrySystemsOf, storesData } from "../topology/stores.ts";
 import { clientGroupsOf } from "../topology/systems.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
@@ -25,15 +25,15 @@ export interface Store {
   readonly doubt?: string | undefined;
 }
 
-interface Shown<S> {
+interface VisibleData<S> {
   readonly systems: readonly S[];
   /** The nodes that store the data visible to clients. */
   readonly data: ReadonlySet<Node>;
 }
 
 /** Merges the entries that have a node in common. The results are ordered by their last entry. */
-export function joinSharing<S>(all: readonly Shown<S>[]): readonly Shown<S>[] {
-  const joined: (Shown<S> | undefined)[] = [];
+export function mergeOverlapping<S>(all: readonly VisibleData<S>[]): readonly VisibleData<S>[] {
+  const joined: (VisibleData<S> | undefined)[] = [];
   const indexes = new Map<Node, number>();
   for (const next of all) {
     const sharing = Array.from(new Set(Array.from(next.data).flatMap((node) => indexes.get(node) ?? [])));
@@ -59,8 +59,11 @@ export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string 
   if (called.length < 2) return (key) => key;
   // A store is named after a system through which clients reach it. Systems that expose the same data share a name.
   const prefixes = new Map<string | undefined, string>();
-  const shown = called.map((front) => ({ systems: [front], data: new Set(dataOf(front, cluster)) }));
-  for (const { systems, data } of joinSharing(shown))
+  const visible = called.map((front) => ({
+    systems: [front],
+    data: new Set(dataReplicasOf(front, cluster)),
+  }));
+  for (const { systems, data } of mergeOverlapping(visible))
     for (const name of [...systems, ...Array.from(data, ({ spec }) => spec.group)])
       prefixes.set(name, systems[0]!);
   return (key, node) => {
@@ -76,7 +79,7 @@ export function plainKeys(cluster: Nodes): (key: string) => string {
 
 /** Returns the systems that clients have sent an update to, or all called systems if there were no updates. */
 export function updatedFronts(cluster: Pick<Cluster, "nodes" | "history">): (string | undefined)[] {
-  const fronts = frontsIn(cluster);
+  const fronts = entrySystemsOf(cluster);
   if (fronts.length < 2) return fronts;
   const updated = new Set<string | undefined>();
   for (const { f, node } of valuesOf(cluster.history))
@@ -106,10 +109,10 @@ export function workloadKinds(
  */
 export function clientsOfStores(cluster: Nodes): ReadonlySet<NodeId> {
   const clients = cluster.nodes.filter(({ isReplica }) => !isReplica);
-  const asking = clients.filter(
-    ({ spec: { calls } }) => calls === undefined || keepsData(dataOf(calls, cluster)),
+  const storeClients = clients.filter(
+    ({ spec: { calls } }) => calls === undefined || storesData(dataReplicasOf(calls, cluster)),
   );
-  return new Set((asking.length === 0 ? clients : asking).map(({ id }) => id));
+  return new Set((storeClients.length === 0 ? clients : storeClients).map(({ id }) => id));
 }
 
 /** Returns the operations with their keys qualified by `keyNames`. */

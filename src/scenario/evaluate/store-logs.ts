@@ -78,9 +78,9 @@ export function executedEntries(
     if (command === null) return [];
     if (ignoresSessions) machine.sessions.delete(command.session);
     const previous = machine.sessions.get(command.session);
-    const answer = executeOnce(machine, command);
-    if (answer === undefined || answer === previous) return [];
-    return { command, position, hasEffect: command.f !== "read" && answer.outcome === "ok" };
+    const response = executeOnce(machine, command);
+    if (response === undefined || response === previous) return [];
+    return { command, position, hasEffect: command.f !== "read" && response.outcome === "ok" };
   });
 }
 

@@ -1,6 +1,6 @@
 /** Summarizes the result of a run in text. The command line, the web app and the library all show the same summary. */
 import {
-  counted,
+  pluralize,
   formatInstant,
   formatList,
   formatTime,
@@ -116,18 +116,18 @@ export function summarizeRun(facts: RunFacts): Summary {
   const backlog = concludeBacklog(facts);
   const unconfirmed = concludeUnconfirmed(facts);
   const duplicates = concludeCounts(facts.duplicates ?? [], "update", "applied more than once");
-  const having = (status: Conclusion["status"], one: Conclusion | undefined): Conclusion | undefined =>
+  const ifStatus = (status: Conclusion["status"], one: Conclusion | undefined): Conclusion | undefined =>
     one?.status === status ? one : undefined;
   const isHealthy = requests === undefined || requests.status === "ok" || recovery?.status === "ok";
   const verdicts = new Set(reportedChecks(facts.checks).map(({ verdict }) => verdict));
   const checksLead = verdicts.has("unknown") || (facts.isAboutChecks && verdicts.has("valid"));
   const ranked = [
-    having("failed", checks),
+    ifStatus("failed", checks),
     concludeLoss(facts) ?? concludeUnflushed(facts),
-    having("failed", recovery),
+    ifStatus("failed", recovery),
     stopped,
     facts.isIdle === true ? IDLE : undefined,
-    recovery?.status === "ok" ? undefined : having("failed", requests),
+    recovery?.status === "ok" ? undefined : ifStatus("failed", requests),
     concludeElections(facts),
     concludeTakeovers(facts),
     facts.growingBacklog === undefined
@@ -154,7 +154,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     unconfirmed,
     duplicates,
     requests,
-    concludeRefusals(facts),
+    concludeRejections(facts),
     checks,
     facts.whyLossIsUnknown === undefined
       ? undefined
@@ -245,19 +245,19 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
     checks.some((check) => check.verdict === wanted),
   );
   if (verdict === undefined) return undefined;
-  const alike = checks.filter((check) => check.verdict === verdict);
-  const unexpected = alike.filter(({ expected }) => expected !== verdict);
-  const candidates = unexpected.length > 0 ? unexpected : alike;
+  const matching = checks.filter((check) => check.verdict === verdict);
+  const unexpected = matching.filter(({ expected }) => expected !== verdict);
+  const candidates = unexpected.length > 0 ? unexpected : matching;
   // Prefer client-visible behavior to a protocol's internal invariant.
   const check = candidates.find(({ name }) => !name.includes("/")) ?? candidates[0]!;
   if (verdict === "valid") {
-    const name = strongestPassed(check.name, alike);
+    const name = strongestPassed(check.name, matching);
     const title =
-      name.includes("/") && alike.length > 1 ? "No invariant violated" : formatCheck({ ...check, name });
-    const { scope } = alike.find((one) => one.name === name)!;
+      name.includes("/") && matching.length > 1 ? "No invariant violated" : formatCheck({ ...check, name });
+    const { scope } = matching.find((one) => one.name === name)!;
     return { status: "ok", title: scope === undefined ? title : `${title} in ${scope}`, detail: "" };
   }
-  const more = verdict === "invalid" ? alike.length - 1 : 0;
+  const more = verdict === "invalid" ? matching.length - 1 : 0;
   const notes = [
     ...(check.expected === verdict ? ["expected"] : []),
     ...(more === 0 ? [] : [`${more} more ${more === 1 ? "violation" : "violations"}`]),
@@ -279,7 +279,7 @@ function strongestPassed(name: string, passed: readonly CheckResult[]): string {
 function concludeElections({ failedElections = [] }: RunFacts): Conclusion | undefined {
   if (failedElections.length === 0) return undefined;
   const counts = failedElections.map(
-    ([count, system]) => `${counted(count, "election")}${system === undefined ? "" : ` in "${system}"`}`,
+    ([count, system]) => `${pluralize(count, "election")}${system === undefined ? "" : ` in "${system}"`}`,
   );
   return {
     status: "failed",
@@ -351,8 +351,8 @@ function formatImpact(recovery: Recovery): string {
 
 function concludeLoss({ lostUpdates: count = 0, lossKind = "updates" }: RunFacts): Conclusion | undefined {
   if (count === 0) return undefined;
-  const updates = counted(count, "acknowledged update");
-  const [title, fate] = (
+  const updates = pluralize(count, "acknowledged update");
+  const [title, outcome] = (
     {
       discarded: [
         `${updates} discarded`,
@@ -365,7 +365,7 @@ function concludeLoss({ lostUpdates: count = 0, lossKind = "updates" }: RunFacts
       ],
     } as const
   )[lossKind];
-  return { status: "failed", title, detail: `reported to clients as successful, but ${fate}` };
+  return { status: "failed", title, detail: `reported to clients as successful, but ${outcome}` };
 }
 
 function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined {
@@ -389,7 +389,7 @@ function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusi
   const total = senders.reduce((sum, { unconfirmed }) => sum + unconfirmed, 0);
   return {
     status: "unknown",
-    title: `${counted(total, "delivery", "deliveries")} unconfirmed`,
+    title: `${pluralize(total, "delivery", "deliveries")} unconfirmed`,
     detail: `${formatList(
       senders.map(({ name }) => `"${name}"`),
       ", ",
@@ -402,7 +402,7 @@ function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefi
   if (undelivered === 0) return undefined;
   const detail =
     "still queued, in flight, dead-lettered or on the disk of a crashed node at the end of the run";
-  return { status: "degraded", title: `${counted(undelivered, "update")} undelivered`, detail };
+  return { status: "degraded", title: `${pluralize(undelivered, "update")} undelivered`, detail };
 }
 
 /**
@@ -435,19 +435,19 @@ function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): C
       }
     );
   }
-  const words = Array.from(new Set(discards.flatMap(({ fates }) => Object.keys(fates))));
+  const outcomeNames = Array.from(new Set(discards.flatMap(({ fates }) => Object.keys(fates))));
   const counts = discards.map(({ name, discarded, fates, consumerGroups }): SystemCount => {
-    const parts = Object.entries(fates).map(([fate, count]) => `${count} ${fate}`);
+    const parts = Object.entries(fates).map(([outcome, count]) => `${count} ${outcome}`);
     const scope = consumerGroups > 1 ? `, for the worst of its ${consumerGroups} consumer groups` : "";
-    return [discarded, `in "${name}"${scope}${words.length > 1 ? ` (${parts.join(", ")})` : ""}`];
+    return [discarded, `in "${name}"${scope}${outcomeNames.length > 1 ? ` (${parts.join(", ")})` : ""}`];
   });
   const isLowerBound = discards.some(
     ({ discarded, consumerGroups, unconfirmed }) => discarded > 0 && (consumerGroups > 1 || unconfirmed > 0),
   );
-  return concludeCounts(counts, "message", words.join(" or "), isLowerBound);
+  return concludeCounts(counts, "message", outcomeNames.join(" or "), isLowerBound);
 }
 
-function concludeRefusals({ discards = [] }: RunFacts): Conclusion | undefined {
+function concludeRejections({ discards = [] }: RunFacts): Conclusion | undefined {
   const full = discards.filter(({ refused }) => refused > 0);
   if (full.length === 0) return undefined;
   const total = full.reduce((sum, { refused }) => sum + refused, 0);
@@ -456,7 +456,7 @@ function concludeRefusals({ discards = [] }: RunFacts): Conclusion | undefined {
     ", ",
     "system",
   )}; every attempt counts, even if a retry succeeded`;
-  return { status: "degraded", title: `${counted(total, "send")} refused`, detail };
+  return { status: "degraded", title: `${pluralize(total, "send")} refused`, detail };
 }
 
 /**
@@ -466,13 +466,13 @@ function concludeRefusals({ discards = [] }: RunFacts): Conclusion | undefined {
 function concludeCounts(
   all: readonly SystemCount[],
   noun: string,
-  fate: string,
+  outcome: string,
   isLowerBound = false,
 ): Conclusion | undefined {
   const counts = all.filter(([count]) => count > 0);
   if (counts.length === 0) return undefined;
-  const most = counts.reduce((max, [count]) => Math.max(max, count), 0);
-  const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${counted(most, noun)} ${fate}`;
+  const maxCount = counts.reduce((max, [count]) => Math.max(max, count), 0);
+  const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${pluralize(maxCount, noun)} ${outcome}`;
   // A truncated list must include the count in the title.
   if (counts.length > MAX_LISTED) counts.sort(([a], [b]) => b - a);
   const detail = formatList(
@@ -498,7 +498,7 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
     ...(mismatches === 0
       ? []
       : [
-          `${counted(mismatches, "compare-and-set")} found another value, which is "fail" in the history but a valid response`,
+          `${pluralize(mismatches, "compare-and-set")} found another value, which is "fail" in the history but a valid response`,
         ]),
   ].join("; ");
   if (succeeded === 0)
@@ -568,12 +568,16 @@ function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Concl
 
 /** Merges findings with the same title into one with a count, if there are too many to list. */
 function mergeRepeated(findings: readonly Conclusion[]): Conclusion[] {
-  return Array.from(groupBy(findings, ({ title }) => title)).flatMap(([title, alike]) => {
-    if (alike.length <= MAX_LISTED) return alike;
+  return Array.from(groupBy(findings, ({ title }) => title)).flatMap(([title, matching]) => {
+    if (matching.length <= MAX_LISTED) return matching;
     const detail = formatList(
-      alike.map((one) => one.detail),
+      matching.map((one) => one.detail),
       "; ",
     );
-    return { ...alike[0]!, title: `${title} (and ${counted(alike.length - 1, "more", "more")})`, detail };
+    return {
+      ...matching[0]!,
+      title: `${title} (and ${pluralize(matching.length - 1, "more", "more")})`,
+      detail,
+    };
   });
 }

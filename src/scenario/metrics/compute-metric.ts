@@ -1,6 +1,6 @@
 import { assert } from "../../base/index.ts";
 import type { NodeId } from "../../runtime/index.ts";
-import type { Coverage, Part, Tally } from "../../metrics/index.ts";
+import type { Coverage, TallyScope, Tally } from "../../metrics/index.ts";
 import { partOf, type Bounds, type RunView } from "./metric.ts";
 import { rangeOf } from "./metric-names.ts";
 import type { MetricRequest } from "./metric-request.ts";
@@ -68,7 +68,10 @@ export function viewOf(request: MetricRequest, run: RunView): RunView {
 }
 
 /** Returns the time span and clients that a request selects. */
-export function partOfRequest({ of, fromUs = 0, toUs = Infinity }: MetricRequest, nodes: NamedNodes): Part {
+export function partOfRequest(
+  { of, fromUs = 0, toUs = Infinity }: MetricRequest,
+  nodes: NamedNodes,
+): TallyScope {
   return of === undefined ? { fromUs, toUs } : { fromUs, toUs, clients: idsOf(of, nodes) };
 }
 

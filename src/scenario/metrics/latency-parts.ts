@@ -1,9 +1,9 @@
-import { TIME_PART } from "../../rpc/index.ts";
+import { LATENCY_COMPONENT } from "../../rpc/index.ts";
 import type { Metric } from "./metric.ts";
 import { latencyCoverage, latencyPartBounds } from "./operation-metrics.ts";
 import { requestsOf } from "./requests.ts";
 
-const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
+const DESCRIPTIONS: Readonly<Record<keyof typeof LATENCY_COMPONENT, string>> = {
   queue:
     "waiting for a slot of a service, for a cache's fetch on behalf of another request, or for a busy (`cpuPerEvent`) or paused service, cache, balancer or client to take the request or its response. Waits at stores are in `store-time`",
   service:
@@ -19,10 +19,12 @@ const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
 };
 
 /** The metrics that break mean latency down into its components. */
-export const latencyParts: readonly Metric[] = (Object.keys(SAYS) as (keyof typeof SAYS)[]).map((part) => ({
+export const latencyBreakdownMetrics: readonly Metric[] = (
+  Object.keys(DESCRIPTIONS) as (keyof typeof DESCRIPTIONS)[]
+).map((part) => ({
   name: `${part}-time`,
   unit: "ms",
-  says: `The mean time that successful requests spent ${SAYS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of parallel calls, the slowest one counts.`,
+  says: `The mean time that successful requests spent ${DESCRIPTIONS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of parallel calls, the slowest one counts.`,
   hasWindow: true,
   scope: "clients",
   coverage: latencyCoverage,
@@ -31,13 +33,13 @@ export const latencyParts: readonly Metric[] = (Object.keys(SAYS) as (keyof type
     const succeeded = requestsOf(view).filter(({ isSuccess }) => isSuccess);
     const sumUs = succeeded.reduce(
       (sum, { startUs, endUs, spent }) =>
-        sum + (spent?.[TIME_PART[part]] ?? (part === "store" ? endUs! - startUs : 0)),
+        sum + (spent?.[LATENCY_COMPONENT[part]] ?? (part === "store" ? endUs! - startUs : 0)),
       0,
     );
     return meanMs(sumUs, succeeded.length);
   },
   fromCounts: ({ requests: { spentUs, storeOnlyUs, latency } }) =>
-    meanMs((spentUs[TIME_PART[part]] ?? 0) + (part === "store" ? storeOnlyUs : 0), latency.count),
+    meanMs((spentUs[LATENCY_COMPONENT[part]] ?? 0) + (part === "store" ? storeOnlyUs : 0), latency.count),
 }));
 
 function meanMs(sumUs: number, requests: number): number | null {

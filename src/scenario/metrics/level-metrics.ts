@@ -1,15 +1,15 @@
-// Maxima and first-crossing times of gauges, such as queue lengths. They come from `LevelTracker`, so they are exact.
-import { assert, isSame, lastOf, valuesOf } from "../../base/index.ts";
-import type { TrackedLevel } from "../../runtime/index.ts";
+// Maxima and first-crossing times of gauges, such as queue lengths. They come from `GaugeTracker`, so they are exact.
+import { assert, isDeepEqual, lastOf, valuesOf } from "../../base/index.ts";
+import type { TrackedGauge } from "../../runtime/index.ts";
 import { MIN_OVERDUE_US } from "../../metrics/index.ts";
 import { TRACKED_MEASURES } from "./metric-names.ts";
-import { rightCensored, sampled, type Bounds, type Metric, type RunView } from "./metric.ts";
+import { rightCensored, sampledMetricFields, type Bounds, type Metric, type RunView } from "./metric.ts";
 
 /** Defines a metric for the maximum of a gauge at any one node. A gauge in microseconds is reported in milliseconds. */
-export function highest(name: string, unit: "" | "ms", says: string): Metric {
+export function gaugeMaxMetric(name: string, unit: "" | "ms", says: string): Metric {
   const measure = TRACKED_MEASURES[name]!;
   return {
-    ...sampled(
+    ...sampledMetricFields(
       name,
       `${says} What is on the disk of a crashed node still counts. It is exact: every event counts.`,
     ),
@@ -22,11 +22,11 @@ export function highest(name: string, unit: "" | "ms", says: string): Metric {
   };
 }
 
-export function timeUntil(level: string, says: string): Metric {
+export function timeUntilMetric(level: string, says: string): Metric {
   const name = `time-until ${level}`;
   const measure = TRACKED_MEASURES[name]!;
   return {
-    ...sampled(
+    ...sampledMetricFields(
       name,
       `Time from the start, or from the beginning of the span, until ${says} at some node: \`${name} >= 40\`, or \`<= 5\`; ` +
         "by default, 1 or more. It is exact. An upper limit must hold after all events of an instant, and a node that is down never meets it. None when it never is so.",
@@ -49,7 +49,7 @@ export function timeUntil(level: string, says: string): Metric {
 function resultOf(view: RunView, measure: string): number | null {
   const { cluster, fromUs, untilUs, replicas, level, part, whole = view } = view;
   if (!cluster.samples.columns.some(({ name }) => name === measure)) return null;
-  const isTracked = (one: TrackedLevel): boolean => one.measure === measure && isSame(one.range, level);
+  const isTracked = (one: TrackedGauge): boolean => one.measure === measure && isDeepEqual(one.range, level);
   assert(
     cluster.spec.trackedLevels?.some(isTracked) === true,
     "the run was not asked beforehand for a level that a metric needs",

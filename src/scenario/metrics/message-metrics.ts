@@ -15,14 +15,14 @@ export const messageMetrics: readonly Metric[] = [
   counter(
     "messages",
     "Messages that were delivered or dropped.",
-    (cluster) => delivered(cluster) + dropped(cluster),
+    (cluster) => countDelivered(cluster) + countDropped(cluster),
   ),
   counter(
     "network-delivered",
     "Messages that their receiver has handled. Those that wait for its CPU or for a pause to end are not counted yet.",
-    delivered,
+    countDelivered,
   ),
-  counter("network-dropped", "Messages that did not arrive, for whatever reason.", dropped),
+  counter("network-dropped", "Messages that did not arrive, for whatever reason.", countDropped),
   ...DROPS.map(([name, kind, says]) =>
     counter(`network-dropped ${name}`, `Messages dropped ${says}.`, ({ arrivals }) => arrivals[kind]!),
   ),
@@ -33,10 +33,10 @@ function counter(name: string, says: string, count: (cluster: Cluster) => number
   return { name, unit: "", says, hasWindow: false, compute: ({ cluster }) => count(cluster) };
 }
 
-function delivered({ arrivals }: Cluster): number {
+function countDelivered({ arrivals }: Cluster): number {
   return arrivals[EventKind.deliver]!;
 }
 
-function dropped({ arrivals }: Cluster): number {
+function countDropped({ arrivals }: Cluster): number {
   return DROPS.reduce((sum, [, kind]) => sum + arrivals[kind]!, 0);
 }

@@ -1,5 +1,5 @@
 import { KNOWN_METRICS } from "./known-metrics.ts";
-import type { Level, Scope, Unit } from "./metric.ts";
+import type { GaugeRange, Scope, Unit } from "./metric.ts";
 
 /** The metadata that the parser needs about a metric, without its implementation. */
 interface KnownMetric {
@@ -55,7 +55,7 @@ export function rangeOf({
   name,
   atLeast,
   atMost,
-}: { readonly name: string } & Partial<Level>): Level | undefined {
+}: { readonly name: string } & Partial<GaugeRange>): GaugeRange | undefined {
   if (!knownMetric(name)!.hasLevel) return undefined;
   return { atLeast: atLeast ?? (atMost === undefined ? 1 : 0), atMost: atMost ?? Infinity };
 }

@@ -1,6 +1,6 @@
 import { err, formatDuration, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
 import { findMeant } from "../parse/schema-diagnostics.ts";
-import type { TextProblem } from "../parse/diagnostic.ts";
+import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import { stepAt } from "../../runtime/index.ts";
 import { FRACTION_METRICS } from "./known-metrics.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
@@ -66,13 +66,13 @@ interface Word {
  * Parses a request such as `latency p99 of c1 from 2s to 6s`. Clauses may appear in any order, each at most once. Error
  * offsets are relative to the start of `text`.
  */
-export function parseMetric(text: string, names: MetricNames): Result<MetricRequest, TextProblem> {
-  const { name, clauses } = cut(text);
+export function parseMetric(text: string, names: MetricNames): Result<MetricRequest, TextDiagnostic> {
+  const { name, clauses } = splitClauses(text);
   const metric = knownMetric(name);
   if (metric === undefined) return err(unknownMetric(name));
   const request: Draft = { name };
   for (const [word, ...values] of clauses) {
-    const problem = readClause(request, word!, values, names);
+    const problem = parseClause(request, word!, values, names);
     if (problem !== undefined) return err(problem);
   }
   const problem = checkRequest(request, names.untilUs);
@@ -82,7 +82,7 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
   return ok(request);
 }
 
-function unknownMetric(name: string): TextProblem {
+function unknownMetric(name: string): TextDiagnostic {
   const nearest =
     findMeant(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames);
   // A claim about an error rate would mean the opposite if only the name were replaced.
@@ -98,7 +98,7 @@ function unknownMetric(name: string): TextProblem {
 
 /** Returns the unit to print after a metric's value. `text` must be a valid request. */
 export function unitOfMetric(text: string): Exclude<Unit, "1 or 0"> {
-  const { unit } = knownMetric(cut(text).name)!;
+  const { unit } = knownMetric(splitClauses(text).name)!;
   return unit === "1 or 0" ? "" : unit;
 }
 
@@ -106,20 +106,20 @@ export function unitOfMetric(text: string): Exclude<Unit, "1 or 0"> {
  * Returns whether a metric is boolean (1 or 0), so that its mean over runs is a proportion. Returns false for an
  * unknown metric.
  */
-export function isYesOrNo(text: string): boolean {
-  return knownMetric(cut(text).name)?.unit === "1 or 0";
+export function isBooleanMetric(text: string): boolean {
+  return knownMetric(splitClauses(text).name)?.unit === "1 or 0";
 }
 
 /** Returns the maximum possible value of a metric. The minimum is always 0. */
 export function maxOfMetric(text: string): number {
-  return isYesOrNo(text) || FRACTION_METRICS.includes(cut(text).name) ? 1 : Infinity;
+  return isBooleanMetric(text) || FRACTION_METRICS.includes(splitClauses(text).name) ? 1 : Infinity;
 }
 
 /**
  * Splits a request into the metric's name and its clauses, each starting with its keyword. The word after a keyword is
  * always a value, even if it is also a keyword.
  */
-function cut(text: string): { readonly name: string; readonly clauses: readonly Word[][] } {
+function splitClauses(text: string): { readonly name: string; readonly clauses: readonly Word[][] } {
   const name: string[] = [];
   const clauses: Word[][] = [];
   for (const { 0: word, index: offset } of text.matchAll(/\S+/g)) {
@@ -132,19 +132,19 @@ function cut(text: string): { readonly name: string; readonly clauses: readonly 
   return { name: name.join(" "), clauses };
 }
 
-function readClause(
+function parseClause(
   request: Draft,
   { text: clause, offset }: Word,
   values: readonly Word[],
   names: MetricNames,
-): TextProblem | undefined {
+): TextDiagnostic | undefined {
   const key = KEYS[clause as keyof typeof KEYS];
   if (request[key] !== undefined) return { problem: `"${clause}" is given twice`, offset };
   const [first, second] = values;
   if (first === undefined)
     return { problem: `"${clause}" is followed by ${FOLLOWED_BY[key] ?? "a number"}`, offset };
   if (key === "of") {
-    request.of = values.flatMap(({ text }) => nodesMeant(text, knownMetric(request.name)!.scope, names));
+    request.of = values.flatMap(({ text }) => resolveNodes(text, knownMetric(request.name)!.scope, names));
     return checkNodes(request.name, values, names);
   }
   if (second !== undefined)
@@ -161,7 +161,7 @@ function readClause(
 }
 
 /** Validates a `number` clause. */
-function checkNumber(name: string, { text, offset }: Word): TextProblem | undefined {
+function checkNumber(name: string, { text, offset }: Word): TextDiagnostic | undefined {
   const { scope, isSampled } = knownMetric(name)!;
   if (scope !== "clients" || isSampled)
     return { problem: `${name} is not about operations, of which one could be meant`, offset };
@@ -171,7 +171,7 @@ function checkNumber(name: string, { text, offset }: Word): TextProblem | undefi
 }
 
 /** Validates a `>=` or `<=` clause. */
-function checkLevel(name: string, { text, offset }: Word): TextProblem | undefined {
+function checkLevel(name: string, { text, offset }: Word): TextDiagnostic | undefined {
   if (!knownMetric(name)!.hasLevel)
     return { problem: `${name} is not a time until something is reached`, offset, accepted: LEVEL_METRICS };
   return /^\d+(\.\d+)?$/.test(text) ? undefined : { problem: `"${text}" is not a number`, offset };
@@ -184,12 +184,12 @@ const COUNTERPARTS = [
 ] as const;
 
 /** Validates the nodes of an `of` clause. */
-function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): TextProblem | undefined {
+function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): TextDiagnostic | undefined {
   const { scope } = knownMetric(name)!;
   if (scope === undefined)
     return { problem: `${name} is counted over all nodes together`, offset: nodes[0]!.offset };
   const isCounted = ({ text }: Word): boolean =>
-    nodesMeant(text, scope, names).every((node) => names[scope].includes(node));
+    resolveNodes(text, scope, names).every((node) => names[scope].includes(node));
   const unknown = nodes.find((node) => !isCounted(node));
   if (unknown === undefined) return undefined;
   const { text: found, offset } = unknown;
@@ -215,7 +215,7 @@ function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): T
 }
 
 /** Resolves the name of a node, system, client group or region. */
-function nodesMeant(name: string, scope: Scope | undefined, names: MetricNames): readonly string[] {
+function resolveNodes(name: string, scope: Scope | undefined, names: MetricNames): readonly string[] {
   const inRegion =
     names.regions?.get(name)?.filter((node) => scope !== undefined && names[scope].includes(node)) ?? [];
   return inRegion.length > 0 ? inRegion : (names.members?.get(name) ?? [name]);
@@ -229,14 +229,16 @@ function checkRequest(
   if (atLeast > atMost) return `no value is both >= ${atLeast} and <= ${atMost}`;
   if (fromUs === undefined && toUs === undefined) return undefined;
   if (!knownMetric(name)!.hasWindow) return `${name} can only be taken over the whole run`;
-  const between = [fromUs, toUs].find((us) => us !== undefined && us !== untilUs && us % stepAt(us) !== 0);
-  if (knownMetric(name)!.isSampled && between !== undefined)
-    return `${name} is counted every ${formatDuration(stepAt(between))}, so ${formatDuration(between)} cannot be the end of a span`;
-  return spanProblem(fromUs, toUs, untilUs);
+  const unalignedUs = [fromUs, toUs].find(
+    (us) => us !== undefined && us !== untilUs && us % stepAt(us) !== 0,
+  );
+  if (knownMetric(name)!.isSampled && unalignedUs !== undefined)
+    return `${name} is counted every ${formatDuration(stepAt(unalignedUs))}, so ${formatDuration(unalignedUs)} cannot be the end of a span`;
+  return validateTimeSpan(fromUs, toUs, untilUs);
 }
 
 /** Returns an error message if a time span is empty or extends beyond the run, and undefined otherwise. */
-export function spanProblem(fromUs = 0, toUs: number | undefined, untilUs: number): string | undefined {
+export function validateTimeSpan(fromUs = 0, toUs: number | undefined, untilUs: number): string | undefined {
   if (toUs !== undefined && toUs <= fromUs)
     return `the span from ${formatDuration(fromUs)} to ${formatDuration(toUs)} is empty`;
   const last = toUs ?? fromUs;

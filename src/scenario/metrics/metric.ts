@@ -75,7 +75,7 @@ export interface Metric {
 }
 
 /** Returns the common fields of a sampled metric of replicas. */
-export function sampled(name: string, says: string) {
+export function sampledMetricFields(name: string, says: string) {
   return { name, unit: "", says, hasWindow: true, scope: "replicas", isSampled: true } as const;
 }
 
@@ -132,7 +132,7 @@ export interface RunView {
   /** The selected clients. Default: all. `operations` contains only their operations. */
   readonly clients?: ReadonlySet<NodeId>;
   /** The target range of a first-crossing time. Set for a metric with `hasLevel`. */
-  readonly level?: Level | undefined;
+  readonly level?: GaugeRange | undefined;
   /** The view of the whole run. Undefined if this view is the whole run. */
   readonly whole?: RunView;
   /** The selection that defines this view. Undefined for a whole run. */
@@ -140,7 +140,7 @@ export interface RunView {
 }
 
 /** An inclusive range of values. */
-export interface Level {
+export interface GaugeRange {
   readonly atLeast: number;
   readonly atMost: number;
 }

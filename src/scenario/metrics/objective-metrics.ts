@@ -1,15 +1,15 @@
 import { countLeading, formatInstant, valuesOf } from "../../base/index.ts";
 import type { Cluster, Node, PlannedFault } from "../../runtime/index.ts";
 import {
-  AnswerSeries,
+  ResponseCountSeries,
   BURN_ALERTS,
-  firingsOf,
+  findAlertFirings,
   isCensored,
   mergeSeries,
   priorRateOf,
-  strictestObjective,
+  strictestSlo,
   sumBins,
-  type Answers,
+  type ResponseCounts,
   type Coverage,
   type PriorRate,
   type RequestSeries,
@@ -26,9 +26,9 @@ import { requestLog } from "./request-log.ts";
 
 const MONTH_US = 30 * 86_400e6;
 
-const SAYS = "Each client group is judged against its own `slo` (default: 99.9%)";
+const SLO_DESCRIPTION = "Each client group is judged against its own `slo` (default: 99.9%)";
 
-const BEFORE =
+const PRIOR_TRAFFIC_DESCRIPTION =
   "Before the run, all requests are assumed to have succeeded, at the rate that is printed with the value: the group's `priorRate`, or else an estimate from its load (see services.md)";
 
 /** A client group that has sent requests. */
@@ -38,10 +38,10 @@ interface Group {
   readonly series: readonly RequestSeries[];
 }
 
-export const objectiveMetrics: readonly Metric[] = [
+export const sloMetrics: readonly Metric[] = [
   {
-    ...ofClients("error-budget", ""),
-    says: `The share of a month's error budget that the run has used up. ${BEFORE}. ${SAYS}, and the worst group counts. None if requests that are overdue or piling up at the end could more than double it.`,
+    ...clientMetricFields("error-budget", ""),
+    says: `The share of a month's error budget that the run has used up. ${PRIOR_TRAFFIC_DESCRIPTION}. ${SLO_DESCRIPTION}, and the worst group counts. None if requests that are overdue or piling up at the end could more than double it.`,
     coverage(view) {
       const { requests, covered, inFlight } = countRequests(groupsOf(view.cluster));
       return { requests, covered, inFlight };
@@ -58,8 +58,8 @@ export const objectiveMetrics: readonly Metric[] = [
     },
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
-    ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. Earlier faults may have used up part of the threshold. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or if it fires at most twice as late in a control run without faults.`,
+    ...clientMetricFields(`time-to-detect ${name}`, "ms"),
+    says: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. Earlier faults may have used up part of the threshold. ${SLO_DESCRIPTION}, and the first alert counts. ${PRIOR_TRAFFIC_DESCRIPTION}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or if it fires at most twice as late in a control run without faults.`,
     compute(view) {
       const found = detectionOf(name, view);
       return found === undefined || "advice" in found || found.delayUs < 0 ? null : found.delayUs / 1000;
@@ -127,7 +127,7 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   const firstUs = faults[0]?.fromUs ?? 0;
   const firingUs = (run: Cluster): number =>
     groupsOf(run)
-      .flatMap((group) => firingsOf(answersOf(run, group), group.slo, priorRateIn(run, group)))
+      .flatMap((group) => findAlertFirings(completionsOf(run, group), group.slo, priorRateIn(run, group)))
       .filter(({ alert, toUs }) => alert.name === alertName && toUs > firstUs)
       .reduce((minUs, { fromUs }) => Math.min(minUs, fromUs), Infinity);
   const atUs = firingUs(cluster);
@@ -177,7 +177,7 @@ export function groupsOf(cluster: Cluster): Group[] {
     .map(({ name, operations }) => {
       const nodes = cluster.nodes.filter(({ isReplica, spec }) => !isReplica && (spec.group ?? "") === name);
       const objectives = nodes.map(({ spec }) => (spec.options as { slo?: number } | undefined)?.slo);
-      return { nodes, slo: strictestObjective(objectives), series: Array.from(operations.values()) };
+      return { nodes, slo: strictestSlo(objectives), series: Array.from(operations.values()) };
     })
     .filter((group) => countRequests([group]).requests > 0);
 }
@@ -209,7 +209,7 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
     .find((why) => why !== undefined);
 }
 
-function ofClients<U extends Metric["unit"]>(name: string, unit: U) {
+function clientMetricFields<U extends Metric["unit"]>(name: string, unit: U) {
   return { name, unit, hasWindow: false, isSampled: true } as const;
 }
 
@@ -240,9 +240,9 @@ export function errorBudgetAt(
 
 /** Returns a group's request rate before the run, per microsecond, as estimated at `atUs`. */
 function priorRateAt(cluster: Cluster, group: Group, atUs: number): number {
-  const answers = answersOf(cluster, group);
-  const rows = countLeading(answers.timesUs.length, (row) => answers.timesUs[row]! <= atUs);
-  return priorRateIn(cluster, group)(answers, rows - 1);
+  const completions = completionsOf(cluster, group);
+  const rows = countLeading(completions.timesUs.length, (row) => completions.timesUs[row]! <= atUs);
+  return priorRateIn(cluster, group)(completions, rows - 1);
 }
 
 function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
@@ -254,27 +254,27 @@ function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
 }
 
 /** Returns the completions of a client group over time. Empty if the run took no samples. */
-function answersOf(cluster: Cluster, { nodes }: Group): Answers {
+function completionsOf(cluster: Cluster, { nodes }: Group): ResponseCounts {
   const ids = new Set(nodes.map(({ id }) => id));
   const { columns, taken } = cluster.samples;
-  const isOf = (names: readonly string[]): readonly number[] =>
+  const columnsNamed = (names: readonly string[]): readonly number[] =>
     columns.flatMap(({ node, name }, column) => (ids.has(node) && names.includes(name) ? [column] : []));
-  const [good, bad] = [isOf(["ok"]), isOf(["failed", "unknown"])];
+  const [good, bad] = [columnsNamed(["ok"]), columnsNamed(["failed", "unknown"])];
   const operations = requestLog(cluster).get(nodes[0]!.spec.group ?? "");
   const { byEnd } = mergeSeries(Array.from(operations?.values() ?? []));
-  const answers = new AnswerSeries();
+  const completions = new ResponseCountSeries();
   let row = 0;
   const addBefore = (timeUs: number): void => {
     for (; byEnd.timesUs[row]! < timeUs; row++)
-      answers.addCompletions(byEnd.timesUs[row]!, byEnd.succeeded[row]!, byEnd.failed[row]!);
+      completions.addCompletions(byEnd.timesUs[row]!, byEnd.succeeded[row]!, byEnd.failed[row]!);
   };
   for (const { timeUs, values } of valuesOf(taken)) {
     const sum = (wanted: readonly number[]): number =>
       wanted.reduce((all, column) => all + values[column]!, 0);
     addBefore(timeUs);
-    answers.addSample(timeUs, sum(good), sum(bad));
+    completions.addSample(timeUs, sum(good), sum(bad));
   }
   if (taken.length > 0) addBefore(Infinity);
-  answers.flush(cluster.spec.untilUs);
-  return answers;
+  completions.flush(cluster.spec.untilUs);
+  return completions;
 }

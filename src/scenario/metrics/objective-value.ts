@@ -1,4 +1,4 @@
-import { counted, countLeading, formatDuration, valueAt } from "../../base/index.ts";
+import { pluralize, countLeading, formatDuration, valueAt } from "../../base/index.ts";
 import { stepAt, type Node } from "../../runtime/index.ts";
 import {
   inFlightAt,
@@ -7,7 +7,7 @@ import {
   type ClientGroupEvidence,
   type Coverage,
 } from "../../metrics/index.ts";
-import { canReach, frontsReaching } from "../topology/request-paths.ts";
+import { canReach, entrySystemsReaching } from "../topology/request-paths.ts";
 import {
   computeBounds,
   computeCoverage,
@@ -18,7 +18,7 @@ import {
 } from "./compute-metric.ts";
 import { drain, followUp } from "./recovery/follow-up.ts";
 import { discardsOf, fillingCache, spentReserve, type Discards } from "./recovery/recovery-evidence.ts";
-import { latencyParts } from "./latency-parts.ts";
+import { latencyBreakdownMetrics } from "./latency-parts.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./objective-metrics.ts";
@@ -30,7 +30,7 @@ import { STATISTICS } from "./summary-statistics.ts";
 
 const LATENCY = /^((?:\w+-)?latency) (.+)$/;
 /** The parts of the mean latency, such as `queue-time`. */
-const LATENCY_PARTS: ReadonlySet<string> = new Set(latencyParts.map(({ name }) => name));
+const LATENCY_PARTS: ReadonlySet<string> = new Set(latencyBreakdownMetrics.map(({ name }) => name));
 const AVAILABILITY = "availability";
 
 interface ObjectiveValue {
@@ -162,7 +162,7 @@ function valueOfRequests(
     ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
     ...(discarded === 0
       ? []
-      : [`${isUpperBound ? "up to " : ""}${counted(discarded, "acknowledged message")} discarded`]),
+      : [`${isUpperBound ? "up to " : ""}${pluralize(discarded, "acknowledged message")} discarded`]),
   ];
   const explain = (...causes: string[]) => {
     const note = [...causes, ...notes].join("; ");
@@ -192,13 +192,13 @@ function valueOfRequests(
     const rank = fraction * (covered + unserved) - 1e-9;
     return { ...measured, value: computeQuantile(tail, Math.max(0, rank / covered), view) };
   }
-  const share = (count: number): string => `${count} of ${counted(requests, "request")}`;
+  const formatCount = (count: number): string => `${count} of ${pluralize(requests, "request")}`;
   const unbounded = {
     ...measured,
     value: Infinity,
     ...explain(
-      ...(failed === 0 || (allowsFailures && censored > 0) ? [] : [`${share(failed)} failed`]),
-      ...(inFlight === 0 ? [] : [`${share(inFlight)} had not completed at ${formatDuration(endUs)}`]),
+      ...(failed === 0 || (allowsFailures && censored > 0) ? [] : [`${formatCount(failed)} failed`]),
+      ...(inFlight === 0 ? [] : [`${formatCount(inFlight)} had not completed at ${formatDuration(endUs)}`]),
     ),
   };
   if (exceedsUnserved(statistic, covered + censored, lost)) return unbounded;
@@ -303,9 +303,9 @@ function describeDiscards(
     ...(discarded === 0
       ? []
       : [
-          `"${name}" ${Object.keys(fates).join(" or ")} ${consumerGroups > 1 ? "at least " : ""}${counted(discarded, "message")}`,
+          `"${name}" ${Object.keys(fates).join(" or ")} ${consumerGroups > 1 ? "at least " : ""}${pluralize(discarded, "message")}`,
         ]),
-    ...(refused === 0 ? [] : [`"${name}" refused ${counted(refused, "send")}`]),
+    ...(refused === 0 ? [] : [`"${name}" refused ${pluralize(refused, "send")}`]),
   ]);
   if (allowsDiscards(request, bounded) || counts.length === 0) return undefined;
   const span = request.fromUs === undefined && request.toUs === undefined ? "" : " with the same time span";
@@ -338,7 +338,7 @@ function countDiscarded(
   const usedFronts = new Set<string>();
   for (const { name, min, max } of bounds.sort((a, b) => b.min - a.min)) {
     total.max += max;
-    const fronts = min === 0 ? [] : frontsReaching(name, view.cluster);
+    const fronts = min === 0 ? [] : entrySystemsReaching(name, view.cluster);
     if (fronts.some((front) => usedFronts.has(front))) continue;
     total.min += min;
     for (const front of fronts) usedFronts.add(front);

@@ -1,12 +1,12 @@
 import {
   addHistogram,
-  counted,
+  pluralize,
   createHistogram,
   formatDuration,
   recordValue,
   type Histogram,
 } from "../../base/index.ts";
-import { isAnswer, type Operation } from "../../history/index.ts";
+import { hasDefiniteResult, type Operation } from "../../history/index.ts";
 import {
   DEADLINE_ADVICE,
   isCensored,
@@ -25,7 +25,7 @@ const PLURALS = { read: "reads", write: "writes", cas: "cas" };
 const TYPES = ["ok", "fail", "info"] as const;
 
 /** Returns the number of operations with each outcome in a tally. Operations that never completed count as `info`. */
-const ENDED = {
+const COUNT_BY_OUTCOME = {
   ok: ({ ok }: OperationCounts) => ok,
   fail: ({ fail }: OperationCounts) => fail,
   info: ({ begun, ok, fail }: OperationCounts) => begun - ok - fail,
@@ -33,7 +33,9 @@ const ENDED = {
 
 /** The metrics of client operations. */
 export const operationMetrics: readonly Metric[] = [
-  ...[undefined, ...NAMES].flatMap((f) => Object.keys(STATISTICS).map((statistic) => latency(f, statistic))),
+  ...[undefined, ...NAMES].flatMap((f) =>
+    Object.keys(STATISTICS).map((statistic) => latencyMetric(f, statistic)),
+  ),
   {
     name: "goodput",
     unit: "per s",
@@ -93,7 +95,7 @@ export const operationMetrics: readonly Metric[] = [
     scope: "clients",
     needsHistory: true,
     compute({ operations, fromUs }) {
-      if (operations.length === 0 || !operations.every(isAnswer)) return null;
+      if (operations.length === 0 || !operations.every(hasDefiniteResult)) return null;
       const lastUs = operations.reduce((last, { completeUs }) => Math.max(last, completeUs!), 0);
       return (lastUs - fromUs) / 1000;
     },
@@ -101,29 +103,29 @@ export const operationMetrics: readonly Metric[] = [
       view.operations.length === 0 ? undefined : (view.whole ?? view).untilUs - view.fromUs,
     ),
     whyNone({ operations }) {
-      const unfinished = operations.filter((operation) => !isAnswer(operation)).length;
+      const unfinished = operations.filter((operation) => !hasDefiniteResult(operation)).length;
       return unfinished === 0
         ? undefined
-        : `${counted(unfinished, "operation")} timed out, ${unfinished === 1 ? "was" : "were"} rejected or remained in flight`;
+        : `${pluralize(unfinished, "operation")} timed out, ${unfinished === 1 ? "was" : "were"} rejected or remained in flight`;
     },
   },
-  count("operations", "Operations begun.", () => true, begunOf),
+  count("operations", "Operations begun.", () => true, countStarted),
   ...TYPES.map((type) =>
     count(
       `operations-${type}`,
       `Operations that ended ${type}${type === "info" ? " or not at all" : ""}.`,
       (one) => one.type === type,
-      ENDED[type],
+      COUNT_BY_OUTCOME[type],
     ),
   ),
   ...Object.entries(PLURALS).flatMap(([f, plural]) => [
-    count(plural, `Operations ${f} begun.`, (one) => one.f === f, begunOf, f),
+    count(plural, `Operations ${f} begun.`, (one) => one.f === f, countStarted, f),
     ...TYPES.map((type) =>
       count(
         `${plural}-${type}`,
         `Operations ${f} that ended ${type}${type === "info" ? " or not at all" : ""}.`,
         (one) => one.f === f && one.type === type,
-        ENDED[type],
+        COUNT_BY_OUTCOME[type],
         f,
       ),
     ),
@@ -169,7 +171,7 @@ function availability({ succeeded, failed }: Outcomes): number | null {
   return succeeded + failed === 0 ? null : succeeded / (succeeded + failed);
 }
 
-function latency(f: string | undefined, statistic: string): Metric {
+function latencyMetric(f: string | undefined, statistic: string): Metric {
   const histogramOf = ({ counts, requests }: Tally): Histogram =>
     (f === undefined ? requests : sumCounts(counts, f)).latency;
   const quantileMs = (fraction: number, view: RunView, tally?: Tally): number =>
@@ -256,7 +258,8 @@ function inFlightBounds(valueMs: number, highMs: number): Bounds | undefined {
 }
 
 function latenciesMs(view: RunView, f: string | undefined): number[] {
-  if (f !== undefined) return view.operations.filter((one) => one.f === f && isAnswer(one)).map(latencyMs);
+  if (f !== undefined)
+    return view.operations.filter((one) => one.f === f && hasDefiniteResult(one)).map(latencyMs);
   return requestsOf(view)
     .filter(({ isSuccess }) => isSuccess)
     .map(({ startUs, endUs }) => (endUs! - startUs) / 1000);
@@ -274,7 +277,7 @@ function inFlightAgesMs(inFlight: number, view: RunView, tally?: Tally, f?: stri
   return startsUs.map((startUs) => ((view.whole ?? view).untilUs - startUs) / 1000);
 }
 
-function begunOf({ begun }: OperationCounts): number {
+function countStarted({ begun }: OperationCounts): number {
   return begun;
 }
 

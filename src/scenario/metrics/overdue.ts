@@ -2,7 +2,7 @@
  * Finds requests that are in flight at the end of a run and may never complete. Metrics of completed requests exclude
  * them.
  */
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import {
   countInFlight,
   DEADLINE_ADVICE,
@@ -91,7 +91,7 @@ function seriesOf({ cluster, clients }: RunView, f: string | undefined): Request
  */
 export function describeUndecided(undecided: number, failed: number): string | undefined {
   return undecided > failed
-    ? `${counted(undecided, "request")} in flight at the end may still succeed or fail. ${DEADLINE_ADVICE}`
+    ? `${pluralize(undecided, "request")} in flight at the end may still succeed or fail. ${DEADLINE_ADVICE}`
     : undefined;
 }
 

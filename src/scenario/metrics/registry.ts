@@ -1,15 +1,15 @@
 import { deliveryMetrics } from "./stores/delivery-metrics.ts";
-import { discarded } from "./stores/discarded-writes.ts";
+import { discardedWritesMetric } from "./stores/discarded-writes.ts";
 import { electionMetrics } from "./stores/election-metrics.ts";
-import { latencyParts } from "./latency-parts.ts";
+import { latencyBreakdownMetrics } from "./latency-parts.ts";
 import { lostUpdates } from "./stores/lost-updates.ts";
 import { messageMetrics } from "./message-metrics.ts";
 import type { Metric } from "./metric.ts";
-import { missedFaultsMetric } from "./skipped-faults.ts";
-import { objectiveMetrics } from "./objective-metrics.ts";
+import { skippedFaultsMetric } from "./skipped-faults.ts";
+import { sloMetrics } from "./objective-metrics.ts";
 import { operationMetrics } from "./operation-metrics.ts";
 import { recoveryMetrics } from "./recovery/recovery.ts";
-import { returnedKeys } from "./stores/resurrected-keys.ts";
+import { resurrectedKeys } from "./stores/resurrected-keys.ts";
 import { serviceMetrics } from "./service-metrics.ts";
 import { freshReads, staleReads } from "./stores/stale-reads.ts";
 import { stalenessMetrics } from "./stores/staleness-metrics.ts";
@@ -26,16 +26,16 @@ export const metrics: readonly Metric[] = [
   freshReads,
   ...stalenessMetrics,
   lostUpdates,
-  returnedKeys,
-  discarded,
+  resurrectedKeys,
+  discardedWritesMetric,
   ...deliveryMetrics,
   ...recoveryMetrics,
   ...serviceMetrics,
   ...streamMetrics,
-  ...latencyParts,
-  ...objectiveMetrics,
+  ...latencyBreakdownMetrics,
+  ...sloMetrics,
   ...messageMetrics,
-  missedFaultsMetric,
+  skippedFaultsMetric,
 ];
 
 const byName = new Map(metrics.map((metric) => [metric.name, metric]));

@@ -1,79 +1,90 @@
 import { countLeading, formatPercent, valueAt } from "../../base/index.ts";
 import { measureNode, type Node, type NodeId } from "../../runtime/index.ts";
-import { highest, timeUntil } from "./level-metrics.ts";
-import { sampled, type Metric, type RunView } from "./metric.ts";
+import { gaugeMaxMetric, timeUntilMetric } from "./level-metrics.ts";
+import { sampledMetricFields, type Metric, type RunView } from "./metric.ts";
 
 /** The metrics of services. They are computed from samples, and are exact at sample times and at the end of the run. */
 export const serviceMetrics: readonly Metric[] = [
-  count(
+  counterMetric(
     "requests",
     "arrived",
     "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpuPerEvent` counts when its turn comes, unless it arrived during a pause.",
   ),
-  count(
+  counterMetric(
     "requests-retried",
     "repeated",
     "The `requests` that were retries, hedges or redeliveries of their caller or of a balancer on their way. The calls that a service or cache makes for such a request are new requests, and so is a change that an outbox publishes again after its own restart. Duplicates made by the network are not retries.",
   ),
   {
-    ...sampled(
+    ...sampledMetricFields(
       "requests-queued",
       "Requests that had to wait for a slot or for a paused node to resume, or for the CPU of a node without slots. Waits for `cores`, bulkheads, balancer connections, cache fetches, disks and locks are not counted.",
     ),
     compute(view) {
-      const [waited, delayed] = [growth(view, "waited"), growth(view, "delayed")];
+      const [waited, delayed] = [counterIncrease(view, "waited"), counterIncrease(view, "delayed")];
       return waited === null ? delayed : waited + (delayed ?? 0);
     },
   },
-  count(
+  counterMetric(
     "requests-expired",
     "expired",
     "Requests that a service dropped because their `queueTimeout` ran out, their propagated deadline passed or their caller canceled them, whether they were queued or had started.",
   ),
-  count("requests-rejected", "refused", "Requests that a service or a queue rejected because it was full."),
-  count("requests-throttled", "throttled", "Requests over the rate limit of a service or a balancer."),
-  count(
+  counterMetric(
+    "requests-rejected",
+    "refused",
+    "Requests that a service or a queue rejected because it was full.",
+  ),
+  counterMetric(
+    "requests-throttled",
+    "throttled",
+    "Requests over the rate limit of a service or a balancer.",
+  ),
+  counterMetric(
     "requests-shed",
     "shed",
     "Requests that a service turned away from its queue so that others wait less.",
   ),
-  count(
+  counterMetric(
     "requests-served",
     "served",
     "Requests that services answered with success, whether or not the caller still waited, including a cas that found another value.",
   ),
-  count(
+  counterMetric(
     "ejections",
     "ejections",
     "Times that a balancer took a backend out of rotation because its health `healthCheck` failed or `passiveHealthCheck` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
   ),
   {
-    ...sampled("cache-hits", "Reads that caches served from memory, with a fresh or a stale value."),
+    ...sampledMetricFields(
+      "cache-hits",
+      "Reads that caches served from memory, with a fresh or a stale value.",
+    ),
     compute: cacheHits,
   },
-  count("cache-misses", "misses", "Reads for which a cache needed the system behind it."),
-  count(
+  counterMetric("cache-misses", "misses", "Reads for which a cache needed the system behind it."),
+  counterMetric(
     "cache-fetches",
     "fetched",
     "Reads that caches sent to the system behind them, ahead of time or for a miss, including retries and hedges.",
   ),
-  count("cache-evictions", "evicted", "Entries of caches that made room for others."),
+  counterMetric("cache-evictions", "evicted", "Entries of caches that made room for others."),
   {
-    ...sampled("hit-ratio", "The share of reads that caches answered from memory, 0 to 1."),
+    ...sampledMetricFields("hit-ratio", "The share of reads that caches answered from memory, 0 to 1."),
     isFraction: true,
     compute(view) {
-      const [hits, misses] = [cacheHits(view), growth(view, "misses")];
+      const [hits, misses] = [cacheHits(view), counterIncrease(view, "misses")];
       return hits === null || misses === null || hits + misses === 0 ? null : hits / (hits + misses);
     },
   },
-  ofAllNodes("attempts", "attempts", "Requests that clients sent, repeated ones included."),
-  ofAllNodes(
+  globalCounterMetric("attempts", "attempts", "Requests that clients sent, repeated ones included."),
+  globalCounterMetric(
     "late-responses",
     "late",
     "Successful responses that reached a client, service, cache, balancer or outbox that no longer waited for them, as after a timeout or a faster hedge. Responses to health checks and heartbeats are not counted. For queues and streams, see `messages-redelivered`.",
   ),
   {
-    ...ofAllNodes(
+    ...globalCounterMetric(
       "wasted-work",
       "late",
       "The fraction of successful responses that were `late-responses`. It is computed for all clients together and for each service, cache, balancer or store with an outbox, and the greatest is reported.",
@@ -81,14 +92,17 @@ export const serviceMetrics: readonly Metric[] = [
     isFraction: true,
     compute(view) {
       const fractions = callingTiers(view).flatMap((tier) => {
-        const [late, timely] = [growth(view, "late", tier) ?? 0, growth(view, "timely", tier) ?? 0];
+        const [late, timely] = [
+          counterIncrease(view, "late", tier) ?? 0,
+          counterIncrease(view, "timely", tier) ?? 0,
+        ];
         return late + timely === 0 ? [] : late / (late + timely);
       });
       return fractions.length === 0 ? null : Math.max(...fractions);
     },
   },
   {
-    ...sampled(
+    ...sampledMetricFields(
       "utilization",
       "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu-utilization`.",
     ),
@@ -96,63 +110,63 @@ export const serviceMetrics: readonly Metric[] = [
     compute: (view) => fractionInUse(view, "slots"),
     note: describeBusierCores,
     whyUnknown: (view) =>
-      growth(view, "time of slots") === null
+      counterIncrease(view, "time of slots") === null
         ? 'it measures the slots of services, and none of these nodes has slots; "queue-length max" shows the requests that wait for a CPU'
         : whyUnavailable(view, "slots"),
   },
   {
-    ...sampled(
+    ...sampledMetricFields(
       "cpu-utilization",
       "The mean fraction of the `cores` of services in use, while their replicas were not down. A request uses a core for its `serviceTime`, including the time that `slow-node` with a `factor`, `contention`, `warmUp`, `coldStart` and `pauses` add to it, but not while it waits for a call. A paused replica uses none. Without `cores`, each slot has a core. It is weighted by core time. CPU time per event is not measured: the metric is unknown for nodes with `cpuPerEvent`, and leaves out the `add` of `slow-node`.",
     ),
     isFraction: true,
     compute: (view) => (hasEventCost(view) ? null : fractionInUse(view, "cores")),
     whyUnknown: (view) =>
-      growth(view, "time of cores") === null
+      counterIncrease(view, "time of cores") === null
         ? "it measures the cores of services, and none of these nodes has cores"
         : hasEventCost(view)
           ? "it measures the `serviceTime` of services, but these nodes also spend `cpuPerEvent` time on each event"
           : whyUnavailable(view, "cores"),
   },
   {
-    ...sampled(
+    ...sampledMetricFields(
       "in-flight mean",
       "The mean number of requests inside services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpuPerEvent` has not entered yet.",
     ),
     compute(view) {
-      const inside = growth(view, "time inside");
+      const inside = counterIncrease(view, "time inside");
       return inside === null || view.untilUs === view.fromUs ? null : inside / (view.untilUs - view.fromUs);
     },
   },
-  count(
+  counterMetric(
     "messages-dropped",
     "dropped",
     "Messages that queues dropped because they were full or the messages had expired. For streams, see `messages-lost`.",
   ),
-  highest("dead-letters", "", "The most messages that one queue node had given up and kept."),
-  highest(
+  gaugeMaxMetric("dead-letters", "", "The most messages that one queue node had given up and kept."),
+  gaugeMaxMetric(
     "queue-length max",
     "",
     "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. Requests that have started are not included: those that share `cores` or wait for a bulkhead, a cache's fetch, a disk or a lock. Neither are senders that a full queue holds back, or unpublished changes in an outbox.",
   ),
-  highest(
+  gaugeMaxMetric(
     "queue-age max",
     "ms",
     "The greatest age of a message in a queue, from when it was stored until it was acknowledged, dropped or dead-lettered. It includes messages that wait for their `deliveryDelay`, for a redelivery or behind their key, and those that are delivered or prefetched but not acknowledged. For a stream it equals `message-age max`.",
   ),
-  timeUntil("active", "so many slots are in use"),
-  timeUntil("queue-length", "so many requests wait for a slot, the CPU or the end of a pause"),
+  timeUntilMetric("active", "so many slots are in use"),
+  timeUntilMetric("queue-length", "so many requests wait for a slot, the CPU or the end of a pause"),
 ];
 
 function fractionInUse(view: RunView, resource: "slots" | "cores", counted = view.replicas): number | null {
-  const available = growth(view, `time of ${resource}`, counted);
+  const available = counterIncrease(view, `time of ${resource}`, counted);
   return available === null || available === 0
     ? null
-    : growth(view, `time in ${resource}`, counted)! / available;
+    : counterIncrease(view, `time in ${resource}`, counted)! / available;
 }
 
 function whyUnavailable(view: RunView, resource: "slots" | "cores"): string | undefined {
-  return growth(view, `time of ${resource}`) === 0 && view.untilUs > view.fromUs
+  return counterIncrease(view, `time of ${resource}`) === 0 && view.untilUs > view.fromUs
     ? "the replicas were down throughout this time span"
     : undefined;
 }
@@ -179,20 +193,27 @@ function describeBusierCores(view: RunView): string {
 }
 
 function cacheHits(view: RunView): number | null {
-  const fresh = growth(view, "hits");
-  return fresh === null ? null : fresh + growth(view, "stale")!;
+  const fresh = counterIncrease(view, "hits");
+  return fresh === null ? null : fresh + counterIncrease(view, "stale")!;
 }
 
-export function count(name: string, measure: string, says: string): Metric {
+export function counterMetric(name: string, measure: string, says: string): Metric {
   return {
-    ...sampled(name, says),
-    compute: (view) => growth(view, measure),
+    ...sampledMetricFields(name, says),
+    compute: (view) => counterIncrease(view, measure),
     whyNone: () => "none of these nodes runs a program that reports it",
   };
 }
 
-function ofAllNodes(name: string, measure: string, says: string): Metric {
-  return { name, unit: "", says, hasWindow: true, isSampled: true, compute: (view) => growth(view, measure) };
+function globalCounterMetric(name: string, measure: string, says: string): Metric {
+  return {
+    name,
+    unit: "",
+    says,
+    hasWindow: true,
+    isSampled: true,
+    compute: (view) => counterIncrease(view, measure),
+  };
 }
 
 /**
@@ -212,7 +233,7 @@ function callingTiers({ cluster }: RunView): ReadonlySet<NodeId>[] {
  * Returns the increase of a counter over the view's half-open span, summed over the selected nodes. Returns null if no
  * node has the counter.
  */
-function growth(view: RunView, measure: string, counted = view.replicas): number | null {
+function counterIncrease(view: RunView, measure: string, counted = view.replicas): number | null {
   const { cluster, fromUs, untilUs } = view;
   const { columns, taken } = cluster.samples;
   const endUs = (view.whole ?? view).untilUs;

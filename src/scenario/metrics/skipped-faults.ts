@@ -1,12 +1,12 @@
 import { valuesOf } from "../../base/index.ts";
-import { whyMissed, type Cluster, type Note } from "../../runtime/index.ts";
+import { explainSkippedFault, type Cluster, type Note } from "../../runtime/index.ts";
 import { loadOf } from "./recovery/load-plan.ts";
 import type { Metric } from "./metric.ts";
 
 /**
  * Returns the reason why each fault has had no effect so far, by fault ID. The ID is the `value` of the fault's note.
  */
-export function missedReasons(cluster: Cluster): Map<number, string> {
+export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
   const notes = valuesOf(cluster.notes);
   const loads = notes.flatMap(({ fault: note, value: id }) => {
     if (note?.fault.do !== "load") return [];
@@ -24,7 +24,7 @@ export function missedReasons(cluster: Cluster): Map<number, string> {
     loads.filter(({ clients }) => !clients.some((one) => changed.has(one))).map(({ id }) => id),
   );
   const reasonOf = (note: Note): string | undefined =>
-    whyMissed(cluster, note) ??
+    explainSkippedFault(cluster, note) ??
     (note.fault !== undefined && same.has(note.value) ? "these clients already have this `rate`" : undefined);
   return new Map(
     notes.flatMap((note) => {
@@ -34,7 +34,7 @@ export function missedReasons(cluster: Cluster): Map<number, string> {
   );
 }
 
-export const missedFaultsMetric: Metric = {
+export const skippedFaultsMetric: Metric = {
   name: "skipped-faults",
   unit: "",
   says:
@@ -42,7 +42,7 @@ export const missedFaultsMetric: Metric = {
     "or a disk stall on a node that did not sync. Without `to`, it includes faults whose time is after the end of the run.",
   hasWindow: true,
   compute({ cluster, notes, part }) {
-    const reasons = missedReasons(cluster);
+    const reasons = skippedFaultReasons(cluster);
     const late = part?.toUs === undefined ? (cluster.spec.lateFaults ?? 0) : 0;
     return late + notes.filter(({ fault, value }) => fault !== undefined && reasons.has(value)).length;
   },

@@ -1,4 +1,4 @@
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import { isSessionOf } from "../../rpc/index.ts";
 import {
   pendingMessages,
@@ -9,42 +9,42 @@ import {
   type Node,
   type PendingUpdate,
 } from "../../runtime/index.ts";
-import { highest, timeUntil } from "./level-metrics.ts";
+import { gaugeMaxMetric, timeUntilMetric } from "./level-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
-import { count, measureAt } from "./service-metrics.ts";
+import { counterMetric, measureAt } from "./service-metrics.ts";
 
 /**
  * The sampled metrics of queues and streams. In a stream with several consumer groups, each message counts once per
  * group.
  */
 export const streamMetrics: readonly Metric[] = [
-  count(
+  counterMetric(
     "messages-processed",
     "processed",
     "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group, or of redeliveries that a `replay` interrupts. With `commit: before`, the first result of a message counts even then, or after a restart of the stream. A cas that finds another value is a failed delivery, not a processed message.",
   ),
-  count(
+  counterMetric(
     "messages-redelivered",
     "redelivered",
     "Messages that were sent to a consumer, and had been sent to one before.",
   ),
   messagesLost(),
-  count("rebalances", "rebalances", "Times that consumers came into a group or left it."),
-  highest(
+  counterMetric("rebalances", "rebalances", "Times that consumers came into a group or left it."),
+  gaugeMaxMetric(
     "consumer-lag max",
     "",
     "The greatest consumer lag of a group: the retained messages from the first unprocessed one of each partition on. With `maxPollRecords` above 1, this can include processed messages.",
   ),
-  highest(
+  gaugeMaxMetric(
     "message-age max",
     "ms",
     "The greatest age of a retained message that a group had not processed. A message that must be processed again, because its offset was not committed, counts as unprocessed. For a queue it equals `queue-age max`.",
   ),
-  timeUntil("consumer-lag", "so many messages are not processed"),
+  timeUntilMetric("consumer-lag", "so many messages are not processed"),
 ];
 
 function messagesLost(): Metric {
-  const metric = count(
+  const metric = counterMetric(
     "messages-lost",
     "lost",
     "Messages that expired in a stream before a consumer group finished them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A consumer that crashed or timed out may already have made its calls, and these can still take effect; `updates-undelivered` counts what a store lacks. A message counts once for each consumer group that lost it. " +
@@ -66,7 +66,7 @@ function messagesLost(): Metric {
       const unconfirmed = countUnconfirmed(view);
       return unconfirmed === 0
         ? ""
-        : `a lower bound: ${counted(unconfirmed, "delivery", "deliveries")} unconfirmed`;
+        : `a lower bound: ${pluralize(unconfirmed, "delivery", "deliveries")} unconfirmed`;
     },
   };
 }

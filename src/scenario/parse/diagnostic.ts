@@ -1,10 +1,10 @@
 import { nearestName, type InputError } from "../../base/index.ts";
-import { formatPath, placeOfPath, type Path } from "./source-location.ts";
+import { formatPath, locatePath, type Path } from "./source-location.ts";
 import type { Setting } from "../settings/settings.ts";
 import type { YamlText } from "./yaml-text.ts";
 
 /** An error at a path in a scenario. {@link toInputErrors} resolves its source location. */
-export interface Problem {
+export interface Diagnostic {
   readonly path: Path;
   /** Whether to point at the key rather than its value. */
   readonly atKey?: boolean;
@@ -27,7 +27,7 @@ export interface Problem {
 }
 
 /** An error in a string, with its character offset. */
-export interface TextProblem {
+export interface TextDiagnostic {
   readonly problem: string;
   readonly offset: number;
   readonly found?: string;
@@ -37,7 +37,7 @@ export interface TextProblem {
 }
 
 /** Converts an error in the string at `path` to a scenario diagnostic. */
-export function problemInText(path: Path, problem: TextProblem): Problem {
+export function diagnosticInText(path: Path, problem: TextDiagnostic): Diagnostic {
   const { found, accepted } = problem;
   return found === undefined || accepted === undefined
     ? { path, ...problem }
@@ -45,7 +45,7 @@ export function problemInText(path: Path, problem: TextProblem): Problem {
 }
 
 /** Returns a diagnostic for an unknown name. */
-export function unknownAt(path: Path, what: string, found: string, accepted: Iterable<string>): Problem {
+export function unknownAt(path: Path, what: string, found: string, accepted: Iterable<string>): Diagnostic {
   const names = [...accepted];
   return { path, problem: `unknown ${what} "${found}"`, found, accepted: names, names };
 }
@@ -56,7 +56,7 @@ export function unknownKeys(
   path: Path,
   what: string,
   accepted: readonly string[],
-): Problem[] {
+): Diagnostic[] {
   return found
     .filter((name) => !accepted.includes(name))
     .map((name) => ({ ...unknownAt([...path, name], what, name, accepted), atKey: true }));
@@ -68,7 +68,7 @@ export function unknownItems(
   path: Path,
   what: string,
   accepted: readonly string[],
-): Problem[] {
+): Diagnostic[] {
   return found.flatMap((name, index) =>
     accepted.includes(name) ? [] : [unknownAt([...path, index], what, name, accepted)],
   );
@@ -80,28 +80,28 @@ export function unknownValue(
   path: Path,
   what: string,
   accepted: readonly string[],
-): Problem[] {
+): Diagnostic[] {
   return accepted.includes(found) ? [] : [unknownAt(path, what, found, accepted)];
 }
 
 /** The maximum number of accepted names to list. The closest name is suggested even if it is not listed. */
-const MOST_ACCEPTED = 40;
+const MAX_LISTED_NAMES = 40;
 
 /** The maximum number of diagnostics to locate in the text, which is expensive. The rest are dropped. */
-const MOST_PROBLEMS = 1000;
+const MAX_DIAGNOSTICS = 1000;
 
 /**
  * Converts diagnostics to input errors in source order. An error caused by a `--set` value points at that setting. A
  * misspelled key is not also reported as missing.
  */
 export function toInputErrors(
-  problems: readonly Problem[],
+  problems: readonly Diagnostic[],
   yaml: YamlText,
   settings: readonly Setting[],
 ): InputError[] {
-  const located = problems.slice(0, MOST_PROBLEMS);
+  const located = problems.slice(0, MAX_DIAGNOSTICS);
   const errors = located.map((problem) => toInputError(problem, yaml, settings));
-  const misspelt = new Set(
+  const misspelled = new Set(
     located.flatMap(({ path, atKey }, index) => {
       const { nearest } = errors[index]!;
       return atKey === true && nearest !== undefined ? [formatPath([...path.slice(0, -1), nearest])] : [];
@@ -110,26 +110,36 @@ export function toInputErrors(
   return errors
     .filter((_, index) => {
       const { path, missing } = located[index]!;
-      return missing === undefined || !misspelt.has(formatPath([...path, missing]));
+      return missing === undefined || !misspelled.has(formatPath([...path, missing]));
     })
     .sort((a, b) => a.line - b.line || a.column - b.column);
 }
 
 function toInputError(
-  { path, atKey, offset, problem, found, accepted = [], names = [], nearest: meant, elsewhere }: Problem,
+  {
+    path,
+    atKey,
+    offset,
+    problem,
+    found,
+    accepted = [],
+    names = [],
+    nearest: suggestion,
+    elsewhere,
+  }: Diagnostic,
   yaml: YamlText,
   settings: readonly Setting[],
 ): InputError {
   const setting = settings.findLast((one) => one.path.every((part, index) => part === path[index]));
-  const place =
+  const location =
     setting === undefined
-      ? placeOfPath(yaml, path, { part: atKey === true ? "key" : "value", offset: offset ?? 0 })
+      ? locatePath(yaml, path, { part: atKey === true ? "key" : "value", offset: offset ?? 0 })
       : undefined;
-  const nearest = meant ?? (found === undefined ? undefined : nearestName(found, names));
+  const nearest = suggestion ?? (found === undefined ? undefined : nearestName(found, names));
   const hint = nearest === undefined ? elsewhere?.() : undefined;
   return {
     file: setting === undefined ? yaml.file : `--set ${formatPath(setting.path)}=${setting.value}`,
-    ...(place ?? { line: 0, column: 0 }),
+    ...(location ?? { line: 0, column: 0 }),
     problem: hint === undefined ? problem : `${problem}: ${hint}`,
     ...(found === undefined ? {} : { found }),
     ...(accepted.length === 0 ? {} : { accepted: shorten(accepted) }),
@@ -138,9 +148,9 @@ function toInputError(
 }
 
 function shorten(accepted: readonly string[]): readonly string[] {
-  if (accepted.length <= MOST_ACCEPTED) return accepted;
-  return [...accepted.slice(0, MOST_ACCEPTED), `… ${accepted.length - MOST_ACCEPTED} more`];
+  if (accepted.length <= MAX_LISTED_NAMES) return accepted;
+  return [...accepted.slice(0, MAX_LISTED_NAMES), `… ${accepted.length - MAX_LISTED_NAMES} more`];
 }
 
 /** The maximum number of errors reported for one scenario. */
-export const MOST_ERRORS = 20;
+export const MAX_REPORTED_ERRORS = 20;

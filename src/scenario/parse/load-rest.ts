@@ -14,7 +14,7 @@ import { loadYamlParser } from "./yaml-parser.ts";
  * already loaded. Only the web app's engine starts without them (see the `*.on-demand.ts` files), so it should retry a
  * failed parse after this call.
  */
-export async function loadRest(): Promise<boolean> {
+export async function loadLazyModules(): Promise<boolean> {
   const loaded = await Promise.all([
     loadPrograms(),
     loadWorkloads(),

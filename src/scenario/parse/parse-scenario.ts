@@ -2,17 +2,17 @@ import { err, ok, pushAll, type InputError, type Result } from "../../base/index
 import { applySettings } from "../settings/apply-settings.ts";
 import { checkNames } from "../validate/names.ts";
 import type { Sections } from "./readable-sections.ts";
-import { documentFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
+import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
 import { missing, toProblems, unknownKey } from "./schema-diagnostics.ts";
 import { schemasAt } from "../schema/json-schema.ts";
 import { recordFaultLines } from "../compile/fault-lines.ts";
 import { parsePath, valueAtPath } from "./source-location.ts";
-import { MOST_ERRORS, toInputErrors, type Problem } from "./diagnostic.ts";
+import { MAX_REPORTED_ERRORS, toInputErrors, type Diagnostic } from "./diagnostic.ts";
 import { expandRegions } from "../compile/regions.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import type { SettingText } from "../settings/settings.ts";
 import { explainOldNames, migrateScenario } from "./yaml-parser.ts";
-import { readYaml, type DocumentData, type YamlText } from "./yaml-text.ts";
+import { readYaml, type ScenarioData, type YamlText } from "./yaml-text.ts";
 
 export interface ParseOptions {
   /** Settings that are applied to the scenario in order, before validation. */
@@ -42,13 +42,13 @@ export function parseScenario(
 ): Result<Scenario, readonly InputError[]> {
   const { data, set = [], original } = options;
   if (data !== undefined && set.length === 0 && typeof source === "string") {
-    const { scenario } = readDocument({ file, text: source, data, original }, options);
+    const { scenario } = validateScenarioData({ file, text: source, data, original }, options);
     if (scenario !== undefined) return ok(scenario);
   }
   const read = readYaml(source, file);
   if (!read.ok) return read;
-  const wrongRoot = checkRoot(read.value);
-  if (wrongRoot !== undefined) return err([wrongRoot]);
+  const rootError = checkRoot(read.value);
+  if (rootError !== undefined) return err([rootError]);
   if (valueAtPath(read.value.data, ["lightcone"]) !== 1) return parseCurrentVersion(read.value, options);
   const migrated = migrateScenario(read.value);
   if (!migrated.ok) return migrated;
@@ -77,19 +77,19 @@ function parseCurrentVersion(yaml: YamlText, options: ParseOptions): Result<Scen
   const applied = applySettings(yaml, set);
   if (!applied.ok) return applied;
   const { edited, settings } = applied.value;
-  const { scenario, problems } = readDocument({ ...edited, original }, options);
+  const { scenario, problems } = validateScenarioData({ ...edited, original }, options);
   if (scenario === undefined)
-    return err(explainOldNames(toInputErrors(problems, yaml, settings).slice(0, MOST_ERRORS), yaml));
+    return err(explainOldNames(toInputErrors(problems, yaml, settings).slice(0, MAX_REPORTED_ERRORS), yaml));
   recordFaultLines(scenario, edited);
   return ok(scenario);
 }
 
 /** Validates a scenario's data. The result includes the scenario only if there are no diagnostics. */
-function readDocument(
-  yaml: DocumentData,
+function validateScenarioData(
+  yaml: ScenarioData,
   options: ParseOptions,
-): { readonly scenario?: Scenario; readonly problems: readonly Problem[] } {
-  const { values: written, problems } = readSections(yaml.data as Record<string, unknown>);
+): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
+  const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>);
   const values = expandRegions(written);
   const checked = checkNames(values, yaml, options.readLesson);
   const all = [...problems, ...checked.problems];
@@ -116,13 +116,13 @@ function checkRoot({ data, file }: YamlText): InputError | undefined {
 }
 
 /** Parses each section separately, so that an error in one does not hide errors in the others. */
-function readSections(data: Record<string, unknown>): {
+function parseSections(data: Record<string, unknown>): {
   readonly values: Sections;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly Diagnostic[];
 } {
   const values: Record<string, unknown> = {};
-  const problems: Problem[] = [];
-  const { sections } = documentFormat();
+  const problems: Diagnostic[] = [];
+  const { sections } = scenarioFormat();
   for (const key of Object.keys(data))
     if (!Object.hasOwn(sections, key)) problems.push(unknownKey([key], data));
   for (const name of Object.keys(sections) as SectionName[]) {
@@ -130,7 +130,7 @@ function readSections(data: Record<string, unknown>): {
     if (parsed.success) values[name] = parsed.data;
     else if (data[name] === undefined) problems.push(missing([name]));
     else pushAll(problems, toProblems(parsed.error.issues, [name], data));
-    if (!parsed.success && name === "faults") values[name] = readableFaults(data[name]);
+    if (!parsed.success && name === "faults") values[name] = parseValidFaults(data[name]);
   }
   return { values, problems };
 }
@@ -139,14 +139,14 @@ function readSections(data: Record<string, unknown>): {
  * Parses each fault separately, so that an error in one does not hide errors in the others. Invalid entries become
  * undefined.
  */
-function readableFaults(data: unknown): Sections["faults"] {
+function parseValidFaults(data: unknown): Sections["faults"] {
   if (!Array.isArray(data)) return undefined;
-  const { faultEntry } = documentFormat();
+  const { faultEntry } = scenarioFormat();
   return data.map((entry) => faultEntry.safeParse(entry).data);
 }
 
 function toScenario(
-  yaml: DocumentData,
+  yaml: ScenarioData,
   document: ScenarioDocument,
   checked: Checked,
   options: ParseOptions,
@@ -186,7 +186,7 @@ function toScenario(
   };
 }
 
-function toParam(name: string, param: ScenarioDocument["params"][string], yaml: DocumentData): Param {
+function toParam(name: string, param: ScenarioDocument["params"][string], yaml: ScenarioData): Param {
   const path = parsePath(param.path)!;
   const value =
     valueAtPath(yaml.data, path) ??

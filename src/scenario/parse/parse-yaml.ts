@@ -12,23 +12,21 @@ import {
   type YAMLError,
 } from "yaml";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { MOST_ERRORS } from "./diagnostic.ts";
+import { MAX_REPORTED_ERRORS } from "./diagnostic.ts";
 import type { YamlText } from "./yaml-text.ts";
 
-const MOST_NODES = 100_000;
-const MOST_DEPTH = 64;
+const MAX_YAML_NODES = 100_000;
+const MAX_DEPTH = 64;
 
 /** Parses one YAML document, with limits on its depth and on the expansion of aliases. */
 export function parseYaml(text: string, file: string): Result<YamlText, readonly InputError[]> {
   const lines = new LineCounter();
   const parsed = parse(text, lines);
   if (parsed === undefined)
-    return err([
-      { file, line: 1, column: 1, problem: `the document is nested more than ${MOST_DEPTH} deep` },
-    ]);
+    return err([{ file, line: 1, column: 1, problem: `the document is nested more than ${MAX_DEPTH} deep` }]);
   const errors = syntaxErrors(parsed, file, text, lines);
   if (errors.length > 0) return err(errors);
-  return unfold(parsed, file, text, lines);
+  return expandAliases(parsed, file, text, lines);
 }
 
 /** Parses YAML text. Returns undefined if it is nested too deeply for the parser. */
@@ -62,7 +60,7 @@ function isTooDeep(text: string): boolean {
   return /^[ \t]*(?:[-?:][ \t]+){65}/m.test(text) || /^ {2000}/m.test(text);
 }
 
-const SAID: Readonly<Record<string, string>> = {
+const ERROR_MESSAGES: Readonly<Record<string, string>> = {
   TAB_AS_INDENT: "a tab cannot indent; use spaces",
   MULTIPLE_DOCS: "a second document begins here; a scenario is one document a file",
   BAD_ALIAS: "an alias names an anchor that does not stand before it",
@@ -77,7 +75,9 @@ const SAID: Readonly<Record<string, string>> = {
 
 function syntaxErrors(document: Document, file: string, text: string, lines: LineCounter): InputError[] {
   const errors = [...document.errors, ...document.warnings].sort((a, b) => a.pos[0] - b.pos[0]);
-  const reported = errors.slice(0, MOST_ERRORS).map((error) => toInputError(error, file, text, lines));
+  const reported = errors
+    .slice(0, MAX_REPORTED_ERRORS)
+    .map((error) => toInputError(error, file, text, lines));
   return reported.filter((one, index) => reported.findIndex((other) => isSame(one, other)) === index);
 }
 
@@ -88,9 +88,11 @@ function isSame(one: InputError, other: InputError): boolean {
 function toInputError(error: YAMLError, file: string, text: string, lines: LineCounter): InputError {
   const offset = Math.min(error.pos[0], text.length);
   const { line, col } = lines.linePos(offset);
-  const found = wordAt(text, offset);
+  const found = excerptAt(text, offset);
   const isOpen = error.code === "BAD_INDENT" && error.message.startsWith("Flow");
-  const problem = isOpen ? "a [ or { is not closed" : (SAID[error.code] ?? error.message.split("\n")[0]!);
+  const problem = isOpen
+    ? "a [ or { is not closed"
+    : (ERROR_MESSAGES[error.code] ?? error.message.split("\n")[0]!);
   return {
     file,
     line: Math.max(1, line),
@@ -100,13 +102,13 @@ function toInputError(error: YAMLError, file: string, text: string, lines: LineC
   };
 }
 
-function wordAt(text: string, offset: number): string {
+function excerptAt(text: string, offset: number): string {
   const line = /^[^\r\n]*/.exec(text.slice(offset, offset + 60))![0].trim();
   return line.length > 40 ? `${line.slice(0, 39)}…` : line;
 }
 
 /** The state of alias expansion: the number of nodes visited, the anchors seen and the collections being expanded. */
-interface Unfolding {
+interface ExpansionState {
   nodes: number;
   readonly within: Set<unknown>;
   readonly anchors: Map<string, unknown>;
@@ -119,7 +121,7 @@ interface Unfolding {
  * Thrown when the YAML document cannot be expanded, for example because it exceeds a limit. `node` is the location of
  * the error.
  */
-class Unfoldable extends Error {
+class ExpansionError extends Error {
   readonly node: Node;
   constructor(node: Node, problem: string) {
     super(problem);
@@ -127,7 +129,7 @@ class Unfoldable extends Error {
   }
 }
 
-function unfold(
+function expandAliases(
   document: Document,
   file: string,
   text: string,
@@ -135,35 +137,35 @@ function unfold(
 ): Result<YamlText, readonly InputError[]> {
   try {
     const targets = new Map<unknown, unknown>();
-    const unfolding: Unfolding = { nodes: 0, within: new Set(), anchors: new Map(), repeated: [], targets };
-    const data = toPlain(document.contents, unfolding, 0);
-    const { repeated } = unfolding;
+    const state: ExpansionState = { nodes: 0, within: new Set(), anchors: new Map(), repeated: [], targets };
+    const data = toPlain(document.contents, state, 0);
+    const { repeated } = state;
     if (repeated.length === 0) return ok({ file, text, document, lines, targets, data });
-    return err(repeated.slice(0, MOST_ERRORS).map((key) => repeatedKey(key, file, lines)));
+    return err(repeated.slice(0, MAX_REPORTED_ERRORS).map((key) => duplicateKeyError(key, file, lines)));
   } catch (error) {
-    if (!(error instanceof Unfoldable)) throw error;
+    if (!(error instanceof ExpansionError)) throw error;
     const { line, col } = lines.linePos(error.node.range?.[0] ?? 0);
     return err([{ file, line: Math.max(1, line), column: Math.max(1, col), problem: error.message }]);
   }
 }
 
-function repeatedKey(key: Scalar, file: string, lines: LineCounter): InputError {
+function duplicateKeyError(key: Scalar, file: string, lines: LineCounter): InputError {
   const { line, col } = lines.linePos(key.range?.[0] ?? 0);
   const name = String(key.value);
   return { file, line, column: col, problem: `duplicate key "${name}"`, found: name };
 }
 
-function toPlain(node: unknown, unfolding: Unfolding, depth: number): unknown {
-  if (isAlias(node)) return toPlain(targetOf(count(node, unfolding, depth), unfolding), unfolding, depth + 1);
+function toPlain(node: unknown, state: ExpansionState, depth: number): unknown {
+  if (isAlias(node)) return toPlain(targetOf(count(node, state, depth), state), state, depth + 1);
   if (!isScalar(node) && !isMap(node) && !isSeq(node)) return null;
-  count(node, unfolding, depth);
-  if (node.anchor !== undefined) unfolding.anchors.set(node.anchor, node);
+  count(node, state, depth);
+  if (node.anchor !== undefined) state.anchors.set(node.anchor, node);
   if (isScalar(node)) return plainScalar(node.value);
-  unfolding.within.add(node);
+  state.within.add(node);
   const plain = isSeq(node)
-    ? node.items.map((item) => toPlain(item, unfolding, depth + 1))
-    : toRecord(node, unfolding, depth);
-  unfolding.within.delete(node);
+    ? node.items.map((item) => toPlain(item, state, depth + 1))
+    : toRecord(node, state, depth);
+  state.within.delete(node);
   return plain;
 }
 
@@ -171,11 +173,11 @@ function toPlain(node: unknown, unfolding: Unfolding, depth: number): unknown {
  * Returns the node that an alias refers to, which is the last preceding node with that anchor. The target is resolved
  * and cached when the alias is first visited in source order, so later visits during expansion reuse it.
  */
-function targetOf(alias: Alias, { anchors, targets, within }: Unfolding): unknown {
+function targetOf(alias: Alias, { anchors, targets, within }: ExpansionState): unknown {
   const target = targets.get(alias) ?? anchors.get(alias.source);
   if (target === undefined)
-    throw new Unfoldable(alias, `the alias *${alias.source} names no anchor before it`);
-  if (within.has(target)) throw new Unfoldable(alias, `the alias *${alias.source} contains itself`);
+    throw new ExpansionError(alias, `the alias *${alias.source} names no anchor before it`);
+  if (within.has(target)) throw new ExpansionError(alias, `the alias *${alias.source} contains itself`);
   targets.set(alias, target);
   return target;
 }
@@ -188,13 +190,13 @@ function plainScalar(value: unknown): unknown {
 
 type MapNode = Extract<Node, { items: { key: unknown; value: unknown }[] }>;
 
-function toRecord(node: MapNode, unfolding: Unfolding, depth: number): Record<string, unknown> {
+function toRecord(node: MapNode, state: ExpansionState, depth: number): Record<string, unknown> {
   const record: Record<string, unknown> = {};
   for (const { key, value } of node.items) {
     const name = isScalar(key) ? String(key.value) : undefined;
-    if (name === undefined) throw new Unfoldable(isNode(key) ? key : node, "a key must be a word");
-    if (Object.hasOwn(record, name)) unfolding.repeated.push(key as Scalar);
-    const plain = toPlain(value, unfolding, depth + 1);
+    if (name === undefined) throw new ExpansionError(isNode(key) ? key : node, "a key must be a word");
+    if (Object.hasOwn(record, name)) state.repeated.push(key as Scalar);
+    const plain = toPlain(value, state, depth + 1);
     Object.defineProperty(record, name, {
       value: plain,
       enumerable: true,
@@ -209,10 +211,10 @@ function isNode(value: unknown): value is Node {
   return typeof value === "object" && value !== null && "range" in value;
 }
 
-function count<N extends Node>(node: N, unfolding: Unfolding, depth: number): N {
-  unfolding.nodes++;
-  if (unfolding.nodes > MOST_NODES)
-    throw new Unfoldable(node, `the document unfolds to more than ${MOST_NODES} values`);
-  if (depth > MOST_DEPTH) throw new Unfoldable(node, `the document is nested more than ${MOST_DEPTH} deep`);
+function count<N extends Node>(node: N, state: ExpansionState, depth: number): N {
+  state.nodes++;
+  if (state.nodes > MAX_YAML_NODES)
+    throw new ExpansionError(node, `the document unfolds to more than ${MAX_YAML_NODES} values`);
+  if (depth > MAX_DEPTH) throw new ExpansionError(node, `the document is nested more than ${MAX_DEPTH} deep`);
   return node;
 }

@@ -1,7 +1,7 @@
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "../topology/systems.ts";
-import type { DocumentData } from "./yaml-text.ts";
+import type { ScenarioData } from "./yaml-text.ts";
 
 /**
  * The sections that parsed successfully. `workload` is also absent if the scenario has none. Invalid faults are
@@ -26,11 +26,11 @@ export interface Nodes {
 }
 
 /** Returns the nodes of the sections that parsed successfully. */
-export function nodesOf(sections: Sections, yaml: DocumentData): Nodes {
+export function nodesOf(sections: Sections, yaml: ScenarioData): Nodes {
   const systems = systemsOf(sections);
   const groups = clientGroupsOf(sections);
   const data = yaml.data as Readonly<Record<string, unknown>>;
-  const isRead = (key: "cluster" | "services" | "workload" | "clients"): boolean =>
+  const isParsed = (key: "cluster" | "services" | "workload" | "clients"): boolean =>
     sections[key] !== undefined || data[key] === undefined;
   return {
     systems,
@@ -38,13 +38,13 @@ export function nodesOf(sections: Sections, yaml: DocumentData): Nodes {
     replicas: systems.flatMap(({ replicas }) => replicas),
     clients: groups.flatMap(({ clients }) => clients),
     regions: Object.keys(sections.network?.regions ?? {}),
-    areReplicasKnown: systems.length > 0 && isRead("cluster") && isRead("services"),
-    areClientsKnown: isRead("workload") && isRead("clients"),
+    areReplicasKnown: systems.length > 0 && isParsed("cluster") && isParsed("services"),
+    areClientsKnown: isParsed("workload") && isParsed("clients"),
   };
 }
 
 /** Returns the systems that a selector can refer to: that of the named node, the named system, or else all systems. */
-export function systemsMeantBy(word: string, { systems }: Pick<Nodes, "systems">): readonly System[] {
+export function systemsSelectedBy(word: string, { systems }: Pick<Nodes, "systems">): readonly System[] {
   const [group] = word.split(".");
   const own = systems.filter(({ name, replicas }) => name === group || replicas.includes(word));
   return own.length > 0 ? own : systems;

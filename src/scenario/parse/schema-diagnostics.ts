@@ -3,21 +3,21 @@ import { nearestName } from "../../base/index.ts";
 import { keysAt, schemasAt } from "../schema/json-schema.ts";
 import { findMeant } from "../schema/aliases.ts";
 import { programs } from "../programs.ts";
-import type { Problem } from "./diagnostic.ts";
+import type { Diagnostic } from "./diagnostic.ts";
 import { valueAtPath, type Path } from "./source-location.ts";
 
 // Suggestions are needed only for an invalid scenario, so the web app loads them with this module.
 export { findMeant };
 
-const RESIZE =
+const RESIZE_HINT =
   'list spare nodes in "initiallyDown" and add them with "restart", or remove nodes with "crash"';
 
-const WARM =
+const CACHE_WARMUP_HINT =
   'a cache starts empty; to fill it first, start "rate" with a ramp, as in [[0s, 10/s], [30s, 500/s]], and put the faults after it';
 
 /** Alternatives to features of other tools that Lightcone offers neither as a setting nor as a fault. */
 const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
-  ["autoscale", `there is no autoscaler, so ${RESIZE}`],
+  ["autoscale", `there is no autoscaler, so ${RESIZE_HINT}`],
   ["errorRate", 'there is no such setting, but a "packet-loss" fault drops a fraction of the messages'],
 ]);
 
@@ -39,11 +39,11 @@ const GUESSES_FOR_TO: ReadonlyMap<string, string> = new Map([
 type Issue = z.core.$ZodIssue;
 
 /** Converts Zod issues for the data at `prefix` into diagnostics. */
-export function toProblems(issues: readonly Issue[], prefix: Path, data: unknown): Problem[] {
-  return issues.flatMap((issue) => toProblem(issue, [...prefix, ...(issue.path as Path)], data));
+export function toProblems(issues: readonly Issue[], prefix: Path, data: unknown): Diagnostic[] {
+  return issues.flatMap((issue) => issueToDiagnostics(issue, [...prefix, ...(issue.path as Path)], data));
 }
 
-function toProblem(issue: Issue, path: Path, data: unknown): Problem[] {
+function issueToDiagnostics(issue: Issue, path: Path, data: unknown): Diagnostic[] {
   switch (issue.code) {
     case "unrecognized_keys":
       return issue.keys.map((key) => unknownKey([...path, key], data));
@@ -63,13 +63,13 @@ function toProblem(issue: Issue, path: Path, data: unknown): Problem[] {
         },
       ];
     case "custom":
-      return [custom(issue, path, data)];
+      return [customIssueToDiagnostic(issue, path, data)];
     case "too_small":
       return [
         {
           path,
           ...foundAt(data, path),
-          problem: `${thing(issue.origin)} ${bound("at least", issue.minimum, issue.origin, issue.inclusive !== false)}`,
+          problem: `${boundSubject(issue.origin)} ${formatBound("at least", issue.minimum, issue.origin, issue.inclusive !== false)}`,
         },
       ];
     case "too_big":
@@ -77,7 +77,7 @@ function toProblem(issue: Issue, path: Path, data: unknown): Problem[] {
         {
           path,
           ...foundAt(data, path),
-          problem: `${thing(issue.origin)} ${bound("at most", issue.maximum, issue.origin, issue.inclusive !== false)}`,
+          problem: `${boundSubject(issue.origin)} ${formatBound("at most", issue.maximum, issue.origin, issue.inclusive !== false)}`,
         },
       ];
     default:
@@ -85,11 +85,11 @@ function toProblem(issue: Issue, path: Path, data: unknown): Problem[] {
   }
 }
 
-export function unknownKey(path: Path, data: unknown): Problem {
+export function unknownKey(path: Path, data: unknown): Diagnostic {
   const key = String(path.at(-1));
   const map = path.slice(0, -1);
-  const accepted = changedIn("clients", map, data) === undefined ? keysAt(map, data) : ["policy"];
-  const problem = `unknown key "${key}"${isTail(key) ? `: ${CUT_OFF}` : ""}`;
+  const accepted = reconfigureTargets("clients", map, data) === undefined ? keysAt(map, data) : ["policy"];
+  const problem = `unknown key "${key}"${isSplitRemainder(key) ? `: ${UNQUOTED_COMMA_HINT}` : ""}`;
   const unknown = { path, atKey: true, problem, found: key, accepted };
   if (
     key === "for" &&
@@ -108,8 +108,8 @@ export function unknownKey(path: Path, data: unknown): Problem {
     return { ...unknown, elsewhere: () => STREAM_HINTS.get(key) };
   if (FEATURE_HINTS.has(key)) return { ...unknown, elsewhere: () => FEATURE_HINTS.get(key) };
   if (/^(warm|pre-?(warm|load|fill))/i.test(key) && valueAtPath(data, [...map, "program"]) === "cache")
-    return { ...unknown, elsewhere: () => WARM };
-  const changed = changedIn("services", map, data)?.map(
+    return { ...unknown, elsewhere: () => CACHE_WARMUP_HINT };
+  const changed = reconfigureTargets("services", map, data)?.map(
     (name) => valueAtPath(data, ["services", name, "program"]) ?? "service",
   );
   if (changed !== undefined) {
@@ -119,7 +119,7 @@ export function unknownKey(path: Path, data: unknown): Problem {
     if (key === "replicas" || key === "nodes")
       return {
         ...unknown,
-        problem: `"${key}" cannot be changed while a system runs: ${RESIZE}`,
+        problem: `"${key}" cannot be changed while a system runs: ${RESIZE_HINT}`,
         accepted: settings,
       };
     if (programsWith(key).some((name) => changed.includes(name)))
@@ -131,19 +131,23 @@ export function unknownKey(path: Path, data: unknown): Problem {
       nearest: findMeant(key, (name) => settings.includes(name)),
     };
   }
-  const meant = findMeant(key, (name) => schemasAt([...map, ...name.split(".")], data).length > 0);
-  if (meant === undefined)
-    return { ...unknown, names: accepted, elsewhere: () => below(path, data) ?? ofProgram(path) };
-  return meant.includes(".")
-    ? { ...unknown, elsewhere: () => deeper(map, meant.split("."), data) }
-    : { ...unknown, nearest: meant };
+  const suggestion = findMeant(key, (name) => schemasAt([...map, ...name.split(".")], data).length > 0);
+  if (suggestion === undefined)
+    return {
+      ...unknown,
+      names: accepted,
+      elsewhere: () => misplacedKeyHint(path, data) ?? otherProgramHint(path),
+    };
+  return suggestion.includes(".")
+    ? { ...unknown, elsewhere: () => nestedKeyHint(map, suggestion.split("."), data) }
+    : { ...unknown, nearest: suggestion };
 }
 
 /**
  * Returns the targeted entries of `section` if `map` is the `to` of a `reconfigure` fault that names only those entries
  * or their nodes.
  */
-function changedIn(section: "services" | "clients", map: Path, data: unknown): string[] | undefined {
+function reconfigureTargets(section: "services" | "clients", map: Path, data: unknown): string[] | undefined {
   if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return undefined;
   const known = Object.keys(valueAtPath(data, [section]) ?? {});
   const names = [valueAtPath(data, [...map.slice(0, 2), "reconfigure"])]
@@ -164,24 +168,25 @@ function programsWith(option: string): string[] {
 }
 
 /** Suggests a nested key, such as `maxAttempts` in `retry` for `retries`. */
-function deeper(map: Path, names: readonly string[], data: unknown): string {
+function nestedKeyHint(map: Path, names: readonly string[], data: unknown): string {
   const description = schemasAt([...map, ...names], data)[0]?.description;
   const meaning = description === undefined ? "" : ` (${description})`;
   return `use "${names.at(-1)}" in "${names.slice(0, -1).join(".")}"${meaning}`;
 }
 
 /** Suggests a similar key one level down, such as `cluster.nodes` for a top-level `nodez`. */
-function below(path: Path, data: unknown): string | undefined {
+function misplacedKeyHint(path: Path, data: unknown): string | undefined {
   const map = path.slice(0, -1);
-  const places = new Map<string, string>();
-  for (const place of keysAt(map, data))
-    for (const key of keysAt([...map, place], data)) if (!places.has(key)) places.set(key, place);
-  const nearest = nearestName(String(path.at(-1)), [...places.keys()]);
-  return nearest === undefined ? undefined : `"${nearest}" belongs in "${places.get(nearest)}"`;
+  const parentByKey = new Map<string, string>();
+  for (const parentKey of keysAt(map, data))
+    for (const key of keysAt([...map, parentKey], data))
+      if (!parentByKey.has(key)) parentByKey.set(key, parentKey);
+  const nearest = nearestName(String(path.at(-1)), [...parentByKey.keys()]);
+  return nearest === undefined ? undefined : `"${nearest}" belongs in "${parentByKey.get(nearest)}"`;
 }
 
 /** Names the programs that have this option, such as `single-node` for `cdc` on a service. */
-function ofProgram(path: Path): string | undefined {
+function otherProgramHint(path: Path): string | undefined {
   const key = String(path.at(-1));
   // A key nested inside an option, such as `healthCheck`, is not itself a program option.
   const map = path.slice(0, path.at(-2) === "options" ? -2 : -1);
@@ -191,7 +196,7 @@ function ofProgram(path: Path): string | undefined {
   return `"${key}" is an option of ${owners.map((name) => `program: ${name}`).join(", ")}`;
 }
 
-export function missing(path: Path): Problem {
+export function missing(path: Path): Diagnostic {
   const key = String(path.at(-1));
   return { path: path.slice(0, -1), atKey: true, problem: `"${key}" is missing`, missing: key };
 }
@@ -208,7 +213,7 @@ const NOUNS: Readonly<Record<string, string>> = {
   null: "nothing",
 };
 
-function wrongType(path: Path, expected: string, data: unknown): Problem {
+function wrongType(path: Path, expected: string, data: unknown): Diagnostic {
   const { title, examples } = schemasAt(path, data).find(({ type }) => type === expected) ?? {};
   const noun = (examples && title) ?? NOUNS[expected] ?? expected;
   const keys = expected === "object" ? keysAt(path, data) : [];
@@ -236,7 +241,7 @@ function asCall(path: Path, data: unknown): string | undefined {
     : undefined;
 }
 
-function wrongValue(path: Path, accepted: readonly string[], data: unknown): Problem {
+function wrongValue(path: Path, accepted: readonly string[], data: unknown): Diagnostic {
   const value = valueAtPath(data, path);
   if (value === undefined) return { ...missing(path), accepted };
   const name = typeof value === "string" ? value : JSON.stringify(value);
@@ -249,7 +254,7 @@ function wrongValue(path: Path, accepted: readonly string[], data: unknown): Pro
   }
   return {
     path,
-    problem: `unknown ${thingAt(path)} "${name}"`,
+    problem: `unknown ${nounAt(path)} "${name}"`,
     elsewhere: () => valueHint(path, name),
     found: name,
     accepted,
@@ -269,7 +274,7 @@ function valueHint(path: Path, value: string): string | undefined {
  * Returns the noun for the value at `path`: its key, such as `program`, or the singular for a list item (`kind` for
  * `kinds`).
  */
-function thingAt(path: Path): string {
+function nounAt(path: Path): string {
   if (path[0] === "checks") return "verdict";
   const key = path.findLast((part) => typeof part === "string") ?? "value";
   return typeof path.at(-1) === "number" ? key.replace(/s$/, "") : key;
@@ -279,7 +284,11 @@ function thingAt(path: Path): string {
  * Returns the diagnostics of the union member that was most likely intended: the one with the most deeply nested
  * issues.
  */
-function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path, data: unknown): Problem[] {
+function wrongUnion(
+  issue: Extract<Issue, { code: "invalid_union" }>,
+  path: Path,
+  data: unknown,
+): Diagnostic[] {
   const { discriminator, options } = issue as { discriminator?: string; options?: readonly unknown[] };
   if (discriminator !== undefined) {
     const at = path.at(-1) === discriminator ? path : [...path, discriminator];
@@ -293,7 +302,7 @@ function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path
   const best = forms.reduce((a, b) => (b.depth > a.depth ? b : a));
   const examples = schemasAt(path, data).flatMap((form) => (form.type === "array" && form.examples) || []);
   // An example shows the shape of a nested list better than the error at one of its levels.
-  const explain = (one: Issue): Problem[] =>
+  const explain = (one: Issue): Diagnostic[] =>
     toProblems([one], path, data).map((problem) =>
       examples.length === 0 || one.code === "custom"
         ? problem
@@ -310,7 +319,7 @@ function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path
 const NODE_FAULTS: Readonly<Record<string, string>> = { "slow-link": "slow-node", cut: "isolate" };
 
 /** Reports a link fault whose value is not a pair of endpoints. */
-function wrongLink(path: Path, data: unknown): Problem | undefined {
+function wrongLink(path: Path, data: unknown): Diagnostic | undefined {
   if (path.length !== 3 || path[0] !== "faults" || keysAt(path, data).join() !== "from,to") return undefined;
   const ends = [valueAtPath(data, path)].flat();
   if (ends.length === 2 || ends.some((end) => typeof end === "object")) return undefined;
@@ -330,9 +339,9 @@ function wrongLink(path: Path, data: unknown): Problem | undefined {
 
 /** Returns the length of the longest path among the issues, including those of nested unions. */
 function depthOf(issues: readonly Issue[]): number {
-  return issues.reduce((most, issue) => {
+  return issues.reduce((maxDepth, issue) => {
     const nested = issue.code === "invalid_union" ? depthOf(issue.errors.flat()) : 0;
-    return Math.max(most, issue.path.length + nested);
+    return Math.max(maxDepth, issue.path.length + nested);
   }, 0);
 }
 
@@ -340,22 +349,26 @@ function constants(path: Path, data: unknown): readonly string[] {
   return keysAt(path, data);
 }
 
-const CUT_OFF = "a comma ends a value inside of braces, so put the whole in quotes";
+const UNQUOTED_COMMA_HINT = "a comma ends a value inside of braces, so put the whole in quotes";
 
-const POPULARITY =
+const KEY_DISTRIBUTION_HINT =
   '"keys" is a count, and the distribution belongs in "keyDistribution", as in { keys: 1000, keyDistribution: zipf(1) }';
 
-const PURGE = 'to empty a cache, use "admin" with "command: purge"';
+const PURGE_HINT = 'to empty a cache, use "admin" with "command: purge"';
 
 /** Hints for actions that users expect to be fault kinds but are not. */
 const FAULT_HINTS: ReadonlyMap<string, string> = new Map([
-  ["flush", PURGE],
-  ["purge", PURGE],
-  ["scale", RESIZE],
+  ["flush", PURGE_HINT],
+  ["purge", PURGE_HINT],
+  ["scale", RESIZE_HINT],
   ...FEATURE_HINTS,
 ]);
 
-function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unknown): Problem {
+function customIssueToDiagnostic(
+  issue: Extract<Issue, { code: "custom" }>,
+  path: Path,
+  data: unknown,
+): Diagnostic {
   const { found, accepted, names } = (issue.params ?? {}) as {
     found?: string;
     accepted?: readonly string[];
@@ -381,8 +394,8 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
     ...(isKey ? { atKey: true } : {}),
     ...(hint === undefined ? {} : { elsewhere: () => hint }),
     problem:
-      isCutOff(found) || (isKey && isTail(String(path.at(-1))))
-        ? `${issue.message}: ${CUT_OFF}`
+      isSplitAtComma(found) || (isKey && isSplitRemainder(String(path.at(-1))))
+        ? `${issue.message}: ${UNQUOTED_COMMA_HINT}`
         : issue.message,
     ...(isKey ? { found: String(path.at(-1)) } : found === undefined ? foundAt(data, path) : { found }),
     ...(accepted === undefined ? {} : { accepted }),
@@ -396,27 +409,27 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
 
 /** Returns a hint if the JSON value `found` belongs under a different key than this numeric one. */
 function numberHint(key: Path[number] | undefined, found: string): string | undefined {
-  if (key === "keys" && /^(\{|"(zipf|uniform))/i.test(found)) return POPULARITY;
+  if (key === "keys" && /^(\{|"(zipf|uniform))/i.test(found)) return KEY_DISTRIBUTION_HINT;
   const mode = key === "acks" ? /^"(async|sync|semi-sync|all)"$/.exec(found)?.[1] : undefined;
   return mode && `use "mode: ${mode === "all" ? "sync" : mode}" instead of "acks"`;
 }
 
 /** Returns whether YAML cut the value at a comma, as it does in the flow mapping `{ latency: uniform(1ms, 9ms) }`. */
-function isCutOff(found: string | undefined): boolean {
+function isSplitAtComma(found: string | undefined): boolean {
   return found !== undefined && /^"[^)]*\([^)]*"$/.test(found);
 }
 
 /** Returns whether a key is the remainder of a value that YAML cut at a comma, such as `9ms)`. */
-function isTail(key: string): boolean {
+function isSplitRemainder(key: string): boolean {
   return /^[^(]*\)$/.test(key);
 }
 
-function thing(origin: string): string {
+function boundSubject(origin: string): string {
   if (origin === "array" || origin === "set") return "a list here has";
   return origin === "string" ? "text here has" : "a number here is";
 }
 
-function bound(word: string, limit: number | bigint, origin: string, inclusive: boolean): string {
+function formatBound(word: string, limit: number | bigint, origin: string, inclusive: boolean): string {
   const units = limit === 1 ? [" entry", " character"] : [" entries", " characters"];
   const unit = origin === "array" ? units[0]! : origin === "string" ? units[1]! : "";
   const strict = word === "at least" ? "more than" : "less than";

@@ -3,7 +3,7 @@ import type { YamlText } from "./yaml-text.ts";
 
 export type Path = readonly (string | number)[];
 
-export interface PlaceOptions {
+export interface LocatePathOptions {
   readonly part?: "key" | "value";
   /** Character offset within a single-line scalar, not counting the opening quote. */
   readonly offset?: number;
@@ -13,10 +13,10 @@ export interface PlaceOptions {
  * Returns the source location of the value at `path`, or of its key with `part: "key"`. Returns undefined for nodes
  * that an edit added.
  */
-export function placeOfPath(
+export function locatePath(
   yaml: YamlText,
   path: Path,
-  { part = "value", offset = 0 }: PlaceOptions = {},
+  { part = "value", offset = 0 }: LocatePathOptions = {},
 ): { line: number; column: number } | undefined {
   let node: unknown = yaml.document.contents;
   let range = rangeOf(node) ?? [0, 0];
@@ -50,9 +50,9 @@ export function valueAtPath(data: unknown, path: Path): unknown {
 export function hasPath(data: unknown, path: Path): boolean {
   const last = path.at(-1);
   if (last === undefined) return true;
-  const within = valueAtPath(data, path.slice(0, -1));
-  if (Array.isArray(within)) return Number(last) in within;
-  return typeof within === "object" && within !== null && Object.hasOwn(within, last);
+  const parent = valueAtPath(data, path.slice(0, -1));
+  if (Array.isArray(parent)) return Number(last) in parent;
+  return typeof parent === "object" && parent !== null && Object.hasOwn(parent, last);
 }
 
 /** Returns a copy of `data` with `value` at `path`. Missing ancestors are created as maps. */

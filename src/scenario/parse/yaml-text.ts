@@ -3,7 +3,7 @@ import { decodeUtf8, err, ok, type InputError, type Result } from "../../base/in
 import { hasYamlParser, parseYaml } from "./yaml-parser.ts";
 
 /** The source text of a scenario and its parsed data. */
-export interface DocumentData {
+export interface ScenarioData {
   readonly file: string;
   readonly text: string;
   /** The parsed data. Maps become objects, and aliases are expanded into copies. */
@@ -13,14 +13,14 @@ export interface DocumentData {
 }
 
 /** A parsed YAML text with source locations. */
-export interface YamlText extends DocumentData {
+export interface YamlText extends ScenarioData {
   readonly document: Document;
   readonly lines: LineCounter;
   /** The node that each alias refers to. */
   readonly targets: ReadonlyMap<unknown, unknown>;
 }
 
-export const MOST_BYTES = 1_000_000;
+export const MAX_SCENARIO_BYTES = 1_000_000;
 
 /**
  * Parses one untrusted YAML or JSON document. Nothing in it is executed, and its size, depth and alias expansion are
@@ -31,19 +31,19 @@ export function readYaml(source: string | Uint8Array, file: string): Result<Yaml
   if (typeof source !== "string" && !ArrayBuffer.isView(source)) {
     const problem =
       "expected YAML or JSON text as a string or Uint8Array; convert an object with JSON.stringify";
-    return refuse(file, problem, source === null ? "null" : typeof source);
+    return inputError(file, problem, source === null ? "null" : typeof source);
   }
   const decoded =
-    typeof source === "string" ? withinLimit(source, source.length, file) : decodeDocument(source, file);
+    typeof source === "string" ? withinLimit(source, source.length, file) : decodeScenarioFile(source, file);
   if (!decoded.ok) return decoded;
-  if (!hasYamlParser()) return refuse(file, "the parser is not loaded");
+  if (!hasYamlParser()) return inputError(file, "the parser is not loaded");
   return parseYaml(decoded.value, file);
 }
 
 /** Decodes a scenario file. Returns an error if it is too large or not valid UTF-8. */
-export function decodeDocument(bytes: Uint8Array, file: string): Result<string, readonly InputError[]> {
-  const small = withinLimit("", bytes.length, file);
-  if (!small.ok) return small;
+export function decodeScenarioFile(bytes: Uint8Array, file: string): Result<string, readonly InputError[]> {
+  const sizeCheck = withinLimit("", bytes.length, file);
+  if (!sizeCheck.ok) return sizeCheck;
   const text = decodeUtf8(bytes);
   if (text.ok) return text;
   const { line, column, byte } = text.error;
@@ -52,10 +52,10 @@ export function decodeDocument(bytes: Uint8Array, file: string): Result<string, 
 }
 
 function withinLimit(text: string, size: number, file: string): Result<string, readonly InputError[]> {
-  if (size <= MOST_BYTES) return ok(text);
-  return refuse(file, `the document is larger than ${MOST_BYTES / 1000} kB`, `${size} bytes`);
+  if (size <= MAX_SCENARIO_BYTES) return ok(text);
+  return inputError(file, `the document is larger than ${MAX_SCENARIO_BYTES / 1000} kB`, `${size} bytes`);
 }
 
-function refuse(file: string, problem: string, found?: string): Result<never, readonly InputError[]> {
+function inputError(file: string, problem: string, found?: string): Result<never, readonly InputError[]> {
   return err([{ file, line: 1, column: 1, problem, ...(found === undefined ? {} : { found }) }]);
 }

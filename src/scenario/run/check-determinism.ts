@@ -1,12 +1,12 @@
 import { Cluster } from "../../runtime/index.ts";
 import type { Trace } from "../../kernel/index.ts";
 import { isDone } from "../evaluate/evaluate-run.ts";
-import { findExceeded, nextLook } from "./limits.ts";
+import { findExceededLimit, nextLimitCheck } from "./limits.ts";
 import { compileUntil, WALL_TIME } from "./run.ts";
-import { toRunBug } from "./internal-error.ts";
+import { toInternalError } from "./internal-error.ts";
 import type { Scenario } from "../scenario.ts";
 
-export interface VerifyOptions {
+export interface DeterminismOptions {
   /** Default: the scenario's seed. */
   readonly seed?: string;
   /** Virtual time at which to end both runs, if earlier than `run.until`. */
@@ -17,7 +17,7 @@ export interface VerifyOptions {
   readonly shouldStop?: () => boolean;
 }
 
-export interface Verification {
+export interface DeterminismReport {
   /** Whether the runs are identical. Null if a limit was reached before any difference was found. */
   readonly same: boolean | null;
   readonly seed: string;
@@ -32,29 +32,29 @@ export interface Verification {
 }
 
 /** Number of events between full state comparisons. */
-const STATES_EVERY = 1_000;
+const STATE_COMPARISON_INTERVAL = 1_000;
 
 /**
  * Runs a scenario twice in lockstep and stops at the first event that differs. The runs alternate on one thread, which
  * exposes any state that they accidentally share.
  */
-export function verify(scenario: Scenario, options: VerifyOptions = {}): Verification {
+export function checkDeterminism(scenario: Scenario, options: DeterminismOptions = {}): DeterminismReport {
   const { seed = scenario.seed, untilUs, onProgress, shouldStop } = options;
   const [one, other] = [0, 1].map(() =>
     Cluster.create(compileUntil(scenario, seed, untilUs), seed, "summary"),
   ) as [Cluster, Cluster];
-  const answer = (difference?: string): Verification => ({
+  const makeReport = (difference?: string): DeterminismReport => ({
     same: difference === undefined,
     seed,
     events: one.events,
     fingerprint: one.fingerprint(),
     ...(difference === undefined ? {} : { difference }),
   });
-  let lookAt = nextLook(0);
+  let nextCheckAt = nextLimitCheck(0);
   for (;;) {
     const moved = step(one, scenario, seed);
     if (step(other, scenario, seed) !== moved)
-      return answer(`one execution ends after event ${one.events - 1}, the other goes on`);
+      return makeReport(`one execution ends after event ${one.events - 1}, the other goes on`);
     if (!moved) break;
     const { digest } = one.kernel;
     const last = one.events - 1;
@@ -63,25 +63,25 @@ export function verify(scenario: Scenario, options: VerifyOptions = {}): Verific
       digest.high !== other.kernel.digest.high ||
       one.kernel.trace.tag(last) !== other.kernel.trace.tag(last)
     )
-      return answer(describeDifference(one, other));
-    if (one.events % STATES_EVERY === 0 && one.stateHash() !== other.stateHash())
-      return answer(`the states differ after event ${one.events - 1}`);
-    if (one.events < Math.min(lookAt, scenario.limits.events)) continue;
-    lookAt = nextLook(one.events);
+      return makeReport(describeDifference(one, other));
+    if (one.events % STATE_COMPARISON_INTERVAL === 0 && one.stateHash() !== other.stateHash())
+      return makeReport(`the states differ after event ${one.events - 1}`);
+    if (one.events < Math.min(nextCheckAt, scenario.limits.events)) continue;
+    nextCheckAt = nextLimitCheck(one.events);
     onProgress?.(one);
-    const budget = findExceeded(scenario, one) ?? (shouldStop?.() === true ? WALL_TIME : undefined);
-    if (budget !== undefined && !isDone(one)) return { ...answer(), same: null, budget };
+    const budget = findExceededLimit(scenario, one) ?? (shouldStop?.() === true ? WALL_TIME : undefined);
+    if (budget !== undefined && !isDone(one)) return { ...makeReport(), same: null, budget };
   }
   return one.fingerprint() === other.fingerprint() && one.stateHash() === other.stateHash()
-    ? answer()
-    : answer("the events are the same, the histories or the last states differ");
+    ? makeReport()
+    : makeReport("the events are the same, the histories or the last states differ");
 }
 
 function step(cluster: Cluster, scenario: Scenario, seed: string): boolean {
   try {
     return cluster.step();
   } catch (error) {
-    throw toRunBug(error, scenario, seed, cluster);
+    throw toInternalError(error, scenario, seed, cluster);
   }
 }
 

@@ -31,11 +31,11 @@ export function columnsOf({ metrics, checks, claims }: Scenario): Column[] {
       valueOf: (result) => result.claims[index]!.verdict,
     })),
   ];
-  return withOwnNames(columns);
+  return withUniqueNames(columns);
 }
 
 /** Makes column names unique by appending a counter, as in `name (2)`. */
-function withOwnNames(columns: readonly Column[]): Column[] {
+function withUniqueNames(columns: readonly Column[]): Column[] {
   const taken = new Set<string>();
   return columns.map((column) => {
     let { name } = column;

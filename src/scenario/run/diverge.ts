@@ -1,7 +1,7 @@
 import { hashValue } from "../../base/index.ts";
 import type { PlannedFault } from "../../runtime/index.ts";
 import { samplingOf, trackedLevelsOf } from "../compile/requested-metrics.ts";
-import { planOf, strikingFaults } from "../compile/plan.ts";
+import { planOf, enabledFaults } from "../compile/plan.ts";
 import type { Scenario } from "../scenario.ts";
 
 /** A scenario and the seed that it runs with. */
@@ -18,8 +18,8 @@ export interface SeededScenario {
  * (docs/decisions.md, 8).
  */
 export function divergeUs(before: SeededScenario, after: SeededScenario): number {
-  if (before.seed !== after.seed || surroundingsOf(before) !== surroundingsOf(after)) return 0;
-  const [one, other] = [inOrder(before), inOrder(after)];
+  if (before.seed !== after.seed || hashInputs(before) !== hashInputs(after)) return 0;
+  const [one, other] = [sortedFaults(before), sortedFaults(after)];
   const limitUs = before.scenario.untilUs;
   for (let index = 0; index < Math.max(one.length, other.length); index++) {
     const [a, b] = [one[index], other[index]];
@@ -34,7 +34,7 @@ export function divergeUs(before: SeededScenario, after: SeededScenario): number
  * Hashes every input of a run except the seed and the fault plan. Checks and measurements are included because
  * checkpoints contain their records.
  */
-function surroundingsOf({ scenario }: SeededScenario): string {
+function hashInputs({ scenario }: SeededScenario): string {
   const { document, checks } = scenario;
   const measured = JSON.stringify([samplingOf(scenario), trackedLevelsOf(scenario)]);
   const { lightcone, cluster, services, network, workload, clients, run } = document;
@@ -42,9 +42,9 @@ function surroundingsOf({ scenario }: SeededScenario): string {
 }
 
 /** Returns all effective faults, sorted by time. */
-function inOrder({ scenario, seed }: SeededScenario): PlannedFault[] {
+function sortedFaults({ scenario, seed }: SeededScenario): PlannedFault[] {
   const plan = planOf(scenario, seed);
-  return [...strikingFaults(plan), ...plan.drawn].sort((a, b) => a.atUs - b.atUs);
+  return [...enabledFaults(plan), ...plan.drawn].sort((a, b) => a.atUs - b.atUs);
 }
 
 function isSame(one: PlannedFault, other: PlannedFault): boolean {

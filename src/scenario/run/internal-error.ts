@@ -1,10 +1,10 @@
-import { shellWord } from "../../base/index.ts";
+import { shellQuote } from "../../base/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import type { Scenario } from "../scenario.ts";
 import { withoutOverridden } from "../settings/setting-conflicts.ts";
 
 /** A bug in the simulator or in a program that aborted a run, with the information needed to reproduce it. */
-export class RunBug extends Error {
+export class InternalError extends Error {
   override readonly name = "RunBug";
   readonly seed: string;
   /** Index of the event whose handler threw. */
@@ -14,8 +14,10 @@ export class RunBug extends Error {
   readonly replay: string;
 
   constructor(cause: unknown, seed: string, event: number, timeUs: number, replay: string) {
-    const what = cause instanceof Error ? cause.message : String(cause);
-    super(`${what}\n  in event ${event} at ${timeUs} µs, seed ${seed}\n  replay: ${replay}`, { cause });
+    const causeMessage = cause instanceof Error ? cause.message : String(cause);
+    super(`${causeMessage}\n  in event ${event} at ${timeUs} µs, seed ${seed}\n  replay: ${replay}`, {
+      cause,
+    });
     this.seed = seed;
     this.event = event;
     this.timeUs = timeUs;
@@ -24,15 +26,20 @@ export class RunBug extends Error {
 }
 
 /** Wraps an error thrown during a run with the current event, time and seed. */
-export function toRunBug(error: unknown, scenario: Scenario, seed: string, cluster: Cluster): RunBug {
-  if (error instanceof RunBug) return error;
-  return new RunBug(error, seed, cluster.events - 1, cluster.nowUs, replayCommand(scenario, seed));
+export function toInternalError(
+  error: unknown,
+  scenario: Scenario,
+  seed: string,
+  cluster: Cluster,
+): InternalError {
+  if (error instanceof InternalError) return error;
+  return new InternalError(error, seed, cluster.events - 1, cluster.nowUs, replayCommand(scenario, seed));
 }
 
 /** Returns the command that runs the scenario with the given seed. */
 export function replayCommand(scenario: Pick<Scenario, "file" | "set" | "params">, seed: string): string {
   const settings = withoutOverridden(scenario.set, scenario.params, ["seed"])
-    .map(([path, value]) => ` --set ${shellWord(`${path}=${value}`)}`)
+    .map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`)
     .join("");
-  return `npx lightcone run ${shellWord(scenario.file)} --seed ${shellWord(seed)}${settings}`;
+  return `npx lightcone run ${shellQuote(scenario.file)} --seed ${shellQuote(seed)}${settings}`;
 }

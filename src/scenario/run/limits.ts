@@ -1,26 +1,26 @@
 import { stateBytes, type Cluster } from "../../runtime/index.ts";
 import type { Scenario } from "../scenario.ts";
 
-export type Budget = Scenario["limits"];
+export type RunLimits = Scenario["limits"];
 
 /** Number of events between limit checks and progress reports. The event limit is enforced exactly. */
-export const LOOK_EVERY = 2_000;
+export const LIMIT_CHECK_INTERVAL = 2_000;
 
 /** Number of pending events that any run may have. Large clusters and long latencies need this allowance. */
-const ALWAYS_ALLOWED = 100_000;
+const BASE_PENDING_EVENTS = 100_000;
 
 /**
  * Maximum number of events at one instant. More indicates a livelock: a zero-delay cycle keeps virtual time from
  * advancing.
  */
-const MOST_AT_ONCE = 2_000_000;
+const MAX_EVENTS_PER_INSTANT = 2_000_000;
 
 /** The `budget` reported for a run whose virtual time no longer advances. */
-export const STANDSTILL = `${MOST_AT_ONCE} events at one instant`;
+export const LIVELOCK_LIMIT = `${MAX_EVENTS_PER_INSTANT} events at one instant`;
 
 /** Returns the event count of the next limit check. The counts are fixed, regardless of where the run was paused. */
-export function nextLook(events: number): number {
-  return events + LOOK_EVERY - (events % LOOK_EVERY);
+export function nextLimitCheck(events: number): number {
+  return events + LIMIT_CHECK_INTERVAL - (events % LIMIT_CHECK_INTERVAL);
 }
 
 /**
@@ -30,14 +30,17 @@ export function nextLook(events: number): number {
  * would take minutes to reach. Pending events are therefore also limited relative to the number of operations started.
  * A long queue stays within that limit, because each queued request is an operation.
  */
-export function findExceeded({ limits }: { readonly limits: Budget }, cluster: Cluster): string | undefined {
+export function findExceededLimit(
+  { limits }: { readonly limits: RunLimits },
+  cluster: Cluster,
+): string | undefined {
   const { events } = cluster;
   if (events >= limits.events) return `${limits.events} events`;
-  if (cluster.eventsAtOnce >= MOST_AT_ONCE) return STANDSTILL;
+  if (cluster.eventsAtCurrentTime >= MAX_EVENTS_PER_INSTANT) return LIVELOCK_LIMIT;
   const { begun } = cluster.recorder;
-  const most = ALWAYS_ALLOWED + limits.pendingEventsPerOperation * begun;
-  if (events % LOOK_EVERY === 0 && cluster.kernel.queue.count > most)
-    return `${most} events under way at once for ${begun} ${begun === 1 ? "operation" : "operations"}`;
+  const maxPending = BASE_PENDING_EVENTS + limits.pendingEventsPerOperation * begun;
+  if (events % LIMIT_CHECK_INTERVAL === 0 && cluster.kernel.queue.count > maxPending)
+    return `${maxPending} events under way at once for ${begun} ${begun === 1 ? "operation" : "operations"}`;
   if (estimateBytes(cluster) > limits.memoryBytes)
     return `${Math.round(limits.memoryBytes / 1e6)} MB of memory`;
   return undefined;
@@ -46,6 +49,6 @@ export function findExceeded({ limits }: { readonly limits: Budget }, cluster: C
 /** Estimates a run's memory use: trace, history, notes, pending events and node state. */
 function estimateBytes(cluster: Cluster): number {
   const { kernel, history, notes } = cluster;
-  const past = kernel.trace.sizeBytes() + history.length * 200 + notes.length * 150;
-  return past + kernel.queue.count * 150 + stateBytes(cluster);
+  const recordedBytes = kernel.trace.sizeBytes() + history.length * 200 + notes.length * 150;
+  return recordedBytes + kernel.queue.count * 150 + stateBytes(cluster);
 }

@@ -13,14 +13,14 @@ const ARRIVALS: readonly number[] = [
  * Returns the distinct pairs of a fault kind and a message type that was delivered or dropped while the fault was
  * active, such as `crash × AppendEntries`. Requires a run with a trace.
  */
-export function meetingsOf({ notes, kernel: { trace }, tagNames }: Cluster): readonly string[] {
-  const met = new Set<string>();
+export function faultMessagePairs({ notes, kernel: { trace }, tagNames }: Cluster): readonly string[] {
+  const pairs = new Set<string>();
   for (const { fault: note, timeUs } of valuesOf(notes)) {
     if (note === undefined || note.missed !== undefined) continue;
     const { fault } = note;
     const endUs = timeUs + ("forUs" in fault ? (fault.forUs ?? Infinity) : 0);
     for (let index = trace.firstAfter(timeUs); index < trace.length && trace.timeUs(index) <= endUs; index++)
-      if (ARRIVALS.includes(trace.kind(index))) met.add(`${fault.do} × ${tagNames[trace.tag(index)]}`);
+      if (ARRIVALS.includes(trace.kind(index))) pairs.add(`${fault.do} × ${tagNames[trace.tag(index)]}`);
   }
-  return Array.from(met);
+  return Array.from(pairs);
 }

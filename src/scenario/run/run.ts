@@ -2,19 +2,19 @@ import { recordOf } from "../../base/index.ts";
 import { Cluster, type Checkpoint, type PlannedFault, type ClusterSpec } from "../../runtime/index.ts";
 import { Trace, type TraceLevel } from "../../kernel/index.ts";
 import type { Coverage, Recovery } from "../../metrics/index.ts";
-import { findExceeded, nextLook } from "./limits.ts";
+import { findExceededLimit, nextLimitCheck } from "./limits.ts";
 import type { CheckResult } from "../evaluate/checks.ts";
 import { callsIn } from "../claims/calls-in.ts";
 import type { ClaimResult } from "../claims/claim.ts";
 import { compile, withPlan } from "../compile/compile.ts";
 import { ENGINE } from "../engine.ts";
-import { judge, type JudgeOptions, type Judgement } from "../evaluate/evaluate-run.ts";
-import { missedFaults, type MissedFault } from "../evaluate/skipped-faults.ts";
-import { asksForRecovery, asksForSamples, samplingOf } from "../compile/requested-metrics.ts";
+import { evaluateRun, type EvaluateOptions, type RunReport } from "../evaluate/evaluate-run.ts";
+import { findSkippedFaults, type SkippedFault } from "../evaluate/skipped-faults.ts";
+import { requiresRecovery, requiresSamples, samplingOf } from "../compile/requested-metrics.ts";
 import { copyOf } from "../metrics/recovery/follow-up.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
 import { countingOnly, needsHistory } from "../compile/recording.ts";
-import { toRunBug } from "./internal-error.ts";
+import { toInternalError } from "./internal-error.ts";
 import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
 import type { Outcomes } from "../metrics/operation-metrics.ts";
 import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
@@ -76,7 +76,7 @@ export interface RunResult {
   readonly events: number;
   readonly virtualTimeUs: number;
   /** Operations by outcome. `info` includes those in flight, as in the history. */
-  readonly operations: Judgement["operations"];
+  readonly operations: RunReport["operations"];
   readonly checks: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
   /** Metric values, each in its own unit. Null if the run has no value. */
@@ -90,7 +90,7 @@ export interface RunResult {
    */
   readonly recovery?: Recovery;
   /** Entries of `faults` that had no effect. */
-  readonly missedFaults: readonly MissedFault[];
+  readonly missedFaults: readonly SkippedFault[];
   /** Default checks that were skipped, if any, with the reason. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
   /**
@@ -110,7 +110,7 @@ export interface RunResult {
   readonly requests?: Outcomes;
   /** The queues, streams and caches that discarded messages or lost writes. Present only in a search. */
   readonly discards?: readonly Discards[];
-  /** Number of acknowledged updates that the store discarded, if any. See `JudgeOptions.countsDiscarded`. */
+  /** Number of acknowledged updates that the store discarded, if any. See `EvaluateOptions.countsDiscarded`. */
   readonly discarded?: number;
   /** The worst verdict among checks and claims. At best `unknown` for a run that exceeded a limit. */
   readonly verdict: Verdict;
@@ -127,7 +127,7 @@ export interface Run {
   readonly budget: string | undefined;
   advance(limits?: AdvanceLimits): Advance;
   /** Evaluates the run so far. `countsDiscarded` defaults to true, except with `record: "least"`. */
-  result(options?: JudgeOptions): RunResult;
+  result(options?: EvaluateOptions): RunResult;
 }
 
 /** The `budget` reported for a run that `shouldStop` ended. */
@@ -138,12 +138,12 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
   const { used } = options;
   const compiled =
     used?.scenario === scenario
-      ? endingAt(replanned(used.cluster.spec, scenario, seed), options.untilUs)
+      ? truncateSpec(replan(used.cluster.spec, scenario, seed), options.untilUs)
       : compileUntil(scenario, seed, options.untilUs);
-  const isLeast = options.record === "least" && !asksForSamples(scenario);
-  const spec: ClusterSpec = { ...compiled, sampling: isLeast ? "recovery" : samplingOf(scenario) };
+  const isMinimal = options.record === "least" && !requiresSamples(scenario);
+  const spec: ClusterSpec = { ...compiled, sampling: isMinimal ? "recovery" : samplingOf(scenario) };
   const level = traceLevel(scenario, options.trace);
-  const recording = keepsHistory(scenario, options.record)
+  const recording = shouldRecordHistory(scenario, options.record)
     ? undefined
     : countingOnly(scenario, spec, options.record !== "least");
   const cluster =
@@ -153,7 +153,7 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
           ...(recording === undefined ? {} : { recording }),
         })
       : Cluster.restore(spec, seed, options.from, new Trace(level), recording);
-  if (isLeast && options.analyzesRecovery !== true && !asksForRecovery(scenario)) cluster.samples.stop();
+  if (isMinimal && options.analyzesRecovery !== true && !requiresRecovery(scenario)) cluster.samples.stop();
   return new ScenarioRun(scenario, seed, cluster, options.record !== "least");
 }
 
@@ -181,7 +181,7 @@ export function createRunWithFaults(
   return new ScenarioRun(scenario, seed, Cluster.create(disturbed, seed, "off"), false);
 }
 
-function keepsHistory(scenario: Scenario, record: RunOptions["record"]): boolean {
+function shouldRecordHistory(scenario: Scenario, record: RunOptions["record"]): boolean {
   if (record === "full") return true;
   if (scenario.document.run.record === "metrics") return false;
   // Without clients the history is empty, so omitting it saves nothing.
@@ -191,25 +191,25 @@ function keepsHistory(scenario: Scenario, record: RunOptions["record"]): boolean
 /**
  * Enables tracing if a claim counts notes, because programs skip some notes in untraced runs (see `Context.traced`).
  */
-function traceLevel({ claims }: Scenario, asked: TraceLevel = "off"): TraceLevel {
+function traceLevel({ claims }: Scenario, requested: TraceLevel = "off"): TraceLevel {
   const countsNotes = claims.some(({ expression }) =>
     callsIn(expression).some(({ name }) => name === "count"),
   );
-  return asked === "off" && countsNotes ? "summary" : asked;
+  return requested === "off" && countsNotes ? "summary" : requested;
 }
 
 /** Reuses the spec of another run of the scenario, with the fault plan for this seed. */
-function replanned(spec: ClusterSpec, scenario: Scenario, seed: string): ClusterSpec {
+function replan(spec: ClusterSpec, scenario: Scenario, seed: string): ClusterSpec {
   const isSame = isPlanEmpty(scenario) && spec.untilUs === scenario.untilUs;
   return isSame ? spec : withPlan(spec, scenario, seed);
 }
 
 /** Compiles a scenario into a cluster spec that ends no later than `untilUs`. */
 export function compileUntil(scenario: Scenario, seed: string, untilUs = Infinity): ClusterSpec {
-  return endingAt(compile(scenario, seed), untilUs);
+  return truncateSpec(compile(scenario, seed), untilUs);
 }
 
-function endingAt(spec: ClusterSpec, untilUs = Infinity): ClusterSpec {
+function truncateSpec(spec: ClusterSpec, untilUs = Infinity): ClusterSpec {
   return untilUs < spec.untilUs ? { ...spec, untilUs } : spec;
 }
 
@@ -236,11 +236,12 @@ class ScenarioRun implements Run {
     const { maxEvents = Infinity, untilUs = Infinity, shouldStop } = limits;
     const { cluster } = this;
     while (cluster.events < maxEvents) {
-      const lookAt = Math.min(nextLook(cluster.events), this.scenario.limits.events);
-      const isAtTime = this.#execute(untilUs, Math.min(maxEvents, lookAt));
+      const nextCheckAt = Math.min(nextLimitCheck(cluster.events), this.scenario.limits.events);
+      const isAtTime = this.#execute(untilUs, Math.min(maxEvents, nextCheckAt));
       if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
       // Check the scenario's limits at fixed event counts, so that the arguments of `advance` do not affect the result.
-      if (!isAtTime && cluster.events >= lookAt) this.#budget = findExceeded(this.scenario, cluster);
+      if (!isAtTime && cluster.events >= nextCheckAt)
+        this.#budget = findExceededLimit(this.scenario, cluster);
       if (shouldStop?.() === true) this.#budget ??= WALL_TIME;
       if (this.#budget !== undefined) return "budget";
       if (isAtTime) break;
@@ -248,33 +249,36 @@ class ScenarioRun implements Run {
     return "running";
   }
 
-  result(options: JudgeOptions = {}): RunResult {
+  result(options: EvaluateOptions = {}): RunResult {
     const { cluster, seed } = this;
-    const judgement = judge(this.scenario, cluster, { countsDiscarded: this.#countsDiscarded, ...options });
-    const isOver = judgement.done && this.#budget === undefined;
+    const report = evaluateRun(this.scenario, cluster, {
+      countsDiscarded: this.#countsDiscarded,
+      ...options,
+    });
+    const isComplete = report.done && this.#budget === undefined;
     return {
-      summary: judgement.summary,
+      summary: report.summary,
       fingerprint: cluster.fingerprint(),
       seed,
       engine: ENGINE,
       events: cluster.events,
-      virtualTimeUs: isOver ? cluster.spec.untilUs : cluster.nowUs,
-      operations: judgement.operations,
-      checks: judgement.checks,
-      ...(judgement.whyUnknown === undefined ? {} : { whyUnknown: judgement.whyUnknown }),
-      ...(judgement.metricNotes === undefined ? {} : { metricNotes: judgement.metricNotes }),
-      ...(judgement.whyUnbounded === undefined ? {} : { whyUnbounded: judgement.whyUnbounded }),
-      ...(judgement.metricBounds === undefined ? {} : { metricBounds: judgement.metricBounds }),
-      ...(judgement.requests === undefined ? {} : { requests: judgement.requests }),
-      ...(judgement.discards === undefined ? {} : { discards: judgement.discards }),
-      ...(judgement.skippedChecks === undefined ? {} : { skippedChecks: judgement.skippedChecks }),
-      claims: judgement.claims,
-      metrics: recordOf(judgement.metrics),
-      coverage: judgement.coverage,
-      ...(judgement.recovery === undefined ? {} : { recovery: judgement.recovery }),
-      missedFaults: missedFaults(this.scenario, seed, cluster),
-      ...(judgement.discarded === undefined ? {} : { discarded: judgement.discarded }),
-      verdict: isOver ? judgement.verdict : worstVerdict([judgement.verdict, "unknown"]),
+      virtualTimeUs: isComplete ? cluster.spec.untilUs : cluster.nowUs,
+      operations: report.operations,
+      checks: report.checks,
+      ...(report.whyUnknown === undefined ? {} : { whyUnknown: report.whyUnknown }),
+      ...(report.metricNotes === undefined ? {} : { metricNotes: report.metricNotes }),
+      ...(report.whyUnbounded === undefined ? {} : { whyUnbounded: report.whyUnbounded }),
+      ...(report.metricBounds === undefined ? {} : { metricBounds: report.metricBounds }),
+      ...(report.requests === undefined ? {} : { requests: report.requests }),
+      ...(report.discards === undefined ? {} : { discards: report.discards }),
+      ...(report.skippedChecks === undefined ? {} : { skippedChecks: report.skippedChecks }),
+      claims: report.claims,
+      metrics: recordOf(report.metrics),
+      coverage: report.coverage,
+      ...(report.recovery === undefined ? {} : { recovery: report.recovery }),
+      missedFaults: findSkippedFaults(this.scenario, seed, cluster),
+      ...(report.discarded === undefined ? {} : { discarded: report.discarded }),
+      verdict: isComplete ? report.verdict : worstVerdict([report.verdict, "unknown"]),
       ...(this.#budget === undefined ? {} : { budget: this.#budget }),
     };
   }
@@ -284,7 +288,7 @@ class ScenarioRun implements Run {
     try {
       return this.cluster.run(untilUs, maxEvents);
     } catch (error) {
-      throw toRunBug(error, this.scenario, this.seed, this.cluster);
+      throw toInternalError(error, this.scenario, this.seed, this.cluster);
     }
   }
 }

@@ -3,7 +3,7 @@
  * without hyphens or underscores. The first candidate that is valid at the term's location wins. A dotted candidate
  * such as `retry.maxAttempts` is a nested key.
  */
-export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
+export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   // Call policies
   retries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "requests-retried"],
   maxretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts"],
@@ -140,5 +140,5 @@ export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
  */
 export function findMeant(word: string, isAccepted: (name: string) => boolean): string | undefined {
   const plain = word.toLowerCase().replaceAll(/[-_ ]/g, "");
-  return Object.hasOwn(OTHER_WORDS, plain) ? OTHER_WORDS[plain]!.find(isAccepted) : undefined;
+  return Object.hasOwn(TERM_ALIASES, plain) ? TERM_ALIASES[plain]!.find(isAccepted) : undefined;
 }

@@ -1,6 +1,6 @@
 import { OBJECT_LEVELS, TRANSACTION_LEVELS } from "../../checkers/index.ts";
 import { CONVERGENCE } from "../evaluate/checks.ts";
-import { CONVERGENCE_SAYS } from "../evaluate/convergence-description.ts";
+import { CONVERGENCE_DESCRIPTION } from "../evaluate/convergence-description.ts";
 import { DELIVERY_CHECKS } from "../evaluate/delivery-checks.ts";
 import { programs } from "../programs.ts";
 
@@ -16,5 +16,5 @@ export function describeChecks(): readonly (readonly [name: string, says: string
     ),
   );
   const deliveries = Object.entries(DELIVERY_CHECKS).map(([name, { says }]) => [name, says] as const);
-  return [...objects, ...transactions, [CONVERGENCE, CONVERGENCE_SAYS], ...deliveries, ...invariants];
+  return [...objects, ...transactions, [CONVERGENCE, CONVERGENCE_DESCRIPTION], ...deliveries, ...invariants];
 }

@@ -1,5 +1,5 @@
 import { describeChecks } from "./describe-checks.ts";
-import { questions } from "../claims/questions.ts";
+import { claimFunctions } from "../claims/questions.ts";
 import { documentJsonSchema } from "./json-schema.ts";
 import { METRIC_CLAUSES } from "../metrics/metric-request.ts";
 import { metrics } from "../metrics/registry.ts";
@@ -11,15 +11,15 @@ import type { JsonSchema } from "./schema-walk.ts";
  * hover text.
  */
 export function scenarioJsonSchema(): JsonSchema {
-  known ??= withNames(documentJsonSchema());
-  return known;
+  cachedSchema ??= withNames(documentJsonSchema());
+  return cachedSchema;
 }
 
 /**
  * Serializes the editor schema. The call policy is large and every client kind has one, so it is written once under
  * `$defs`. Readers must resolve the references.
  */
-export function scenarioSchemaText(): string {
+export function serializeScenarioSchema(): string {
   const schema = scenarioJsonSchema();
   let callPolicy: unknown;
   JSON.stringify(schema, (_key, value: unknown) => (isPolicy(value) ? (callPolicy ??= value) : value));
@@ -33,7 +33,7 @@ function isPolicy(value: unknown): value is JsonSchema {
   return (value as JsonSchema | null)?.properties?.["propagateDeadline"] !== undefined;
 }
 
-let known: JsonSchema | undefined;
+let cachedSchema: JsonSchema | undefined;
 
 function withNames(schema: JsonSchema): JsonSchema {
   const { checks, metrics: wanted, claims, ...others } = schema.properties!;
@@ -71,7 +71,7 @@ function withClauses({ anyOf = [], ...names }: JsonSchema): JsonSchema {
 /** Adds the claim functions as examples for `expect`. They are starting points, not complete expressions. */
 function withExpressions(claims: JsonSchema): JsonSchema {
   const items = claims.items as JsonSchema;
-  const forms = Object.values(questions).map(({ form }) => form);
+  const forms = Object.values(claimFunctions).map(({ form }) => form);
   const expect = { ...items.properties!["expect"], examples: forms };
   return { ...claims, items: { ...items, properties: { ...items.properties, expect } } };
 }

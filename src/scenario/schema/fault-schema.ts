@@ -13,7 +13,7 @@ import { callPolicy, rateLimit } from "../../rpc/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
 
 /** A single selector, such as `n1`, `leader`, `store` or `store.leader`. */
-const nodeWord = z
+const singleSelector = z
   .string()
   .regex(
     /^[A-Za-z][A-Za-z0-9_-]{0,63}(\.[a-z]+)?$/,
@@ -23,7 +23,7 @@ const nodeWord = z
 
 /** A node name or selector keyword (`leader`, `random`, `all`, …), or a list of them. */
 const selector = z
-  .union([nodeWord, z.array(nodeWord).min(1)])
+  .union([singleSelector, z.array(singleSelector).min(1)])
   .transform((nodes) => (typeof nodes === "string" ? [nodes] : nodes))
   .describe(
     "A node, a region, `leader`, `follower`, `followers`, `random`, `all`, or a list of these. With `services`, also a system or one of its roles, such as `store.leader`.",
@@ -43,8 +43,10 @@ export const drift = z
   .meta({ type: "string", title: "a drift", forms: ["200ppm", "-200ppm", "0.1%"] })
   .describe("Clock drift relative to true time.");
 
-const when = {
-  at: distribution.describe("Time of the fault, from the start of the run. A distribution is sampled once, using the seed."),
+const timingFields = {
+  at: distribution.describe(
+    "Time of the fault, from the start of the run. A distribution is sampled once, using the seed.",
+  ),
   every: positiveDuration.optional().describe("Interval at which the fault repeats."),
   until: duration
     .optional()
@@ -71,7 +73,9 @@ const nodes = z
 
 /** Identifies an in-flight message on a link by its send time. */
 const message = {
-  sent: duration.describe("Time at which the message was sent, exact to the microsecond. Must be before the fault."),
+  sent: duration.describe(
+    "Time at which the message was sent, exact to the microsecond. Must be before the fault.",
+  ),
   type: z.string().min(1).optional().describe("Message type to match."),
   nth: wholeNumber(1)
     .optional()
@@ -82,7 +86,7 @@ const message = {
  * Returns the schema of a client operation. An operation that several workloads define accepts the syntax of any of
  * them.
  */
-export function operationOf(known: typeof workloads) {
+export function operationSchemaFor(known: typeof workloads) {
   const inputs = new Map<string, Set<z.core.SomeType>>();
   for (const [f, { shape }] of known.flatMap(({ operations }) => Object.entries(operations)))
     inputs.set(f, (inputs.get(f) ?? new Set()).add(shape[f]));
@@ -96,39 +100,44 @@ export function operationOf(known: typeof workloads) {
 /** The schema of each fault kind, by its action key. Keep in sync with the runtime's `Fault`. */
 const faultForms = (known: typeof workloads) => ({
   crash: z.strictObject({
-    ...when,
+    ...timingFields,
     crash: selector.describe("Nodes to crash. They lose their volatile state and unsynced writes."),
     for: span,
   }),
-  restart: z.strictObject({ ...when, restart: selector.describe("Nodes to restart from their disks.") }),
+  restart: z.strictObject({
+    ...timingFields,
+    restart: selector.describe("Nodes to restart from their disks."),
+  }),
   pause: z.strictObject({
-    ...when,
+    ...timingFields,
     pause: selector.describe(
       "Nodes to pause, as in a garbage collection. They keep their state, but their work makes no progress. An open-loop client skips the arrivals during the pause.",
     ),
     for: span,
   }),
   resume: z.strictObject({
-    ...when,
+    ...timingFields,
     resume: selector.describe(
       "Paused nodes to resume. Their work continues where it stopped, and pending events run in order.",
     ),
   }),
   isolate: z.strictObject({
-    ...when,
+    ...timingFields,
     isolate: selector.describe("Nodes to isolate. Each is disconnected from all other replicas."),
     for: span,
   }),
   partition: z.strictObject({
-    ...when,
+    ...timingFields,
     partition: z
       .union([z.enum(["bridge", "majority-ring"]), z.array(selector).min(2)])
-      .describe("Groups that cannot reach each other, or `bridge` or `majority-ring`. In a group, `rest` stands for all other replicas."),
+      .describe(
+        "Groups that cannot reach each other, or `bridge` or `majority-ring`. In a group, `rest` stands for all other replicas.",
+      ),
     for: span,
   }),
-  cut: z.strictObject({ ...when, cut: directed, for: span }),
+  cut: z.strictObject({ ...timingFields, cut: directed, for: span }),
   heal: z.strictObject({
-    ...when,
+    ...timingFields,
     heal: z
       .enum(["all", "partitions", "links"])
       .describe(
@@ -136,37 +145,39 @@ const faultForms = (known: typeof workloads) => ({
       ),
   }),
   "slow-link": z.strictObject({
-    ...when,
+    ...timingFields,
     "slow-link": links,
     factor: factor.default(1).describe("Multiplier for the link latency."),
     add: duration.prefault("0").describe("Delay added to the link latency."),
     for: span,
   }),
   "packet-loss": z.strictObject({
-    ...when,
+    ...timingFields,
     "packet-loss": links,
     probability: probability.describe("Probability that a message is dropped."),
     for: span,
   }),
   duplicate: z.strictObject({
-    ...when,
+    ...timingFields,
     duplicate: links,
     probability: probability.describe("Probability that a message is duplicated."),
     for: span,
   }),
   reorder: z.strictObject({
-    ...when,
+    ...timingFields,
     reorder: links,
     probability: probability.describe("Probability that a message is reordered."),
     for: span,
   }),
   "clock-step": z.strictObject({
-    ...when,
-    "clock-step": selector.describe("Nodes whose wall clock jumps. Services and clients do not read the wall clock."),
+    ...timingFields,
+    "clock-step": selector.describe(
+      "Nodes whose wall clock jumps. Services and clients do not read the wall clock.",
+    ),
     by: signedDuration.describe("Size of the jump. A negative value sets the clock back."),
   }),
   "clock-drift": z.strictObject({
-    ...when,
+    ...timingFields,
     "clock-drift": selector.describe(
       "Nodes whose wall clock drifts. Timers set during the fault drift too. Services and clients are not affected.",
     ),
@@ -174,26 +185,26 @@ const faultForms = (known: typeof workloads) => ({
     for: span,
   }),
   "disk-stall": z.strictObject({
-    ...when,
+    ...timingFields,
     "disk-stall": selector.describe("Nodes whose fsyncs do not complete during the stall."),
     for: duration.describe("Duration of the stall."),
   }),
   "disk-slow": z.strictObject({
-    ...when,
+    ...timingFields,
     "disk-slow": selector.describe("Nodes whose fsyncs take longer, starting with the next one."),
     factor: factor.default(1).describe("Multiplier for the fsync latency."),
     add: duration.prefault("0").describe("Delay added to each fsync."),
     for: span,
   }),
   "disk-lose-writes": z.strictObject({
-    ...when,
+    ...timingFields,
     "disk-lose-writes": selector.describe(
       "Nodes whose disks acknowledge fsyncs but lose those writes if the node crashes before the fault ends.",
     ),
     for: span,
   }),
   "slow-node": z.strictObject({
-    ...when,
+    ...timingFields,
     "slow-node": selector.describe("Nodes whose CPU is slowed down."),
     factor: factor
       .default(1)
@@ -204,7 +215,7 @@ const faultForms = (known: typeof workloads) => ({
     for: span,
   }),
   admin: z.strictObject({
-    ...when,
+    ...timingFields,
     admin: selector.describe("The node that receives an operator command."),
     command: z.string().min(1).describe("Name of the command, as defined by the program."),
     target: selector
@@ -214,29 +225,35 @@ const faultForms = (known: typeof workloads) => ({
       ),
   }),
   reconfigure: z.strictObject({
-    ...when,
+    ...timingFields,
     reconfigure: selector.describe("Clients or services whose settings change at run time."),
     to: z
       .strictObject({
         policy: callPolicy.describe(
           "New call policy, for clients that already have one. It replaces the whole policy and resets its state. Omitted settings return to their defaults.",
         ),
-        concurrency: wholeNumber(1, 100_000).describe("New concurrency of a service. Requests in service finish first."),
+        concurrency: wholeNumber(1, 100_000).describe(
+          "New concurrency of a service. Requests in service finish first.",
+        ),
         serviceTime: distribution.describe(
           "New service time of a service, cache or load balancer. Applies to requests that start later.",
         ),
         queueDiscipline: z
           .enum(["fifo", "lifo", "priority", "fair"])
-          .describe("New queue discipline of a service. Also reorders queued requests. `loadShedding.adaptiveLifo` applies only with `fifo`."),
+          .describe(
+            "New queue discipline of a service. Also reorders queued requests. `loadShedding.adaptiveLifo` applies only with `fifo`.",
+          ),
         maxInFlight: wholeNumber(1).describe("New limit on the running plus queued requests of a service."),
-        queueTimeout: distribution.describe("New queue timeout of a service. Also applies to requests that are already queued."),
+        queueTimeout: distribution.describe(
+          "New queue timeout of a service. Also applies to requests that are already queued.",
+        ),
         rateLimit: rateLimit.describe("New rate limit of a service or load balancer."),
       })
       .partial()
       .describe("New settings, such as `{ policy: { timeout: 1s } }` or `{ maxInFlight: 40 }`."),
   }),
   load: z.strictObject({
-    ...when,
+    ...timingFields,
     load: selector.describe("Clients whose request rate changes."),
     to: rate.describe("New total request rate of these clients."),
     ramp: duration
@@ -245,46 +262,55 @@ const faultForms = (known: typeof workloads) => ({
     for: span,
   }),
   operation: z.strictObject({
-    ...when,
-    operation: name.describe("The client that issues the operation immediately, in addition to its other operations."),
-    do: operationOf(known).describe(
+    ...timingFields,
+    operation: name.describe(
+      "The client that issues the operation immediately, in addition to its other operations.",
+    ),
+    do: operationSchemaFor(known).describe(
       "The operation: `{ read: x }`, `{ write: [x, 7] }`, `{ cas: [x, 7, 9] }` or `{ delete: x }`. Prefer a value that no other operation writes.",
     ),
   }),
   reseed: z.strictObject({
-    ...when,
+    ...timingFields,
     reseed: z
       .union([z.string().min(1).max(64), z.number().transform(String)])
       .describe("Seed for all later random draws. The fault plan is not affected."),
   }),
   "drop-message": z.strictObject({
-    ...when,
+    ...timingFields,
     "drop-message": nodes.describe(
       "Link of the in-flight message to drop, as `[from, to]`. The message is dropped when it would have arrived.",
     ),
     ...message,
   }),
   "delay-message": z.strictObject({
-    ...when,
+    ...timingFields,
     "delay-message": nodes.describe("Link of the in-flight message to delay, as `[from, to]`."),
     by: positiveDuration.describe("Additional delay."),
     ...message,
   }),
   deliver: z.strictObject({
-    ...when,
+    ...timingFields,
     deliver: nodes.describe("Link of the in-flight message to deliver immediately, as `[from, to]`."),
     type: message.type,
-    nth: wholeNumber(1).optional().describe("Position among the matching in-flight messages, oldest first. Default: 1."),
-    copy: z.boolean().default(false).describe("Whether to deliver a copy, so that the message stays in flight and can be delivered again."),
+    nth: wholeNumber(1)
+      .optional()
+      .describe("Position among the matching in-flight messages, oldest first. Default: 1."),
+    copy: z
+      .boolean()
+      .default(false)
+      .describe("Whether to deliver a copy, so that the message stays in flight and can be delivered again."),
   }),
   "fire-timer": z.strictObject({
-    ...when,
+    ...timingFields,
     "fire-timer": selector.describe("Nodes whose timer fires immediately."),
     timer: z.string().min(1).describe("Name of the timer, as defined by the program."),
-    key: wholeNumber(0).default(0).describe("Key of the timer, if the program runs several timers with the same name."),
+    key: wholeNumber(0)
+      .default(0)
+      .describe("Key of the timer, if the program runs several timers with the same name."),
   }),
   sync: z.strictObject({
-    ...when,
+    ...timingFields,
     sync: selector.describe("Nodes whose oldest pending fsync completes immediately."),
   }),
 });
@@ -323,7 +349,9 @@ export const nemesisSchema = z
       .array(z.enum(NEMESIS_KINDS))
       .min(1)
       .default(["crash", "pause", "partition", "cut", "slow-link", "packet-loss"])
-      .describe("Fault kinds, chosen with equal probability. See faults.md for their targets and magnitudes."),
+      .describe(
+        "Fault kinds, chosen with equal probability. See faults.md for their targets and magnitudes.",
+      ),
     every: distribution
       .prefault("exponential(2s)")
       .describe("Interval between faults. The expected number of faults per run must not exceed 10,000."),

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { documentFormat } from "./scenario-schema.ts";
+import { scenarioFormat } from "./scenario-schema.ts";
 import type { Path } from "../parse/source-location.ts";
 import * as walk from "./schema-walk.ts";
 import type { JsonSchema } from "./schema-walk.ts";
@@ -14,12 +14,12 @@ interface FieldMeta {
 
 /** Returns the JSON Schema of a scenario, generated from the Zod schema that validates it. */
 export function documentJsonSchema(): JsonSchema {
-  const { schema } = documentFormat();
-  if (made?.of !== schema) made = { of: schema, jsonSchema: convert(schema) };
-  return made.jsonSchema;
+  const { schema } = scenarioFormat();
+  if (cached?.of !== schema) cached = { of: schema, jsonSchema: convert(schema) };
+  return cached.jsonSchema;
 }
 
-let made: { readonly of: z.ZodType; readonly jsonSchema: JsonSchema } | undefined;
+let cached: { readonly of: z.ZodType; readonly jsonSchema: JsonSchema } | undefined;
 
 function convert(schema: z.ZodType): JsonSchema {
   return z.toJSONSchema(schema, {
@@ -27,7 +27,7 @@ function convert(schema: z.ZodType): JsonSchema {
     unrepresentable: "any",
     override: ({ jsonSchema }) => {
       const { variants, forms, ...rest } = jsonSchema as Writable & FieldMeta;
-      if (variants !== undefined) rest["anyOf"] = Object.values(variants).map(withoutHead);
+      if (variants !== undefined) rest["anyOf"] = Object.values(variants).map(convertSubschema);
       if (forms !== undefined && forms.length > 0) rest["examples"] = forms;
       for (const key of Object.keys(jsonSchema)) delete (jsonSchema as Writable)[key];
       Object.assign(jsonSchema, rest);
@@ -35,7 +35,7 @@ function convert(schema: z.ZodType): JsonSchema {
   }) as JsonSchema;
 }
 
-function withoutHead(schema: z.ZodType): JsonSchema {
+function convertSubschema(schema: z.ZodType): JsonSchema {
   const { $schema: _, ...rest } = convert(schema) as JsonSchema & { $schema?: string };
   return rest;
 }

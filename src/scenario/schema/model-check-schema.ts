@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { wholeNumber } from "../../runtime/index.ts";
 import type { workloads } from "../../workloads/index.ts";
-import { operationOf } from "./fault-schema.ts";
+import { operationSchemaFor } from "./fault-schema.ts";
 
 /** A comparison between a constant and the number of live nodes that have one of `roles`. */
 export interface RoleCount {
@@ -48,10 +48,10 @@ const condition = z
 const conditions = z.array(condition).default([]);
 
 /** A model checker state stores each of these counters in seven bits. */
-const few = wholeNumber(0, 100);
+const smallCount = wholeNumber(0, 100);
 
 /** Bounds and properties of `lightcone model-check`. */
-export const exploreFor = (known: typeof workloads) =>
+export const modelCheckSchemaFor = (known: typeof workloads) =>
   z.strictObject({
     messages: z
       .enum(["late", "once", "lossy", "set"])
@@ -60,13 +60,15 @@ export const exploreFor = (known: typeof workloads) =>
         "Network model. `once`: each message is delivered once, at any time. `late`: like `once`, but skips steps in which a node ignores the message, which is faster and misses no violation; with `eventually`, it is the same as `once`. `lossy`: like `once`, and dropping a message is a separate step. `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.",
       ),
     operations: z
-      .array(operationOf(known))
+      .array(operationSchemaFor(known))
       .max(8)
       .default([])
       .describe("Client operations. Each arrives at most once, at any time and at any replica."),
-    maxCrashes: few.default(0).describe("Maximum number of crashes. A crashed node can restart at any time."),
-    maxDuplicates: few.default(0).describe("Maximum number of duplicated messages."),
-    maxTimeouts: few
+    maxCrashes: smallCount
+      .default(0)
+      .describe("Maximum number of crashes. A crashed node can restart at any time."),
+    maxDuplicates: smallCount.default(0).describe("Maximum number of duplicated messages."),
+    maxTimeouts: smallCount
       .optional()
       .describe("Maximum number of timers that fire, across all nodes. Default: unlimited."),
     maxTerms: wholeNumber(0).optional().describe("Highest term, ballot or epoch. Default: unlimited."),
@@ -79,7 +81,9 @@ export const exploreFor = (known: typeof workloads) =>
       .describe(
         "Whether to use symmetry reduction, which merges states that differ only by a permutation of interchangeable nodes.",
       ),
-    always: conditions.describe("Invariants: conditions that must hold in every state, such as `leader <= 1`."),
+    always: conditions.describe(
+      "Invariants: conditions that must hold in every state, such as `leader <= 1`.",
+    ),
     sometimes: conditions.describe("Conditions that must hold in at least one reachable state."),
     eventually: conditions.describe(
       "Liveness conditions. Each must eventually hold from any state, once crashes, message losses and restarts stop. Assumes fairness: a step that is enabled repeatedly is eventually taken.",

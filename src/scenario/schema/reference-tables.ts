@@ -1,20 +1,21 @@
 import type { JsonSchema } from "./schema-walk.ts";
 
-const HEAD = ["key", "meaning", "written as", "unless given"];
+const HEADER = ["key", "meaning", "written as", "unless given"];
 
 /** Renders one top-level key as Markdown. The text is generated from the JSON Schema, so it cannot become outdated. */
 export function describeSection(name: string, schema: JsonSchema, required: boolean): string[] {
   const intro = `${capitalize(schema.description ?? "")}.${required ? " Required." : ""}`;
   const forms = formsOf(schema);
-  const written = forms.length === 0 ? [`Written as ${formOf(schema)}.${defaultText(schema)}`, ""] : [];
+  const written =
+    forms.length === 0 ? [`Written as ${describeSyntax(schema)}.${formatDefault(schema)}`, ""] : [];
   return [`## ${code(name)}`, "", intro, "", ...written, ...describeForms(name, forms)];
 }
 
 /** Returns the distinct object schemas of a schema: itself, its list items, its record values, or its union members. */
 function formsOf(schema: JsonSchema): readonly JsonSchema[] {
-  const several = schema.oneOf ?? schema.anyOf;
-  if (several !== undefined)
-    return [...new Map(several.flatMap(formsOf).map((form) => [JSON.stringify(form), form])).values()];
+  const members = schema.oneOf ?? schema.anyOf;
+  if (members !== undefined)
+    return [...new Map(members.flatMap(formsOf).map((form) => [JSON.stringify(form), form])).values()];
   if (schema.properties !== undefined) return [schema];
   if (typeof schema.items === "object") return formsOf(schema.items);
   return typeof schema.additionalProperties === "object" ? formsOf(schema.additionalProperties) : [];
@@ -24,11 +25,11 @@ function describeForms(path: string, forms: readonly JsonSchema[]): string[] {
   if (forms.length <= 1)
     return forms.flatMap((form) => describeKeys(path, form, Object.keys(form.properties ?? {})));
   const shared = sharedKeys(forms);
-  const isTold = (form: JsonSchema): boolean =>
+  const isDiscriminated = (form: JsonSchema): boolean =>
     Object.values(form.properties ?? {}).some((value) => value.const !== undefined);
-  const inEvery = shared.length === 0 ? [] : describeKeys(path, forms[0]!, shared);
-  if (!forms.every(isTold)) return [...inEvery, ...describeKeyedForms(forms, shared)];
-  return [...inEvery, ...forms.flatMap((form) => describeToldForm(path, form, shared))];
+  const sharedLines = shared.length === 0 ? [] : describeKeys(path, forms[0]!, shared);
+  if (!forms.every(isDiscriminated)) return [...sharedLines, ...describeKeyedForms(forms, shared)];
+  return [...sharedLines, ...forms.flatMap((form) => describeDiscriminatedForm(path, form, shared))];
 }
 
 /** Returns the keys that have the same schema in every union member. */
@@ -49,24 +50,24 @@ function describeKeys(path: string, form: JsonSchema, keys: readonly string[]): 
       ? []
       : [`### ${code(`${path}.${key}`)}`, "", ...describeForms(`${path}.${key}`, forms)];
   });
-  return [...table(HEAD, rows), ...nested];
+  return [...table(HEADER, rows), ...nested];
 }
 
 /**
  * Renders a member of a discriminated union, such as `program: raft`: one table of its keys, then a section for each
  * nested map.
  */
-function describeToldForm(path: string, form: JsonSchema, shared: readonly string[]): string[] {
+function describeDiscriminatedForm(path: string, form: JsonSchema, shared: readonly string[]): string[] {
   const own = Object.entries(form.properties ?? {}).filter(([key]) => !shared.includes(key));
   const [key, constant] = own.find(([, value]) => value.const !== undefined)!;
   const condition = `with ${code(`${key}: ${String(constant.const)}`)}`;
   const others = own.filter(([name]) => name !== key);
   const rows = others.map(([name, value]) => keyRow(name, value, form.required?.includes(name) === true));
   const maps = others.filter(([, value]) => formsOf(value).length > 0);
-  const inOne =
-    others.length === maps.length ? [] : [`### ${code(path)} ${condition}`, "", ...table(HEAD, rows)];
+  const tableLines =
+    others.length === maps.length ? [] : [`### ${code(path)} ${condition}`, "", ...table(HEADER, rows)];
   return [
-    ...inOne,
+    ...tableLines,
     ...maps.flatMap(([name, value]) => [
       `### ${code(`${path}.${name}`)} ${condition}`,
       "",
@@ -85,7 +86,7 @@ function describeKeyedForms(forms: readonly JsonSchema[], shared: readonly strin
       .map(([key, value]) =>
         `${code(key)}${form.required?.includes(key) === true ? " (required)" : ""} ${value.description ?? ""}`.trim(),
       );
-    return [code(name), capitalize(schema.description ?? ""), formOf(schema), others.join("; ")];
+    return [code(name), capitalize(schema.description ?? ""), describeSyntax(schema), others.join("; ")];
   });
   return table(["one of", "meaning", "written as", "with"], rows);
 }
@@ -96,26 +97,26 @@ function keyRow(key: string, schema: JsonSchema, isRequired: boolean): string[] 
     : schema.default === undefined
       ? ""
       : code(JSON.stringify(schema.default));
-  return [code(key), capitalize(schema.description ?? ""), formOf(schema), missing];
+  return [code(key), capitalize(schema.description ?? ""), describeSyntax(schema), missing];
 }
 
-function defaultText({ default: value }: JsonSchema): string {
+function formatDefault({ default: value }: JsonSchema): string {
   return value === undefined ? "" : ` Unless given: ${code(JSON.stringify(value))}.`;
 }
 
 /** Describes the syntax of a value, such as `a duration: 150ms, 2s` or `a list of names`. */
-function formOf(schema: JsonSchema): string {
-  const several = schema.oneOf ?? schema.anyOf;
-  if (several !== undefined) return Array.from(new Set(several.map(formOf))).join("; or ");
+function describeSyntax(schema: JsonSchema): string {
+  const members = schema.oneOf ?? schema.anyOf;
+  if (members !== undefined) return Array.from(new Set(members.map(describeSyntax))).join("; or ");
   if (schema.const !== undefined) return code(JSON.stringify(schema.const));
   if (schema.enum !== undefined) return schema.enum.map((value) => code(String(value))).join(", ");
   if (schema.title !== undefined) return withExamples(schema.title, schema.examples ?? []);
-  if (schema.prefixItems !== undefined) return `[${schema.prefixItems.map(formOf).join(", ")}]`;
+  if (schema.prefixItems !== undefined) return `[${schema.prefixItems.map(describeSyntax).join(", ")}]`;
   if (schema.type === "array")
-    return typeof schema.items === "object" ? `a list of: ${formOf(schema.items)}` : "a list";
+    return typeof schema.items === "object" ? `a list of: ${describeSyntax(schema.items)}` : "a list";
   if (schema.properties !== undefined) return "a map, see below";
   if (typeof schema.additionalProperties === "object")
-    return `a map of names to: ${formOf(schema.additionalProperties)}`;
+    return `a map of names to: ${describeSyntax(schema.additionalProperties)}`;
   return NOUNS[String(schema.type)] ?? "any value";
 }
 

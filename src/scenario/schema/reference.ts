@@ -1,12 +1,12 @@
 import { describeChecks } from "./describe-checks.ts";
-import { questions } from "../claims/questions.ts";
+import { claimFunctions } from "../claims/questions.ts";
 import { ENGINE } from "../engine.ts";
 import { documentJsonSchema } from "./json-schema.ts";
 import { metrics } from "../metrics/registry.ts";
 import { STATISTICS } from "../metrics/summary-statistics.ts";
 import { programs } from "../programs.ts";
 import { code, describeSection, table } from "./reference-tables.ts";
-import { MOST_BYTES } from "../parse/yaml-text.ts";
+import { MAX_SCENARIO_BYTES } from "../parse/yaml-text.ts";
 
 const EXAMPLE = `lightcone: 2
 title: A leader is cut off from its followers
@@ -50,7 +50,7 @@ const DISTRIBUTIONS: readonly (readonly [string, string])[] = [
 const REGISTER = "`key-value`: read, write";
 const REGISTER_WITH_CAS = `${REGISTER}, cas`;
 
-const ANSWERED: Readonly<Record<string, string>> = {
+const SUPPORTED_WORKLOADS: Readonly<Record<string, string>> = {
   abd: REGISTER,
   causal: REGISTER,
   chain: REGISTER_WITH_CAS,
@@ -91,7 +91,7 @@ function head(): string[] {
     "<!-- Generated from the schema in src/scenario by test/scenario/generated.test.ts; see there how to renew it. -->",
     "",
     "A scenario is one YAML document (JSON is YAML) in UTF-8, of at most " +
-      `${MOST_BYTES / 1000} kB. It is data, never code: opening one from a`,
+      `${MAX_SCENARIO_BYTES / 1000} kB. It is data, never code: opening one from a`,
     "stranger is safe. With a seed, everything that happens in its run follows from it. Whatever cannot be understood is an",
     "error with its line and column; nothing is run then. For completion in an editor, begin the file with",
     "`# yaml-language-server: $schema=…/scenario.schema.json`.",
@@ -112,15 +112,15 @@ function head(): string[] {
 function sectionsPart(): string[] {
   const { properties = {}, required = [] } = documentJsonSchema();
   return Object.entries(properties).flatMap(([name, schema]) => {
-    const like = WRITTEN_LIKE[name];
-    return like === undefined
+    const crossReference = SECTION_CROSS_REFERENCES[name];
+    return crossReference === undefined
       ? describeSection(name, schema, required.includes(name))
-      : [`## ${code(name)}`, "", `${schema.description}.`, "", like, ""];
+      : [`## ${code(name)}`, "", `${schema.description}.`, "", crossReference, ""];
   });
 }
 
 /** Sections whose entries have the keys of another section. */
-const WRITTEN_LIKE: Readonly<Record<string, string>> = {
+const SECTION_CROSS_REFERENCES: Readonly<Record<string, string>> = {
   services: "A map of names to systems, each with the keys of `cluster`; at most 2000 nodes in all.",
   clients:
     "A map of names to groups, each with the keys of `workload` except `clients`, and with `calls` (required), the name of the " +
@@ -133,7 +133,7 @@ function clientsPart(): string[] {
     .filter(([, { program }]) => Object.hasOwn(program.messages, "Response"))
     .map(([name, { program, options }]) => {
       const tokens = program.tokens?.(options.parse({})) ?? "needless";
-      return [code(name), ANSWERED[name] ?? "", TOKENS[tokens]];
+      return [code(name), SUPPORTED_WORKLOADS[name] ?? "", TOKENS[tokens]];
     });
   return [
     "## Which program answers which clients",
@@ -243,7 +243,7 @@ function metricsPart(): string[] {
 }
 
 function claimsPart(): string[] {
-  const rows = Object.values(questions).map(({ form, says }) => [code(form), says]);
+  const rows = Object.values(claimFunctions).map(({ form, says }) => [code(form), says]);
   const words = Object.entries(programs).map(
     ([
       name,

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { LONGEST_SEED, seedProblem } from "../../base/index.ts";
+import { MAX_SEED_LENGTH, validateSeed } from "../../base/index.ts";
 import {
   bandwidth,
   bytes,
@@ -12,16 +12,16 @@ import {
   wholeNumber,
 } from "../../runtime/index.ts";
 import { NAME, name, workloads } from "../../workloads/index.ts";
-import { exploreFor } from "./model-check-schema.ts";
+import { modelCheckSchemaFor } from "./model-check-schema.ts";
 import { drift, faultEntryFor, nemesisSchema } from "./fault-schema.ts";
 import { programs } from "../programs.ts";
 
 /** Links are stored per pair of nodes, so more nodes would exhaust memory. */
-const MOST_NODES = 2_000;
+const MAX_NODES = 2_000;
 
-const names = z.array(name).min(1).max(MOST_NODES);
+const names = z.array(name).min(1).max(MAX_NODES);
 /** Applies the node limit to the total of all systems, or of all client groups. */
-function checkSum(groups: Readonly<Record<string, unknown>>, ctx: z.RefinementCtx): void {
+function checkTotalNodes(groups: Readonly<Record<string, unknown>>, ctx: z.RefinementCtx): void {
   const sum = Object.values(groups).reduce<number>((all, group) => {
     // A group that has another error may be only partially parsed.
     const { count, nodes = count ?? 0 } = group as Partial<
@@ -29,8 +29,8 @@ function checkSum(groups: Readonly<Record<string, unknown>>, ctx: z.RefinementCt
     >;
     return all + (typeof nodes === "number" ? nodes : nodes.length);
   }, 0);
-  if (sum <= MOST_NODES) return;
-  const params = { found: String(sum), accepted: [`at most ${MOST_NODES} in all`] };
+  if (sum <= MAX_NODES) return;
+  const params = { found: String(sum), accepted: [`at most ${MAX_NODES} in all`] };
   ctx.addIssue({
     code: "custom",
     message: `the systems have ${sum} nodes in total, which is too many`,
@@ -61,7 +61,7 @@ const link = {
     "Size of the send buffer, including the message being transmitted. A message that does not fit is dropped.",
   ),
 };
-const someOfLink = z.strictObject(link).partial().shape;
+const linkOverrides = z.strictObject(link).partial().shape;
 
 /** Connections are bidirectional, so a directed link cannot configure them. */
 const connections = {
@@ -69,7 +69,9 @@ const connections = {
     .strictObject({
       timeout: positiveDuration
         .prefault("15s")
-        .describe("Duration after which a process closes a connection if nothing that it sent has been acknowledged."),
+        .describe(
+          "Duration after which a process closes a connection if nothing that it sent has been acknowledged.",
+        ),
       retransmitTimeout: positiveDuration
         .prefault("200ms")
         .describe("Delay before a lost message is retransmitted. Doubles with each retransmission."),
@@ -85,16 +87,18 @@ const linkForms = {
   from: z.strictObject({
     from: oneOrMore.describe(linkEnds),
     to: oneOrMore.describe(linkEnds),
-    ...someOfLink,
+    ...linkOverrides,
   }),
   between: z.strictObject({
-    between: z.tuple([oneOrMore, oneOrMore]).describe(`The two ends of the links, in both directions: ${linkEnds}.`),
-    ...someOfLink,
+    between: z
+      .tuple([oneOrMore, oneOrMore])
+      .describe(`The two ends of the links, in both directions: ${linkEnds}.`),
+    ...linkOverrides,
     ...connections,
   }),
   within: z.strictObject({
     within: oneOrMore.describe(`The set whose internal links are configured: ${linkEnds}.`),
-    ...someOfLink,
+    ...linkOverrides,
     ...connections,
   }),
 };
@@ -112,7 +116,7 @@ const network = z.strictObject({
   buffer: link.buffer.optional(),
   ...connections,
   clients: z
-    .strictObject({ ...someOfLink, ...connections })
+    .strictObject({ ...linkOverrides, ...connections })
     .optional()
     .describe("Overrides for the links between clients and replicas."),
   regions: z
@@ -127,7 +131,7 @@ const network = z.strictObject({
     .describe("Overrides for specific links. Later entries take precedence."),
 });
 
-const countOrNames = z.union([wholeNumber(1, MOST_NODES), names]);
+const countOrNames = z.union([wholeNumber(1, MAX_NODES), names]);
 
 const commonCluster = {
   nodes: countOrNames.prefault(3).describe("Number of replicas, named n1 to nN, or a list of their names."),
@@ -136,7 +140,7 @@ const commonCluster = {
     .default({})
     .describe("Program options overridden per node."),
   initiallyDown: z
-    .union([wholeNumber(0), z.array(name).max(MOST_NODES)])
+    .union([wholeNumber(0), z.array(name).max(MAX_NODES)])
     .prefault(0)
     .describe(
       "Spare replicas that are down until a `restart` fault starts them: either a count, which selects the last replicas, or a list of names.",
@@ -171,13 +175,13 @@ const commonCluster = {
 type ClusterForms = [ReturnType<typeof clusterForm>];
 
 /** The registries that a scenario can refer to. In the web app, they contain only the loaded entries. */
-interface Known {
+interface Registries {
   readonly programs: typeof programs;
   readonly workloads: typeof workloads;
   readonly faultEntry: ReturnType<typeof faultEntryFor>;
 }
 
-function clusterForm([program, { options }]: [string, Known["programs"][string]]) {
+function clusterForm([program, { options }]: [string, Registries["programs"][string]]) {
   return z.strictObject({
     program: z.literal(program),
     ...commonCluster,
@@ -186,7 +190,7 @@ function clusterForm([program, { options }]: [string, Known["programs"][string]]
 }
 
 /** Returns the schema of a `services` entry whose options are written next to `replicas`. */
-function serviceForm([program, { options }]: [string, Known["programs"][string]]) {
+function serviceForm([program, { options }]: [string, Registries["programs"][string]]) {
   const { nodes: _, ...common } = commonCluster;
   const literal = z.literal(program);
   return z
@@ -194,7 +198,9 @@ function serviceForm([program, { options }]: [string, Known["programs"][string]]
       program: program === "service" ? literal.optional() : literal,
       replicas: countOrNames
         .prefault(1)
-        .describe("Number of nodes, or a list of their names. Counted nodes are named after the system, such as orders1 to ordersN."),
+        .describe(
+          "Number of nodes, or a list of their names. Counted nodes are named after the system, such as orders1 to ordersN.",
+        ),
       ...(options as z.ZodObject).shape,
       ...common,
     })
@@ -223,14 +229,14 @@ function serviceForm([program, { options }]: [string, Known["programs"][string]]
 }
 
 /** Returns the schema of a `services` entry. Services have flat options, and stores use the same form as `cluster`. */
-function systemOf({ programs: known }: Known) {
+function systemSchemaFor({ programs: known }: Registries) {
   const forms = Object.entries(known).map((entry) =>
     entry[1].isFlat === true ? serviceForm(entry) : clusterForm(entry),
   );
   return z.discriminatedUnion("program", forms as ClusterForms);
 }
 
-function clusterOf(known: Known) {
+function clusterSchemaFor(known: Registries) {
   return z.discriminatedUnion("program", Object.entries(known.programs).map(clusterForm) as ClusterForms);
 }
 
@@ -255,9 +261,11 @@ function clientsForm(schema: z.ZodType): ClientsForm {
         "The system that directs the clients to a node, such as the Sentinels of a Redis store. The clients contact no other node until it names one.",
       ),
     count: z
-      .union([wholeNumber(1, MOST_NODES), names])
+      .union([wholeNumber(1, MAX_NODES), names])
       .prefault(1)
-      .describe("Number of clients, or a list of their names. Counted clients are named after the group, such as people1 to peopleN."),
+      .describe(
+        "Number of clients, or a list of their names. Counted clients are named after the group, such as people1 to peopleN.",
+      ),
     ...shape,
   }) as unknown as ClientsForm;
 }
@@ -354,10 +362,10 @@ const predict = z
 const seedText = z
   .string()
   .superRefine((text, context) => {
-    const message = seedProblem(text);
+    const message = validateSeed(text);
     if (message !== undefined) context.addIssue({ code: "custom", message });
   })
-  .meta({ minLength: 1, maxLength: LONGEST_SEED });
+  .meta({ minLength: 1, maxLength: MAX_SEED_LENGTH });
 
 /** The name of a gallery scenario, as passed to `lightcone run`. */
 const galleryName = z
@@ -365,7 +373,7 @@ const galleryName = z
   .regex(/^[a-z0-9-]+(\/[a-z0-9-]+)*$/, "a scenario's name is its path under scenarios/, without .yaml");
 
 /** A fraction of the topology view's width or height. */
-const share = z.number().min(0).max(1);
+const fraction = z.number().min(0).max(1);
 
 const view = z
   .strictObject({
@@ -376,20 +384,26 @@ const view = z
       .number()
       .positive()
       .max(1000)
-      .describe("Playback speed, in virtual seconds per second. Default: automatic, slowing down around key events."),
+      .describe(
+        "Playback speed, in virtual seconds per second. Default: automatic, slowing down around key events.",
+      ),
     opening: z
       .string()
       .min(1)
       .max(120)
-      .describe("One-line introduction above the topology view. Only that view is shown until the `predict` question is answered."),
+      .describe(
+        "One-line introduction above the topology view. Only that view is shown until the `predict` question is answered.",
+      ),
     positions: z
-      .record(name, z.tuple([share, share]))
-      .describe("Positions of nodes in the topology view, as fractions of its width and height from the top left."),
+      .record(name, z.tuple([fraction, fraction]))
+      .describe(
+        "Positions of nodes in the topology view, as fractions of its width and height from the top left.",
+      ),
   })
   .partial();
 
 /** Returns the schema of each top-level key, in the recommended order. */
-const sectionsFor = (known: Known) => ({
+const sectionsFor = (known: Registries) => ({
   lightcone: z.literal(2).describe("Version of the scenario format."),
   title: z.string().min(1).max(200).describe("Title of the scenario."),
   concept: z.string().default("").describe("Topic of the scenario, such as `consensus`."),
@@ -397,12 +411,16 @@ const sectionsFor = (known: Known) => ({
   keywords: z
     .array(z.string().min(1).max(60))
     .default([])
-    .describe("Alternative names for the subject, used by the gallery search. List the most common one first."),
-  cluster: clusterOf(known).optional().describe("The nodes and their program, for a scenario with a single system."),
+    .describe(
+      "Alternative names for the subject, used by the gallery search. List the most common one first.",
+    ),
+  cluster: clusterSchemaFor(known)
+    .optional()
+    .describe("The nodes and their program, for a scenario with a single system."),
   services: z
-    .record(name, systemOf(known))
+    .record(name, systemSchemaFor(known))
     .refine((systems) => Object.keys(systems).length > 0, "there is no system")
-    .superRefine(checkSum)
+    .superRefine(checkTotalNodes)
     .optional()
     .describe(
       "Named systems, each with its own nodes and program, as an alternative to `cluster`. Nodes are named after their system, such as store1 to storeN. In faults and links, `store` selects all of them and `store.leader` selects the leader.",
@@ -417,14 +435,14 @@ const sectionsFor = (known: Known) => ({
       name,
       z.discriminatedUnion("kind", known.workloads.map(({ schema }) => clientsForm(schema)) as [ClientsForm]),
     )
-    .superRefine(checkSum)
+    .superRefine(checkTotalNodes)
     .optional()
     .describe(
       "Named client groups, each with a workload and the system that it calls. Used with `services`, instead of `workload`.",
     ),
   faults: z.array(known.faultEntry).default([]).describe("Scheduled faults."),
   nemesis: nemesisSchema.optional().describe("Additional random faults, generated from the seed."),
-  modelCheck: exploreFor(known.workloads)
+  modelCheck: modelCheckSchemaFor(known.workloads)
     .optional()
     .describe("bounds and properties of `lightcone model-check`; no run depends on them"),
   run: run.describe("Duration and limits of the run."),
@@ -449,12 +467,16 @@ const sectionsFor = (known: Known) => ({
     .default([])
     .describe("Metrics to report, such as `latency p99` or `latency p99 of c1 from 2s to 6s`."),
   predict: predict.optional().describe("A question for the reader to answer before the run is shown."),
-  lesson: z.string().min(1).optional().describe("Markdown file with the lesson text, relative to the scenario file."),
+  lesson: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("Markdown file with the lesson text, relative to the scenario file."),
   next: galleryName.optional().describe("The next lesson to read, such as `consensus/split-vote`."),
   view: view.optional().describe("Display hints for the web app. They do not affect the run."),
 });
 
-function formatFor(known: Known) {
+function formatFor(known: Registries) {
   const sections = sectionsFor(known);
   const schema = z.strictObject(sections).meta({
     title: "Lightcone scenario",
@@ -463,16 +485,16 @@ function formatFor(known: Known) {
   return { ...known, sections, schema };
 }
 
-let made: ReturnType<typeof formatFor> | undefined;
+let cachedFormat: ReturnType<typeof formatFor> | undefined;
 
 /**
  * Returns the scenario format for the currently loaded programs and workloads. The result is cached until more are
  * loaded.
  */
-export function documentFormat(): ReturnType<typeof formatFor> {
-  if (made?.programs !== programs || made.workloads !== workloads)
-    made = formatFor({ programs, workloads, faultEntry: faultEntryFor(workloads) });
-  return made;
+export function scenarioFormat(): ReturnType<typeof formatFor> {
+  if (cachedFormat?.programs !== programs || cachedFormat.workloads !== workloads)
+    cachedFormat = formatFor({ programs, workloads, faultEntry: faultEntryFor(workloads) });
+  return cachedFormat;
 }
 
 /** A scenario that passed schema validation. The names that it refers to are validated separately. */

@@ -1,16 +1,16 @@
 import { isAlias, isCollection, isNode, visit, type Document } from "yaml";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { documentFormat, type SectionName } from "../schema/scenario-schema.ts";
+import { scenarioFormat, type SectionName } from "../schema/scenario-schema.ts";
 import { withValues } from "../edit/edit-value.ts";
 import { formatPath, parsePath, withValueAt, type Path } from "../parse/source-location.ts";
-import { MOST_ERRORS } from "../parse/diagnostic.ts";
+import { MAX_REPORTED_ERRORS } from "../parse/diagnostic.ts";
 import { migrateSetting } from "../migrate/migrate.ts";
-import { readValue } from "./setting-value.ts";
+import { parseSettingValue } from "./setting-value.ts";
 import {
   findSetting,
   isKnownPath,
   paramPaths,
-  type Refusal,
+  type SettingError,
   type Setting,
   type SettingText,
 } from "./settings.ts";
@@ -35,22 +35,22 @@ export function applySettings(
   for (const text of texts) {
     const [name, value] = migrateSetting(text, data);
     const path = findSetting({ ...yaml, data }, name);
-    const problem = "problem" in path ? path : change(yaml.document, path, value);
+    const problem = "problem" in path ? path : setValue(yaml.document, path, value);
     if (problem !== undefined)
       errors.push({ file: `--set ${text.join("=")}`, line: 0, column: 0, ...problem });
     else if (!("problem" in path)) {
       settings.push({ path, value });
-      data = withValueAt(data, path, readValue(value));
+      data = withValueAt(data, path, parseSettingValue(value));
     }
   }
-  if (errors.length > 0 && !hasOwnErrors(data, settings)) return err(errors.slice(0, MOST_ERRORS));
-  const edited = settings.length === 0 ? ok(yaml) : readEdited(yaml, settings);
+  if (errors.length > 0 && !hasOwnErrors(data, settings)) return err(errors.slice(0, MAX_REPORTED_ERRORS));
+  const edited = settings.length === 0 ? ok(yaml) : reparse(yaml, settings);
   return edited.ok ? ok({ edited: edited.value, settings }) : edited;
 }
 
 /** Returns whether validation is certain to reject a parameter's path or a section that no setting has changed. */
 function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
-  const { sections } = documentFormat();
+  const { sections } = scenarioFormat();
   const isMalformed = ([name, value]: [string, unknown]): boolean =>
     settings.every(({ path }) => path[0] !== name) &&
     !(Object.hasOwn(sections, name) && sections[name as SectionName].safeParse(value).success);
@@ -67,15 +67,15 @@ function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
 export const loadApplySettings = (): Promise<void> => Promise.resolve();
 
 /** Parses the edited scenario again, because setting values can add aliases and nesting. */
-function readEdited(yaml: YamlText, settings: readonly Setting[]): Result<YamlText, readonly InputError[]> {
+function reparse(yaml: YamlText, settings: readonly Setting[]): Result<YamlText, readonly InputError[]> {
   const spliced = withValues(yaml.text, settings);
   if (spliced !== undefined) return ok({ ...spliced, file: yaml.file });
   const text = withLineEndsOf(yaml.text, yaml.document.toString({ lineWidth: 0 }));
-  const again = readYaml(text, yaml.file);
-  return again.ok ? ok({ ...again.value, text }) : again;
+  const reparsed = readYaml(text, yaml.file);
+  return reparsed.ok ? ok({ ...reparsed.value, text }) : reparsed;
 }
 
-function change(document: Document, path: Path, text: string): Refusal | undefined {
+function setValue(document: Document, path: Path, text: string): SettingError | undefined {
   for (let depth = 1; depth < path.length; depth++) {
     const node = document.getIn(path.slice(0, depth), true);
     if (node === undefined) break;
@@ -88,7 +88,7 @@ function change(document: Document, path: Path, text: string): Refusal | undefin
     return {
       problem: `${formatPath(path)} is shared with other settings through the alias *${anchor}; edit it in the file`,
     };
-  document.setIn(path, document.createNode(readValue(text)));
+  document.setIn(path, document.createNode(parseSettingValue(text)));
   return undefined;
 }
 

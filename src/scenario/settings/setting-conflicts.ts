@@ -1,6 +1,6 @@
 import type { InputError } from "../../base/index.ts";
 import { parsePath, type Path } from "../parse/source-location.ts";
-import { readValue } from "./setting-value.ts";
+import { parseSettingValue } from "./setting-value.ts";
 import { paramPaths, type SettingText } from "./settings.ts";
 import { readYaml } from "../parse/yaml-text.ts";
 
@@ -44,11 +44,11 @@ export function findSettingConflicts(
   ].map((setting) => ({ ...setting, path: resolve(setting.name, params) }));
   return all.flatMap(({ flag, name, value, path }, index): InputError[] => {
     const location = { file: `${flag} ${name}`, line: 0, column: 0 };
-    const isLostTo = (other: Path): boolean =>
+    const isOverriddenBy = (other: Path): boolean =>
       value === undefined ? overlaps(path, other) : replaces(other, path, value);
-    const reason = Object.entries(reserved).find(([other]) => isLostTo(resolve(other, [])))?.[1];
+    const reason = Object.entries(reserved).find(([other]) => isOverriddenBy(resolve(other, [])))?.[1];
     if (reason !== undefined) return [{ ...location, problem: `this would have no effect: ${reason}` }];
-    const later = all.slice(index + 1).find((other) => isLostTo(other.path));
+    const later = all.slice(index + 1).find((other) => isOverriddenBy(other.path));
     if (later === undefined) return [];
     const problem =
       value === undefined
@@ -102,7 +102,7 @@ function overlaps(a: Path, b: Path): boolean {
 /** Returns whether setting `later` completely overwrites the YAML `text` that was set at `earlier`. */
 function replaces(later: Path, earlier: Path, text: string): boolean {
   if (!overlaps(later, earlier)) return false;
-  let value = readValue(text);
+  let value = parseSettingValue(text);
   for (const part of later.slice(earlier.length)) {
     if (typeof value !== "object" || value === null) return true;
     const keys = Object.keys(value);
@@ -115,7 +115,7 @@ function replaces(later: Path, earlier: Path, text: string): boolean {
 /** Returns whether the YAML `text` that is set at `path` has a value at `inner`. */
 function contains(path: Path, text: string, inner: Path): boolean {
   if (!overlaps(path, inner)) return false;
-  let value = readValue(text);
+  let value = parseSettingValue(text);
   for (const part of inner.slice(path.length)) {
     if (typeof value !== "object" || value === null || !Object.hasOwn(value, part)) return false;
     value = (value as Record<string, typeof value>)[part];

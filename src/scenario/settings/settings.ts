@@ -2,7 +2,7 @@ import { nearestName, type InputError } from "../../base/index.ts";
 import { keysAt, knownPaths, schemasAt } from "../schema/json-schema.ts";
 import { findMeant } from "../parse/schema-diagnostics.ts";
 import { formatPath, hasPath, parsePath, valueAtPath, type Path } from "../parse/source-location.ts";
-import type { DocumentData } from "../parse/yaml-text.ts";
+import type { ScenarioData } from "../parse/yaml-text.ts";
 
 /** A `path=value` argument: a parameter name or scenario path, and the value as YAML. */
 export type SettingText = readonly [path: string, value: string];
@@ -14,13 +14,13 @@ export interface Setting {
 }
 
 /** Resolves a parameter name or path, or returns the reason that it is invalid. */
-export function findSetting(yaml: DocumentData, name: string): Path | Refusal {
+export function findSetting(yaml: ScenarioData, name: string): Path | SettingError {
   return findPath(yaml, name) ?? unknownPath(yaml, name);
 }
 
-export type Refusal = Pick<InputError, "problem" | "found" | "accepted" | "nearest">;
+export type SettingError = Pick<InputError, "problem" | "found" | "accepted" | "nearest">;
 
-function findPath(yaml: DocumentData, name: string): Path | undefined {
+function findPath(yaml: ScenarioData, name: string): Path | undefined {
   const params = paramPaths(yaml.data);
   const path = parsePath(params.get(name) ?? name);
   if (path === undefined) return undefined;
@@ -28,7 +28,7 @@ function findPath(yaml: DocumentData, name: string): Path | undefined {
 }
 
 /** Returns whether the path exists in the scenario or is allowed by the format. */
-export function isKnownPath(yaml: Pick<DocumentData, "data">, path: Path): boolean {
+export function isKnownPath(yaml: Pick<ScenarioData, "data">, path: Path): boolean {
   if (path.length === 0) return false;
   if (hasPath(yaml.data, path)) return true;
   if (isPartOfUnknownSystem(yaml, path)) return false;
@@ -42,7 +42,7 @@ export function isKnownPath(yaml: Pick<DocumentData, "data">, path: Path): boole
  * Returns whether the path leads into an undefined system or client group. These can only be added whole, so such a
  * path indicates a misspelled name.
  */
-function isPartOfUnknownSystem(yaml: Pick<DocumentData, "data">, path: Path): boolean {
+function isPartOfUnknownSystem(yaml: Pick<ScenarioData, "data">, path: Path): boolean {
   const [section] = path;
   return (
     (section === "services" || section === "clients") &&
@@ -67,7 +67,7 @@ function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function unknownPath(yaml: DocumentData, name: string): Refusal {
+function unknownPath(yaml: ScenarioData, name: string): SettingError {
   const params = [...paramPaths(yaml.data).keys()];
   const nearest = nearestName(name, params) ?? nearestPath(name, yaml.data);
   return {
@@ -104,32 +104,32 @@ function nearestKeys(key: string, path: Path, data: unknown): Path | undefined {
   if (known.includes(key)) return [key];
   const isKnown = (name: string): boolean =>
     known.includes(name.split(".")[0]!) && isKnownPath({ data }, [...path, ...name.split(".")]);
-  const meant = findMeant(key, isKnown) ?? nearestName(key, known);
-  if (meant !== undefined) return meant.split(".");
+  const suggestion = findMeant(key, isKnown) ?? nearestName(key, known);
+  if (suggestion !== undefined) return suggestion.split(".");
   const parent = known.find((name) => keysAt([...path, name], data).includes(key));
   return parent === undefined ? undefined : [parent, key];
 }
 
 /** Returns paths to suggest: the keys of the format, and those of the scenario's systems, client groups and faults. */
 export function settablePaths(data: unknown): readonly string[] {
-  return [...knownPaths(data), ...systemPaths(data), ...entryPaths(data)];
+  return [...knownPaths(data), ...systemPaths(data), ...faultPaths(data)];
 }
 
 /** Returns paths into the scenario's systems and client groups. */
 function systemPaths(data: unknown): string[] {
   if (!isRecord(data)) return [];
-  const below = (path: readonly string[]): string[][] => keysAt(path, data).map((key) => [...path, key]);
+  const childPaths = (path: readonly string[]): string[][] => keysAt(path, data).map((key) => [...path, key]);
   return ["services", "clients"]
     .flatMap((section) => {
       const entries = data[section];
       return isRecord(entries) ? Object.keys(entries).map((name) => [section, name]) : [];
     })
-    .flatMap((path) => below(path).flatMap((key) => [key, ...below(key)]))
+    .flatMap((path) => childPaths(path).flatMap((key) => [key, ...childPaths(key)]))
     .map((path) => path.join("."));
 }
 
 /** Returns paths into the entries of `faults`, the list that users set most often. */
-function entryPaths(data: unknown): string[] {
+function faultPaths(data: unknown): string[] {
   const faults = isRecord(data) ? data["faults"] : undefined;
   if (!Array.isArray(faults)) return [];
   return faults.flatMap((fault: unknown, index) =>

@@ -1,11 +1,11 @@
 // Only the checks need this. Keeping it apart from `store-histories.ts` lets the web app load it on demand.
 import type { Cluster } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
-import { judgementOf } from "../evaluate/checks.ts";
+import { workloadChecksOf } from "../evaluate/checks.ts";
 import { groupsWithDefaultChecks } from "../evaluate/default-checks.ts";
 import type { Scenario } from "../scenario.ts";
-import { callerOf, joinSharing, type Store } from "../evaluate/store-histories.ts";
-import { dataOf } from "./stores.ts";
+import { callerOf, mergeOverlapping, type Store } from "../evaluate/store-histories.ts";
+import { dataReplicasOf } from "./stores.ts";
 import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
 
 /** Returns the stores that clients call. Systems that expose the same data are merged into one store. */
@@ -19,8 +19,8 @@ export function storesOf(
   const all = systemsOf(document);
   const checked = new Set(groupsWithDefaultChecks(all, groups));
   const called = all.filter((system) => callersOf(system, groups).length > 0);
-  const joined = joinSharing(
-    called.map((system) => ({ systems: [system], data: new Set(dataOf(system.name, cluster)) })),
+  const joined = mergeOverlapping(
+    called.map((system) => ({ systems: [system], data: new Set(dataReplicasOf(system.name, cluster)) })),
   );
   const operationsByClient = new Map<string, Operation[]>();
   const stores = joined.map(({ systems, data }) => {
@@ -31,7 +31,7 @@ export function storesOf(
       name: systems[0]!.name === undefined ? undefined : systems.map(({ name }) => name).join(" and "),
       fronts: systems.map(({ name }) => name),
       defaultChecks: callers.flatMap((group) =>
-        checked.has(group) ? judgementOf(group.kind).unlessNamed : [],
+        checked.has(group) ? workloadChecksOf(group.kind).unlessNamed : [],
       ),
       kind: callers[0]!.kind,
       replicas: new Set(Array.from(data, ({ id }) => id)),

@@ -2,7 +2,7 @@ import { addToGroup, groupBy } from "../../base/index.ts";
 import type { Cluster, Node } from "../../runtime/index.ts";
 import type { Store } from "../evaluate/store-histories.ts";
 import { reachedByEveryWrite } from "./request-paths.ts";
-import { allDataBehind } from "./stores.ts";
+import { reachableStores } from "./stores.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
 type ReplicaSet = Pick<Store, "name" | "replicas" | "operations">;
@@ -10,7 +10,7 @@ type ReplicaSet = Pick<Store, "name" | "replicas" | "operations">;
 /** Returns the nodes of each store that `stores` publish their changes to, directly or through other systems. */
 export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly Node[])[] {
   const groups = new Set(stores.map(({ spec }) => spec.group));
-  const behind = Array.from(groups).flatMap((group) => allDataBehind(group, cluster).slice(1));
+  const behind = Array.from(groups).flatMap((group) => reachableStores(group, cluster).slice(1));
   return Array.from(new Map(behind.map((members) => [members[0]!, members] as const)).values());
 }
 
@@ -56,7 +56,7 @@ export function replicaSplitter(
   Array.from(new Set(writers)).forEach((front, index) => {
     const reached = reachedByEveryWrite(front, cluster);
     for (const node of reached) addToGroup(receivedFrom, node, index);
-    for (const node of allDataBehind(front, cluster).flat()) if (!reached.has(node)) sampled.add(node);
+    for (const node of reachableStores(front, cluster).flat()) if (!reached.has(node)) sampled.add(node);
   });
   const writesOf = (replica: Node): string =>
     sampled.has(replica) ? `only ${replica.spec.group}` : (receivedFrom.get(replica) ?? []).join();

@@ -1,16 +1,16 @@
 /** Finds the systems that requests, and writes in particular, can reach through the call graph of a run. */
 import type { Node, NodeId, SystemCall } from "../../runtime/index.ts";
-import { calledSystems, keepsData, membersOf, systemsBehind, type Nodes } from "./stores.ts";
+import { calledSystems, storesData, membersOf, downstreamSystems, type Nodes } from "./stores.ts";
 
 /** Returns the names of the stores that a write to a system can reach, including the system itself. */
 export function writtenStores(group: string | undefined, { nodes }: Nodes): (string | undefined)[] {
-  const behind = systemsBehind(
+  const behind = downstreamSystems(
     group,
     nodes,
     () => false,
     ({ only }) => only !== "reads",
   );
-  return [membersOf(group, nodes), ...behind].filter(keepsData).map(([first]) => first!.spec.group);
+  return [membersOf(group, nodes), ...behind].filter(storesData).map(([first]) => first!.spec.group);
 }
 
 /**
@@ -21,23 +21,27 @@ export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId
   const fronts = calledSystems({ nodes: nodes.filter(({ id }) => clients?.has(id) !== false) });
   return Array.from(fronts).some(
     (front) =>
-      systemsBehind(front, nodes, keepsData).some(keepsData) &&
-      !Array.from(reachedByEveryWrite(front, { nodes })).some((node) => keepsData([node])),
+      downstreamSystems(front, nodes, storesData).some(storesData) &&
+      !Array.from(reachedByEveryWrite(front, { nodes })).some((node) => storesData([node])),
   );
 }
 
 /** Returns the systems that clients call and from which requests can reach `system`. */
-export function frontsReaching(system: string, cluster: Nodes): string[] {
+export function entrySystemsReaching(system: string, cluster: Nodes): string[] {
   return Array.from(calledSystems(cluster)).filter((front) => canReach(front, system, cluster));
 }
 
 /** Returns whether requests to the system `from` can reach `to`. A system reaches itself. */
 export function canReach(from: string, to: string, { nodes }: Nodes): boolean {
-  return from === to || systemsBehind(from, nodes, () => false).some(([first]) => first?.spec.group === to);
+  return (
+    from === to || downstreamSystems(from, nodes, () => false).some(([first]) => first?.spec.group === to)
+  );
 }
 
 /** Returns the replicas of a system and of all systems that receive every write to it. */
 export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes): ReadonlySet<Node> {
   const isMandatory = ({ only, share = 1 }: SystemCall): boolean => only !== "reads" && share === 1;
-  return new Set([membersOf(group, nodes), ...systemsBehind(group, nodes, () => false, isMandatory)].flat());
+  return new Set(
+    [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false, isMandatory)].flat(),
+  );
 }

@@ -12,8 +12,8 @@ export function calledSystems({ nodes }: Nodes): ReadonlySet<string> {
 /** Returns the replicas that store the data visible to clients. */
 export function calledReplicas(cluster: Nodes): readonly Node[] {
   const called = calledSystems(cluster);
-  if (called.size === 0) return dataOf(undefined, cluster);
-  const found = new Set(Array.from(called).flatMap((group) => dataOf(group, cluster)));
+  if (called.size === 0) return dataReplicasOf(undefined, cluster);
+  const found = new Set(Array.from(called).flatMap((group) => dataReplicasOf(group, cluster)));
   return cluster.nodes.filter((node) => found.has(node));
 }
 
@@ -21,20 +21,20 @@ export function calledReplicas(cluster: Nodes): readonly Node[] {
  * Returns a system's replicas if it stores data, or else those of the nearest downstream stores. Falls back to its own
  * replicas if there are none.
  */
-export function dataOf(group: string | undefined, { nodes }: Nodes): readonly Node[] {
+export function dataReplicasOf(group: string | undefined, { nodes }: Nodes): readonly Node[] {
   const own = membersOf(group, nodes);
-  if (keepsData(own)) return own;
-  const behind = systemsBehind(group, nodes, keepsData).filter(keepsData).flat();
-  return behind.length === 0 ? own : behind;
+  if (storesData(own)) return own;
+  const downstream = downstreamSystems(group, nodes, storesData).filter(storesData).flat();
+  return downstream.length === 0 ? own : downstream;
 }
 
 /** Returns the replicas of each store that a system reaches directly or indirectly, including the system itself. */
-export function allDataBehind(group: string | undefined, { nodes }: Nodes): readonly (readonly Node[])[] {
-  return [membersOf(group, nodes), ...systemsBehind(group, nodes, () => false)].filter(keepsData);
+export function reachableStores(group: string | undefined, { nodes }: Nodes): readonly (readonly Node[])[] {
+  return [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false)].filter(storesData);
 }
 
 /** Returns the systems that clients call; undefined stands for the only system of a run. */
-export function frontsIn({ nodes }: Nodes): (string | undefined)[] {
+export function entrySystemsOf({ nodes }: Nodes): (string | undefined)[] {
   return Array.from(new Set(nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls]))));
 }
 
@@ -44,7 +44,7 @@ export function hasNoStore(cluster: Nodes): boolean {
   return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);
 }
 
-export function keepsData(members: readonly Node[]): boolean {
+export function storesData(members: readonly Node[]): boolean {
   return members[0]?.program.contents !== undefined;
 }
 
@@ -63,7 +63,7 @@ export function membersOf(group: string | undefined, nodes: readonly Node[]): re
 }
 
 /** Returns the replicas of each system that `group` calls, nearest first. The search does not continue past a system that matches `isEnd`. */
-export function systemsBehind(
+export function downstreamSystems(
   group: string | undefined,
   nodes: readonly Node[],
   isEnd: (members: readonly Node[]) => boolean,

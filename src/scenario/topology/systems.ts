@@ -37,20 +37,20 @@ export interface ClientGroup {
 }
 
 /** The sections that define systems and clients. A section is absent if it failed to parse. */
-type Described = Partial<Pick<ScenarioDocument, "cluster" | "workload" | "services" | "clients">>;
+type TopologySections = Partial<Pick<ScenarioDocument, "cluster" | "workload" | "services" | "clients">>;
 
 /** Cached per scenario, because every run of a sweep repeats the query. */
-const known = new WeakMap<Described, readonly System[]>();
+const systemsCache = new WeakMap<TopologySections, readonly System[]>();
 
-export function systemsOf(document: Described): readonly System[] {
-  const before = known.get(document);
-  if (before !== undefined) return before;
+export function systemsOf(document: TopologySections): readonly System[] {
+  const cached = systemsCache.get(document);
+  if (cached !== undefined) return cached;
   const systems = findSystems(document);
-  known.set(document, systems);
+  systemsCache.set(document, systems);
   return systems;
 }
 
-function findSystems({ cluster, services = {} }: Described): readonly System[] {
+function findSystems({ cluster, services = {} }: TopologySections): readonly System[] {
   const short = cluster === undefined ? [] : [toSystem(undefined, ["cluster"], cluster)];
   return [
     ...short,
@@ -63,11 +63,11 @@ export function sparesOf({ replicas, settings: { initiallyDown } }: System): rea
   return typeof initiallyDown === "number" ? replicas.slice(replicas.length - initiallyDown) : initiallyDown;
 }
 
-export function clientGroupsOf({ workload, clients = {} }: Described): readonly ClientGroup[] {
+export function clientGroupsOf({ workload, clients = {} }: TopologySections): readonly ClientGroup[] {
   const short = workload === undefined ? [] : [toClientGroup(undefined, ["workload"], workload)];
   const groups = Object.keys(clients).map((name) => {
     const { count, calls, discovery, ...rest } = clients[name]!;
-    const own = { ...rest, clients: typeof count === "number" ? numbered(name, count) : count };
+    const own = { ...rest, clients: typeof count === "number" ? numberedNames(name, count) : count };
     return toClientGroup(name, ["clients", name], own, { calls, discovery });
   });
   return [...short, ...groups];
@@ -90,7 +90,9 @@ export function callersOf(system: System, groups: readonly ClientGroup[]): reado
 }
 
 /** Returns the distinct call graph edges between named systems and client groups. */
-export function callsBetween(document: Described): readonly { readonly from: string; readonly to: string }[] {
+export function callsBetween(
+  document: TopologySections,
+): readonly { readonly from: string; readonly to: string }[] {
   const clients = clientGroupsOf(document).map(({ name, calls }) => ({ from: name, to: calls }));
   const systems = systemsOf(document).flatMap(({ name, settings: { program, options } }) =>
     programs[program]!.calls(options).map(({ system }) => ({ from: name, to: system })),
@@ -113,7 +115,7 @@ export function idLookup(
 
 function toSystem(name: string | undefined, path: Path, settings: ClusterSettings): System {
   const { program, nodes } = settings;
-  const replicas = typeof nodes === "number" ? numbered(name ?? "n", nodes) : nodes;
+  const replicas = typeof nodes === "number" ? numberedNames(name ?? "n", nodes) : nodes;
   const entry = programs[program]!;
   const isFlat = entry.isFlat === true && name !== undefined;
   return {
@@ -137,6 +139,6 @@ function toClientGroup(
   return { name, path, workload, kind: kind.name, clients: kind.clientNames(workload), calls, discovery };
 }
 
-function numbered(name: string, count: number): string[] {
+function numberedNames(name: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${name}${index + 1}`);
 }

@@ -1,62 +1,62 @@
 import { formatDuration } from "../../base/index.ts";
-import { SELECTOR_WORDS } from "../../runtime/index.ts";
-import { checkAimed } from "./targeted-faults.ts";
+import { SELECTOR_KEYWORDS } from "../../runtime/index.ts";
+import { checkTargetedFault } from "./targeted-faults.ts";
 import type { Nodes, Sections } from "../parse/readable-sections.ts";
 import {
-  countStrikes,
+  countInjections,
   earliestUs,
-  MOST_FAULTS,
+  MAX_PLANNED_FAULTS,
   nodesNamedBy,
   type NamedNode,
 } from "../compile/fault-plan.ts";
 import type { FaultEntry, Nemesis } from "../schema/fault-schema.ts";
-import { expectStrikes, MOST_STRIKES } from "../compile/nemesis.ts";
+import { expectedNemesisFaults, MAX_NEMESIS_FAULTS } from "../compile/nemesis.ts";
 import type { Path } from "../parse/source-location.ts";
-import { unknownAt, type Problem } from "../parse/diagnostic.ts";
+import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import type { System } from "../topology/systems.ts";
 
 /** Reports faults that use unknown names, never take effect, or change nothing. */
-export function checkFaults(sections: Sections, nodes: Nodes): Problem[] {
+export function checkFaults(sections: Sections, nodes: Nodes): Diagnostic[] {
   const { faults = [], nemesis, run } = sections;
   return [
     ...checkCount(faults, run?.until ?? 0),
-    ...(nemesis === undefined ? [] : checkStrikes(nemesis, run?.until ?? 0)),
+    ...(nemesis === undefined ? [] : checkNemesisCount(nemesis, run?.until ?? 0)),
     ...faults.flatMap((fault, index) => {
       const path = ["faults", index];
       if (fault === undefined) return [];
       return [
-        ...checkWhen(fault, run?.until ?? Infinity, path),
+        ...checkTiming(fault, run?.until ?? Infinity, path),
         ...(nodes.areReplicasKnown
           ? nodesNamedBy(fault).flatMap((named) => checkNode(named, nodes, path))
           : []),
         ...checkGroups(fault, path),
-        ...checkEnds(fault, path),
+        ...checkLinkEndpoints(fault, path),
         ...checkSlowness(fault, path),
-        ...checkAimed(fault, nodes, path),
+        ...checkTargetedFault(fault, nodes, path),
       ];
     }),
   ];
 }
 
-function checkCount(faults: readonly (FaultEntry | undefined)[], untilUs: number): Problem[] {
+function checkCount(faults: readonly (FaultEntry | undefined)[], untilUs: number): Diagnostic[] {
   let count = 0;
   for (const [index, fault] of faults.entries()) {
-    count += fault === undefined ? 0 : countStrikes(fault, untilUs);
-    if (count > MOST_FAULTS)
-      return [{ path: ["faults", index], problem: `the plan has more than ${MOST_FAULTS} faults` }];
+    count += fault === undefined ? 0 : countInjections(fault, untilUs);
+    if (count > MAX_PLANNED_FAULTS)
+      return [{ path: ["faults", index], problem: `the plan has more than ${MAX_PLANNED_FAULTS} faults` }];
   }
   return [];
 }
 
-function checkStrikes(nemesis: Nemesis, untilUs: number): Problem[] {
-  const strikes = expectStrikes(nemesis, untilUs);
-  if (strikes <= MOST_STRIKES) return [];
-  const problem = `the nemesis would draw ${Math.round(strikes)} faults, more than ${MOST_STRIKES}`;
+function checkNemesisCount(nemesis: Nemesis, untilUs: number): Diagnostic[] {
+  const expectedFaults = expectedNemesisFaults(nemesis, untilUs);
+  if (expectedFaults <= MAX_NEMESIS_FAULTS) return [];
+  const problem = `the nemesis would draw ${Math.round(expectedFaults)} faults, more than ${MAX_NEMESIS_FAULTS}`;
   return [{ path: ["nemesis", "every"], problem }];
 }
 
-function checkWhen({ at, every, until }: FaultEntry, untilUs: number, path: Path): Problem[] {
-  const problems: Problem[] = [];
+function checkTiming({ at, every, until }: FaultEntry, untilUs: number, path: Path): Diagnostic[] {
+  const problems: Diagnostic[] = [];
   const firstUs = earliestUs(at);
   const first = `the fault is at ${formatDuration(firstUs)}`;
   if (firstUs >= untilUs) {
@@ -82,7 +82,7 @@ function checkWhen({ at, every, until }: FaultEntry, untilUs: number, path: Path
   return problems;
 }
 
-function checkNode(named: NamedNode, nodes: Nodes, path: Path): Problem[] {
+function checkNode(named: NamedNode, nodes: Nodes, path: Path): Diagnostic[] {
   const { name, at, onlyClients } = named;
   // Regions are expanded before validation, unless none of their members is allowed here.
   if (nodes.regions.includes(name) && !nodes.replicas.includes(name) && (onlyClients || named.onlyReplicas)) {
@@ -92,21 +92,25 @@ function checkNode(named: NamedNode, nodes: Nodes, path: Path): Problem[] {
   return onlyClients ? checkClient(named, nodes, path) : checkAnyNode(named, nodes, path);
 }
 
-function checkClient({ name, at }: NamedNode, nodes: Nodes, path: Path): Problem[] {
+function checkClient({ name, at }: NamedNode, nodes: Nodes, path: Path): Diagnostic[] {
   const { groups, clients, areClientsKnown } = nodes;
   const accepted = [...groups.flatMap((group) => group.name ?? []), ...clients, ...nodes.regions];
   if (accepted.includes(name) || !areClientsKnown) return [];
   return [unknownAt([...path, ...at], "client", name, accepted)];
 }
 
-function checkAnyNode({ name, at, onlyReplicas, onlyNames }: NamedNode, nodes: Nodes, path: Path): Problem[] {
+function checkAnyNode(
+  { name, at, onlyReplicas, onlyNames }: NamedNode,
+  nodes: Nodes,
+  path: Path,
+): Diagnostic[] {
   const { systems, groups, replicas, clients, areClientsKnown } = nodes;
   // Fast path: building the list of accepted names for each of many faults is slow.
   if (replicas.includes(name)) return [];
-  const place = [...path, ...at];
+  const errorPath = [...path, ...at];
   const isInGroup = at[0] === "partition";
-  const words = onlyNames ? [] : SELECTOR_WORDS.filter((word) => isInGroup || word !== "rest");
-  const named = onlyNames ? [] : systems.flatMap((system) => wordsOf(system));
+  const words = onlyNames ? [] : SELECTOR_KEYWORDS.filter((word) => isInGroup || word !== "rest");
+  const named = onlyNames ? [] : systems.flatMap((system) => selectorsOf(system));
   const callers = groups.flatMap((group) => group.name ?? []);
   const accepted = [
     ...replicas,
@@ -118,18 +122,18 @@ function checkAnyNode({ name, at, onlyReplicas, onlyNames }: NamedNode, nodes: N
   if (accepted.includes(name)) return [];
   if (name === "rest" && !onlyNames) {
     const problem = `"rest" means something in the groups of a partition only`;
-    return [{ path: place, problem, found: name, accepted }];
+    return [{ path: errorPath, problem, found: name, accepted }];
   }
   if ([...clients, ...callers].includes(name)) {
     const is = clients.includes(name) ? "is a client" : "are clients";
     const problem = `"${name}" ${is}; this can only happen to replicas`;
-    return [{ path: place, problem, found: name, accepted }];
+    return [{ path: errorPath, problem, found: name, accepted }];
   }
-  return areClientsKnown || onlyReplicas ? [unknownAt(place, "node", name, accepted)] : [];
+  return areClientsKnown || onlyReplicas ? [unknownAt(errorPath, "node", name, accepted)] : [];
 }
 
 /** Returns the selectors for a named system, such as `store` and `store.leader`. */
-function wordsOf({ name, program }: System): string[] {
+function selectorsOf({ name, program }: System): string[] {
   if (name === undefined) return [];
   const roles = program.roleOf === undefined ? [] : ["leader", "follower", "followers"];
   return [name, ...[...roles, "random"].map((word) => `${name}.${word}`)];
@@ -139,29 +143,29 @@ function wordsOf({ name, program }: System): string[] {
  * Reports nodes that are certain to be in two groups of a partition. `leader` and `random` are resolved only when the
  * fault takes effect.
  */
-function checkGroups(fault: FaultEntry, path: Path): Problem[] {
+function checkGroups(fault: FaultEntry, path: Path): Diagnostic[] {
   if (!("partition" in fault) || typeof fault.partition === "string") return [];
   const taken = new Set<string>();
   return fault.partition.flatMap((group, index) => {
-    const place = [...path, "partition", index];
+    const errorPath = [...path, "partition", index];
     const shared = group.find((name) => taken.has(name) && name !== "random");
     for (const name of group) taken.add(name);
     if (shared !== undefined)
-      return [{ path: place, problem: `"${shared}" is in two groups of the partition`, found: shared }];
+      return [{ path: errorPath, problem: `"${shared}" is in two groups of the partition`, found: shared }];
     if (!group.includes("all")) return [];
-    return [{ path: place, problem: `"all" leaves no replica for the other groups`, found: "all" }];
+    return [{ path: errorPath, problem: `"all" leaves no replica for the other groups`, found: "all" }];
   });
 }
 
 /** Selectors that can resolve to different nodes at the two ends of a link. */
-const SEVERAL = ["random", "followers", "all", "rest"];
+const MULTI_NODE_SELECTORS = ["random", "followers", "all", "rest"];
 
-function checkEnds(fault: FaultEntry, path: Path): Problem[] {
+function checkLinkEndpoints(fault: FaultEntry, path: Path): Diagnostic[] {
   for (const [key, ends] of Object.entries(fault)) {
     if (!isLink(ends)) continue;
     const names = new Set([...ends.from, ...ends.to]);
     const [name] = names;
-    if (names.size === 1 && !SEVERAL.includes(name!))
+    if (names.size === 1 && !MULTI_NODE_SELECTORS.includes(name!))
       return [{ path: [...path, key], atKey: true, problem: `there is no link from "${name}" to itself` }];
   }
   return [];
@@ -173,7 +177,7 @@ function isLink(
   return typeof value === "object" && value !== null && "from" in value && "to" in value;
 }
 
-function checkSlowness(fault: FaultEntry, path: Path): Problem[] {
+function checkSlowness(fault: FaultEntry, path: Path): Diagnostic[] {
   if (!("slow-link" in fault || "slow-node" in fault || "disk-slow" in fault)) return [];
   if (fault.factor !== 1 || fault.add !== 0) return [];
   const key = "slow-link" in fault ? "slow-link" : "slow-node" in fault ? "slow-node" : "disk-slow";

@@ -1,8 +1,8 @@
-import { unknownAt, type Problem } from "../parse/diagnostic.ts";
+import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/readable-sections.ts";
 
 /** Reports unknown roles in conditions, and symmetry or operations that no program supports. */
-export function checkExplore({ modelCheck }: Sections, { systems }: Nodes): Problem[] {
+export function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagnostic[] {
   if (modelCheck === undefined || systems.length === 0) return [];
   const known = new Set(systems.flatMap(({ program }) => program.roles ?? []));
   const roles = (["always", "sometimes", "eventually"] as const).flatMap((key) =>
@@ -17,8 +17,8 @@ export function checkExplore({ modelCheck }: Sections, { systems }: Nodes): Prob
     const problem = "no program here has interchangeable nodes";
     roles.push({ path: ["modelCheck", "symmetry"], problem, accepted: ["false"] });
   }
-  const isAnswered = systems.some(({ program }) => "Response" in program.messages);
-  if (isAnswered || modelCheck.operations.length === 0) return roles;
+  const hasServer = systems.some(({ program }) => "Response" in program.messages);
+  if (hasServer || modelCheck.operations.length === 0) return roles;
   const problem = "no program here answers clients";
   return [...roles, { path: ["modelCheck", "operations"], problem, accepted: ["no operations"] }];
 }

@@ -1,7 +1,7 @@
 import { formatDuration } from "../../base/index.ts";
 import type { Program } from "../../runtime/index.ts";
-import type { Surroundings } from "../../workloads/index.ts";
-import { checkExplore } from "./model-check.ts";
+import type { WorkloadContext } from "../../workloads/index.ts";
+import { validateModelCheck } from "./model-check.ts";
 import { checkFaults } from "./faults.ts";
 import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
@@ -9,13 +9,13 @@ import { checkProgram } from "./program.ts";
 import { checkSystems } from "./systems.ts";
 import { checkTokens } from "./tokens.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
-import { checkClaims } from "../claims/check-claims.ts";
-import type { Claim, ClaimElsewhere } from "../claims/claim.ts";
+import { validateClaims } from "../claims/check-claims.ts";
+import type { Claim, VariantClaim } from "../claims/claim.ts";
 import type { KnownNames } from "../claims/questions.ts";
 import { groupsWithDefaultChecks } from "../evaluate/default-checks.ts";
 import { parseMetric, requiresHistory, type MetricNames } from "../metrics/metric-request.ts";
 import { hasPath, parsePath, type Path } from "../parse/source-location.ts";
-import { problemInText, type Problem } from "../parse/diagnostic.ts";
+import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import { nodesOf, type Nodes, type Sections } from "../parse/readable-sections.ts";
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
@@ -23,10 +23,10 @@ import { hasRecording } from "../compile/recording.ts";
 import { isKnownPath, nearestPath } from "../settings/settings.ts";
 import { idLookup } from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
-import type { DocumentData } from "../parse/yaml-text.ts";
+import type { ScenarioData } from "../parse/yaml-text.ts";
 
 export interface CheckedNames {
-  readonly problems: readonly Problem[];
+  readonly problems: readonly Diagnostic[];
   readonly replicas: readonly string[];
   readonly clients: readonly string[];
   readonly replicaOptions: readonly unknown[];
@@ -34,14 +34,14 @@ export interface CheckedNames {
   readonly violations: readonly string[];
   readonly metrics: readonly RequestedMetric[];
   readonly claims: readonly Claim[];
-  readonly claimsElsewhere: readonly ClaimElsewhere[];
+  readonly claimsElsewhere: readonly VariantClaim[];
   readonly lesson?: string;
 }
 
 /** Performs the validation that the schema cannot: node, check and metric names, times outside the run, and claims. */
 export function checkNames(
   sections: Sections,
-  yaml: DocumentData,
+  yaml: ScenarioData,
   readLesson?: (path: string) => string | undefined,
 ): CheckedNames {
   const nodes = nodesOf(sections, yaml);
@@ -57,10 +57,10 @@ export function checkNames(
     untilUs: sections.run?.until ?? Infinity,
   };
   const metrics = checkMetrics(sections, names);
-  const claims = checkClaims(sections, yaml, {
+  const claims = validateClaims(sections, yaml, {
     ...names,
     checks: checkNamesOf(running, kinds),
-    ...wordsOf(running),
+    ...notesAndRolesOf(running),
   });
   const lesson = checkLesson(sections, readLesson);
   return {
@@ -81,7 +81,7 @@ export function checkNames(
       ...checkNetwork(sections, nodes),
       ...checkWorkloads(sections, nodes),
       ...checkFaults(sections, nodes),
-      ...checkExplore(sections, nodes),
+      ...validateModelCheck(sections, nodes),
       ...checkProgram(sections, nodes),
       ...checkTokens(nodes, options.replicaOptions),
       ...checkTimes(sections),
@@ -99,7 +99,7 @@ export function checkNames(
 const CLUSTER_NOTES = ["fault", "fault-end", "status"];
 
 /** Returns the note kinds and roles that the programs define. */
-function wordsOf(running: readonly Program[]): Pick<KnownNames, "notes" | "roles"> {
+function notesAndRolesOf(running: readonly Program[]): Pick<KnownNames, "notes" | "roles"> {
   return {
     notes: [...running.flatMap(({ notes = [] }) => notes), ...CLUSTER_NOTES],
     roles: running.flatMap(({ roles = [] }) => roles),
@@ -117,12 +117,12 @@ function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members
 function checkWorkloads(
   { run }: Sections,
   { systems, groups, replicas, areReplicasKnown }: Nodes,
-): Problem[] {
+): Diagnostic[] {
   if (!areReplicasKnown) return [];
   const idsOf = idLookup(replicas);
   return groups.flatMap(({ workload, path, calls }) => {
     const called = systems.find(({ name }) => name === calls);
-    const surroundings: Surroundings = {
+    const surroundings: WorkloadContext = {
       nodeIds: idsOf(called?.replicas ?? replicas),
       untilUs: run?.until ?? Infinity,
     };
@@ -132,33 +132,33 @@ function checkWorkloads(
   });
 }
 
-function checkTimes({ run, nemesis, predict, view }: Sections): Problem[] {
+function checkTimes({ run, nemesis, predict, view }: Sections): Diagnostic[] {
   if (run === undefined) return [];
-  const problems: Problem[] = [];
-  const within = (us: number | undefined, path: Path): void => {
+  const problems: Diagnostic[] = [];
+  const checkWithinRun = (us: number | undefined, path: Path): void => {
     if (us === undefined || us <= run.until) return;
     problems.push({
       path,
       problem: `${formatDuration(us)} is after the end of the run at ${formatDuration(run.until)}`,
     });
   };
-  within(nemesis?.from, ["nemesis", "from"]);
-  within(nemesis?.until, ["nemesis", "until"]);
-  within(predict?.at, ["predict", "at"]);
-  within(predict?.revealAt, ["predict", "revealAt"]);
-  within(view?.from, ["view", "from"]);
-  within(view?.to, ["view", "to"]);
+  checkWithinRun(nemesis?.from, ["nemesis", "from"]);
+  checkWithinRun(nemesis?.until, ["nemesis", "until"]);
+  checkWithinRun(predict?.at, ["predict", "at"]);
+  checkWithinRun(predict?.revealAt, ["predict", "revealAt"]);
+  checkWithinRun(view?.from, ["view", "from"]);
+  checkWithinRun(view?.to, ["view", "to"]);
   return problems;
 }
 
 /** Requires `predict` with `view.opening`, because the opening ends when the question is answered. */
-function checkOpening({ view }: Sections, yaml: DocumentData): Problem[] {
+function checkOpening({ view }: Sections, yaml: ScenarioData): Diagnostic[] {
   if (view?.opening === undefined || hasPath(yaml.data, ["predict"])) return [];
   return [{ path: ["view", "opening"], problem: "an opening leads to a question: add `predict`" }];
 }
 
-function checkParams({ params = {} }: Sections, yaml: DocumentData): Problem[] {
-  return Object.keys(params).flatMap((name): Problem[] => {
+function checkParams({ params = {} }: Sections, yaml: ScenarioData): Diagnostic[] {
+  return Object.keys(params).flatMap((name): Diagnostic[] => {
     const path = parsePath(params[name]!.path);
     if (path !== undefined && isKnownPath(yaml, path)) return [];
     const accepted = ["a path such as network.loss, cluster.options.… or faults[0].at"];
@@ -177,9 +177,9 @@ function checkParams({ params = {} }: Sections, yaml: DocumentData): Problem[] {
 function checkMetrics(
   { metrics = [], run }: Sections,
   names: MetricNames & Pick<Nodes, "areClientsKnown" | "areReplicasKnown">,
-): { metrics: RequestedMetric[]; problems: Problem[] } {
+): { metrics: RequestedMetric[]; problems: Diagnostic[] } {
   const parsed: RequestedMetric[] = [];
-  const problems: Problem[] = [];
+  const problems: Diagnostic[] = [];
   if (run?.record === "metrics" && !hasRecording())
     problems.push({ path: ["run", "record"], problem: "counting needs more than is loaded" });
   metrics.forEach((text, index) => {
@@ -192,7 +192,7 @@ function checkMetrics(
         accepted: ["run.record: full"],
       });
     if (!metric.ok && names.areReplicasKnown && names.areClientsKnown)
-      problems.push(problemInText(["metrics", index], metric.error));
+      problems.push(diagnosticInText(["metrics", index], metric.error));
   });
   return { metrics: parsed, problems };
 }
@@ -200,7 +200,7 @@ function checkMetrics(
 function checkLesson(
   { lesson }: Sections,
   readLesson?: (path: string) => string | undefined,
-): { text?: string; problems: Problem[] } {
+): { text?: string; problems: Diagnostic[] } {
   if (lesson === undefined || readLesson === undefined) return { problems: [] };
   const text = readLesson(lesson);
   if (text !== undefined) return { text, problems: [] };

@@ -1,24 +1,24 @@
 import { pushAll } from "../../base/index.ts";
-import { CLIENT_MESSAGES, hasConnections, SELECTOR_WORDS } from "../../runtime/index.ts";
+import { CLIENT_MESSAGES, hasConnections, SELECTOR_KEYWORDS } from "../../runtime/index.ts";
 import type { Path } from "../parse/source-location.ts";
-import { unknownItems, unknownKeys, type Problem } from "../parse/diagnostic.ts";
+import { unknownItems, unknownKeys, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/readable-sections.ts";
 
 /** Keywords that select several nodes in `links`. */
-export const LINK_WORDS = ["replicas", "clients", "all"];
+export const LINK_KEYWORDS = ["replicas", "clients", "all"];
 
 /** Validates regions, link endpoints and the message types in `latencyByMessage`. */
-export function checkNetwork({ network }: Sections, known: Nodes): Problem[] {
+export function checkNetwork({ network }: Sections, known: Nodes): Diagnostic[] {
   const { systems, groups, replicas, clients, areReplicasKnown } = known;
   if (network === undefined || !areReplicasKnown) return [];
   const nodes = [...replicas, ...clients];
   const named = [...systems, ...groups].flatMap(({ name }) => name ?? []);
   const regions = Object.keys(network.regions);
-  const problems: Problem[] = checkMessageKinds(network, systems);
+  const problems: Diagnostic[] = checkMessageKinds(network, systems);
   if (!hasConnections() && usesConnections(network))
     problems.push({ path: ["network"], problem: "connections need more than is loaded" });
   for (const region of regions) {
-    if ([...nodes, ...named, ...LINK_WORDS, ...SELECTOR_WORDS].includes(region)) {
+    if ([...nodes, ...named, ...LINK_KEYWORDS, ...SELECTOR_KEYWORDS].includes(region)) {
       problems.push({
         path: ["network", "regions", region],
         atKey: true,
@@ -29,7 +29,7 @@ export function checkNetwork({ network }: Sections, known: Nodes): Problem[] {
     const path = ["network", "regions", region];
     pushAll(problems, unknownItems(network.regions[region]!, path, "node", [...nodes, ...named]));
   }
-  const ends = [...nodes, ...named, ...regions, ...LINK_WORDS];
+  const ends = [...nodes, ...named, ...regions, ...LINK_KEYWORDS];
   network.links.forEach((link, index) => {
     const path = ["network", "links", index];
     if ("within" in link)
@@ -47,10 +47,13 @@ export function checkNetwork({ network }: Sections, known: Nodes): Problem[] {
   return problems;
 }
 
-function checkMessageKinds(network: NonNullable<Sections["network"]>, systems: Nodes["systems"]): Problem[] {
+function checkMessageKinds(
+  network: NonNullable<Sections["network"]>,
+  systems: Nodes["systems"],
+): Diagnostic[] {
   const sent = systems.flatMap(({ program }) => Object.keys(program.messages));
   const kinds = Array.from(new Set([...sent, ...Object.keys(CLIENT_MESSAGES)]));
-  const check = (latencyByMessage: object | undefined, path: Path): Problem[] =>
+  const check = (latencyByMessage: object | undefined, path: Path): Diagnostic[] =>
     unknownKeys(Object.keys(latencyByMessage ?? {}), [...path, "latencyByMessage"], "kind of message", kinds);
   return [
     ...check(network.latencyByMessage, ["network"]),

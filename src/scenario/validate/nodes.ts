@@ -1,26 +1,26 @@
 import { pushAll } from "../../base/index.ts";
 import type { ZodObject } from "zod";
-import { SELECTOR_WORDS, type OptionProblem, type ProgramEntry } from "../../runtime/index.ts";
-import { LINK_WORDS } from "./network.ts";
+import { SELECTOR_KEYWORDS, type OptionProblem, type ProgramEntry } from "../../runtime/index.ts";
+import { LINK_KEYWORDS } from "./network.ts";
 import { toProblems } from "../parse/schema-diagnostics.ts";
 import { valueAtPath, type Path } from "../parse/source-location.ts";
-import { unknownItems, unknownKeys, unknownValue, type Problem } from "../parse/diagnostic.ts";
+import { unknownItems, unknownKeys, unknownValue, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/readable-sections.ts";
 import { callersOf, type System } from "../topology/systems.ts";
-import type { DocumentData } from "../parse/yaml-text.ts";
+import type { ScenarioData } from "../parse/yaml-text.ts";
 
 /** Checks that the names of nodes, systems and client groups are unique and are not selector keywords. */
-export function checkNodeNames({ systems, groups }: Nodes): Problem[] {
-  const problems: Problem[] = [];
+export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
+  const problems: Diagnostic[] = [];
   const seen = new Set<string>();
-  const visit = (name: string, what: string, path: Path, atKey = false): void => {
-    const place = { path, atKey, found: name };
-    if (seen.has(name)) problems.push({ ...place, problem: `a second ${what} is called "${name}"` });
-    if ([...SELECTOR_WORDS, ...LINK_WORDS].includes(name))
+  const visit = (name: string, noun: string, path: Path, atKey = false): void => {
+    const location = { path, atKey, found: name };
+    if (seen.has(name)) problems.push({ ...location, problem: `a second ${noun} is called "${name}"` });
+    if ([...SELECTOR_KEYWORDS, ...LINK_KEYWORDS].includes(name))
       problems.push({
-        ...place,
-        problem: `"${name}" cannot be a ${what}'s name: it means something in faults and links`,
+        ...location,
+        problem: `"${name}" cannot be a ${noun}'s name: it means something in faults and links`,
       });
     seen.add(name);
   };
@@ -38,8 +38,8 @@ export function checkNodeNames({ systems, groups }: Nodes): Problem[] {
 /** Parses each replica's options: the system's options, overridden by the replica's `nodeOptions`. */
 export function checkOptions(
   systems: readonly System[],
-  yaml: DocumentData,
-): { replicaOptions: unknown[]; problems: Problem[] } {
+  yaml: ScenarioData,
+): { replicaOptions: unknown[]; problems: Diagnostic[] } {
   const checked = systems.map((system) => checkOptionsOf(system, yaml));
   return {
     replicaOptions: checked.flatMap(({ replicaOptions }) => replicaOptions),
@@ -48,20 +48,20 @@ export function checkOptions(
 }
 
 function checkOptionsOf(
-  { settings, replicas, path: place, optionsAt }: System,
-  yaml: DocumentData,
-): { replicaOptions: unknown[]; problems: Problem[] } {
+  { settings, replicas, path: location, optionsAt }: System,
+  yaml: ScenarioData,
+): { replicaOptions: unknown[]; problems: Diagnostic[] } {
   const { program, options, nodeOptions } = settings;
   const entry = programs[program]!;
-  const problems: Problem[] = [
-    ...unknownKeys(Object.keys(nodeOptions), [...place, "nodeOptions"], "node", replicas),
+  const problems: Diagnostic[] = [
+    ...unknownKeys(Object.keys(nodeOptions), [...location, "nodeOptions"], "node", replicas),
     ...entry.problems(options, replicas).map((problem) => optionProblem(problem, optionsAt)),
   ];
   const common = optionsIn(valueAtPath(yaml.data, optionsAt), entry);
   const replicaOptions = replicas.map((name) => {
     const own = Object.hasOwn(nodeOptions, name) ? nodeOptions[name] : undefined;
     if (own === undefined) return options;
-    const path = [...place, "nodeOptions", name];
+    const path = [...location, "nodeOptions", name];
     for (const key of entry.program.sharedOptions ?? [])
       if (Object.hasOwn(own, key))
         problems.push({
@@ -90,7 +90,7 @@ function checkOptionsOf(
 }
 
 /** The call graph is a property of systems, so one node cannot call a system that the others do not call. */
-function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown, path: Path): Problem[] {
+function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown, path: Path): Diagnostic[] {
   const callees = calls(common).map(({ system }) => system);
   return calls(own)
     .filter(({ system }) => !callees.includes(system))
@@ -112,14 +112,17 @@ export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): 
 
 const OPTIONS_PATH: Path = ["cluster", "options"];
 
-export function optionProblem({ option, key, problem, found, accepted }: OptionProblem, path: Path): Problem {
-  const place =
+export function optionProblem(
+  { option, key, problem, found, accepted }: OptionProblem,
+  path: Path,
+): Diagnostic {
+  const location =
     key === undefined ? { path: [...path, option] } : { path: [...path, option, key], atKey: true };
-  return { ...place, problem, found, accepted, names: accepted };
+  return { ...location, problem, found, accepted, names: accepted };
 }
 
 /** Validates the node names in system settings and in `view`. */
-export function checkNodeLists({ view }: Sections, nodes: Nodes): Problem[] {
+export function checkNodeLists({ view }: Sections, nodes: Nodes): Diagnostic[] {
   const { systems, groups, replicas, clients, areReplicasKnown } = nodes;
   const problems = systems.flatMap((system) =>
     checkListsOf(
@@ -135,10 +138,10 @@ export function checkNodeLists({ view }: Sections, nodes: Nodes): Problem[] {
   return problems;
 }
 
-function checkListsOf({ path, settings, replicas }: System, clients: readonly string[]): Problem[] {
+function checkListsOf({ path, settings, replicas }: System, clients: readonly string[]): Diagnostic[] {
   const { initiallyDown, clocks, cpuPerEvent } = settings;
   const all = [...replicas, ...clients];
-  const problems: Problem[] = [];
+  const problems: Diagnostic[] = [];
   if (typeof initiallyDown !== "number")
     pushAll(problems, unknownItems(initiallyDown, [...path, "initiallyDown"], "node", replicas));
   else if (initiallyDown > replicas.length)

@@ -1,11 +1,11 @@
 import { hasPath, type Path } from "../parse/source-location.ts";
-import type { Problem } from "../parse/diagnostic.ts";
+import type { Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes } from "../parse/readable-sections.ts";
 import type { ClientGroup } from "../topology/systems.ts";
-import type { DocumentData } from "../parse/yaml-text.ts";
+import type { ScenarioData } from "../parse/yaml-text.ts";
 
 /** Client settings that a policy supersedes, mapped to the equivalent policy key. */
-const REPLACED = {
+const POLICY_EQUIVALENTS = {
   timeout: "policy.timeout",
   deadline: "policy.deadline",
   backoff: "policy.retry.initialBackoff",
@@ -13,21 +13,21 @@ const REPLACED = {
 };
 
 /** Reports settings that have no effect next to a policy, including per-client overrides. */
-export function checkPolicies({ groups }: Nodes, { data }: DocumentData): Problem[] {
+export function checkPolicies({ groups }: Nodes, { data }: ScenarioData): Diagnostic[] {
   return groups
     .filter(({ path }) => hasPath(data, [...path, "policy"]))
     .flatMap(({ workload, path }) => {
       const { overrides = {} } = workload as { readonly overrides?: object };
-      const ofOne = Object.keys(overrides).map((client): Path => [...path, "overrides", client]);
-      return [path, ...ofOne].flatMap((place) => replaced(place, data));
+      const overridePaths = Object.keys(overrides).map((client): Path => [...path, "overrides", client]);
+      return [path, ...overridePaths].flatMap((parentPath) => findSupersededSettings(parentPath, data));
     });
 }
 
-function replaced(place: ClientGroup["path"], data: unknown): Problem[] {
-  return Object.entries(REPLACED)
-    .filter(([key]) => hasPath(data, [...place, key]))
+function findSupersededSettings(parentPath: ClientGroup["path"], data: unknown): Diagnostic[] {
+  return Object.entries(POLICY_EQUIVALENTS)
+    .filter(([key]) => hasPath(data, [...parentPath, key]))
     .map(([key, instead]) => ({
-      path: [...place, key],
+      path: [...parentPath, key],
       atKey: true,
       problem: `"${key}" has no effect beside "policy"`,
       found: key,

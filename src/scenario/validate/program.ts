@@ -1,25 +1,25 @@
 import type { Program } from "../../runtime/index.ts";
 import { nodesNamedBy } from "../compile/fault-plan.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
-import { unknownAt, type Problem } from "../parse/diagnostic.ts";
+import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
-import { systemsMeantBy, type Nodes, type Sections } from "../parse/readable-sections.ts";
+import { systemsSelectedBy, type Nodes, type Sections } from "../parse/readable-sections.ts";
 import { callersOf, type System } from "../topology/systems.ts";
 
 /** Reports unmet program requirements: too few nodes, no support for clients, no roles, or an unknown command. */
-export function checkProgram({ faults = [], nemesis }: Sections, nodes: Nodes): Problem[] {
+export function checkProgram({ faults = [], nemesis }: Sections, nodes: Nodes): Diagnostic[] {
   const { systems, groups, areReplicasKnown } = nodes;
   return [
     ...systems.flatMap((system) => [
       ...checkReplicas(system),
-      ...callersOf(system, groups).flatMap(({ path }) => checkAnswers(system, path)),
+      ...callersOf(system, groups).flatMap(({ path }) => checkServesClients(system, path)),
     ]),
     ...(areReplicasKnown ? faults : []).flatMap((fault, index) =>
       fault === undefined
         ? []
         : [
-            ...("admin" in fault ? checkRequest(fault, index, nodes) : []),
-            ...checkRoleWords(fault, index, nodes),
+            ...("admin" in fault ? checkCommand(fault, index, nodes) : []),
+            ...checkRoleSelectors(fault, index, nodes),
           ],
     ),
     ...(areReplicasKnown ? (nemesis?.kinds ?? []) : []).flatMap((kind, index) =>
@@ -28,7 +28,7 @@ export function checkProgram({ faults = [], nemesis }: Sections, nodes: Nodes): 
   ];
 }
 
-function checkReplicas({ program: { name, fewestReplicas = 1 }, replicas, nodesAt }: System): Problem[] {
+function checkReplicas({ program: { name, fewestReplicas = 1 }, replicas, nodesAt }: System): Diagnostic[] {
   if (replicas.length >= fewestReplicas) return [];
   const problem = `the program "${name}" needs at least ${fewestReplicas} nodes`;
   const accepted = [`${fewestReplicas} or more`];
@@ -36,47 +36,49 @@ function checkReplicas({ program: { name, fewestReplicas = 1 }, replicas, nodesA
 }
 
 /** Checks that the program serves clients. `callers` is the path of the client group. */
-function checkAnswers({ program }: System, callers: Problem["path"]): Problem[] {
-  if (answersClients(program)) return [];
-  const accepted = Object.keys(programs).filter((name) => answersClients(programs[name]!.program));
+function checkServesClients({ program }: System, callers: Diagnostic["path"]): Diagnostic[] {
+  if (programServesClients(program)) return [];
+  const accepted = Object.keys(programs).filter((name) => programServesClients(programs[name]!.program));
   const problem = `the program "${program.name}" answers no clients, so a workload would get no answer`;
   return [{ path: callers, atKey: true, problem, accepted: accepted.map((name) => `program: ${name}`) }];
 }
 
-export function answersClients({ messages }: Program): boolean {
+export function programServesClients({ messages }: Program): boolean {
   return Object.hasOwn(messages, "Response");
 }
 
-function checkRequest(
+function checkCommand(
   { admin, command: request }: Extract<FaultEntry, { admin: readonly string[] }>,
   index: number,
   nodes: Nodes,
-): Problem[] {
+): Diagnostic[] {
   const path = ["faults", index, "to"];
-  const asked = admin.flatMap((word) => systemsMeantBy(word, nodes)).map(({ program }) => program);
-  const known = [...new Set(asked.flatMap(({ requests = [] }) => requests))];
+  const targetPrograms = admin
+    .flatMap((word) => systemsSelectedBy(word, nodes))
+    .map(({ program }) => program);
+  const known = [...new Set(targetPrograms.flatMap(({ requests = [] }) => requests))];
   if (known.length === 0)
-    return [{ path, problem: `the program "${asked[0]!.name}" knows no requests`, found: request }];
+    return [{ path, problem: `the program "${targetPrograms[0]!.name}" knows no requests`, found: request }];
   return known.includes(request) ? [] : [unknownAt(path, "request", request, known)];
 }
 
-const ROLE_WORDS = ["leader", "follower", "followers"];
+const ROLE_SELECTORS = ["leader", "follower", "followers"];
 
-function checkRoleWords(fault: FaultEntry, index: number, nodes: Nodes): Problem[] {
+function checkRoleSelectors(fault: FaultEntry, index: number, nodes: Nodes): Diagnostic[] {
   return nodesNamedBy(fault)
-    .filter(({ name }) => ROLE_WORDS.includes(name))
+    .filter(({ name }) => ROLE_SELECTORS.includes(name))
     .flatMap(({ name, at }) => checkRole(name, name, ["faults", index, ...at], nodes));
 }
 
 /** Checks that exactly one system has roles. With several, the selector must name the system. */
-function checkRole(word: string, found: string, path: Problem["path"], { systems }: Nodes): Problem[] {
-  const leading = systems.filter(({ program }) => program.roleOf !== undefined);
-  if (leading.length === 1) return [];
-  if (leading.length === 0) {
+function checkRole(word: string, found: string, path: Diagnostic["path"], { systems }: Nodes): Diagnostic[] {
+  const systemsWithRoles = systems.filter(({ program }) => program.roleOf !== undefined);
+  if (systemsWithRoles.length === 1) return [];
+  if (systemsWithRoles.length === 0) {
     const names = [...new Set(systems.map(({ program }) => `"${program.name}"`))];
     const problem = `the program ${names.join(", ")} has no roles, so no node is "${found}"`;
     return [{ path, problem, found }];
   }
-  const accepted = leading.map(({ name }) => `${name}.${word}`);
+  const accepted = systemsWithRoles.map(({ name }) => `${name}.${word}`);
   return [{ path, problem: `several systems have a ${word}: say whose`, found, accepted }];
 }

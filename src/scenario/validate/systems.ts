@@ -2,27 +2,27 @@ import type { Program, SystemCall } from "../../runtime/index.ts";
 import { optionProblem } from "./nodes.ts";
 import { missing } from "../parse/schema-diagnostics.ts";
 import { checkPolicies } from "./policies.ts";
-import { answersClients } from "./program.ts";
-import { judgementOf } from "../evaluate/checks.ts";
+import { programServesClients } from "./program.ts";
+import { workloadChecksOf } from "../evaluate/checks.ts";
 import { hasPath, type Path } from "../parse/source-location.ts";
-import { unknownAt, type Problem } from "../parse/diagnostic.ts";
+import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/readable-sections.ts";
 import { callersOf, type ClientGroup, type System } from "../topology/systems.ts";
-import type { DocumentData } from "../parse/yaml-text.ts";
+import type { ScenarioData } from "../parse/yaml-text.ts";
 
 /**
  * Checks that a scenario uses either `cluster` and `workload`, or `services` and `clients`, and that all calls are
  * valid.
  */
-export function checkSystems({ services }: Sections, nodes: Nodes, yaml: DocumentData): Problem[] {
+export function checkSystems({ services }: Sections, nodes: Nodes, yaml: ScenarioData): Diagnostic[] {
   const has = (key: string): boolean => hasPath(yaml.data, [key]);
   if (!has("cluster") && !has("services")) return [missing(["cluster"])];
-  if (has("cluster") && has("services")) return [apart("services", "cluster")];
+  if (has("cluster") && has("services")) return [conflictingSections("services", "cluster")];
   // Calls cannot be validated while the clients are in the wrong section.
-  if (has("services") && has("workload")) return [apart("workload", "services", "clients")];
-  if (has("cluster") && has("clients")) return [apart("clients", "cluster", "workload")];
-  const calls = services === undefined ? checkAlone(nodes) : checkCalls(nodes);
+  if (has("services") && has("workload")) return [conflictingSections("workload", "services", "clients")];
+  if (has("cluster") && has("clients")) return [conflictingSections("clients", "cluster", "workload")];
+  const calls = services === undefined ? checkSingleSystem(nodes) : checkCalls(nodes);
   return [...calls, ...checkPolicies(nodes, yaml)];
 }
 
@@ -32,11 +32,11 @@ export function checkSystems({ services }: Sections, nodes: Nodes, yaml: Documen
  */
 export const loadSystemChecks = (): Promise<boolean> => Promise.resolve(false);
 
-function apart(found: string, beside: string, instead?: string): Problem {
+function conflictingSections(found: string, otherSection: string, instead?: string): Diagnostic {
   const problem =
     instead === undefined
       ? `a document has either "cluster" (one system) or "services" (several), not both`
-      : `beside "${beside}", clients are described by "${instead}"`;
+      : `beside "${otherSection}", clients are described by "${instead}"`;
   return {
     path: [found],
     atKey: true,
@@ -47,7 +47,7 @@ function apart(found: string, beside: string, instead?: string): Problem {
 }
 
 /** Rejects a `cluster` whose program calls another system. */
-function checkAlone({ systems }: Nodes): Problem[] {
+function checkSingleSystem({ systems }: Nodes): Diagnostic[] {
   return systems
     .filter((system) => callsOf(system).length > 0)
     .map(({ program, path }) => ({
@@ -58,7 +58,7 @@ function checkAlone({ systems }: Nodes): Problem[] {
 }
 
 /** Checks that each call targets an existing system that can serve it, and that no system is unused. */
-function checkCalls({ systems, groups, areClientsKnown }: Nodes): Problem[] {
+function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
   const names = systems.flatMap(({ name }) => name ?? []);
   const calls = systems.flatMap((system) => callsOf(system));
   const problems = [
@@ -72,7 +72,7 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Problem[] {
     for (const store of systems.filter(({ program }) => program.contents !== undefined))
       problems.push(...checkKinds(store, groupsReaching(store, groups, calls)));
   const used = new Set([...groups.map((group) => group.calls), ...calls.flatMap(({ by, to }) => [by, to])]);
-  const idle = systems.filter(({ name, program }) => !used.has(name) && answersClients(program));
+  const idle = systems.filter(({ name, program }) => !used.has(name) && programServesClients(program));
   return [
     ...problems,
     ...idle.map(({ name, path }) => ({
@@ -86,18 +86,18 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Problem[] {
 }
 
 /** Reports a call cycle, in which no request would ever get a response. */
-function findCycle(calls: readonly CallBetween[]): Problem[] {
-  const isOver = new Set<string>();
-  const follow = (call: CallBetween, chain: readonly CallBetween[]): readonly CallBetween[] | undefined => {
+function findCycle(calls: readonly CallEdge[]): Diagnostic[] {
+  const finished = new Set<string>();
+  const follow = (call: CallEdge, chain: readonly CallEdge[]): readonly CallEdge[] | undefined => {
     const start = chain.findIndex(({ by }) => by === call.to);
     if (call.by === call.to) return [call];
     if (start >= 0) return [...chain.slice(start), call];
-    if (isOver.has(call.to)) return undefined;
+    if (finished.has(call.to)) return undefined;
     for (const next of calls) {
       const cycle = next.by === call.to ? follow(next, [...chain, call]) : undefined;
       if (cycle !== undefined) return cycle;
     }
-    isOver.add(call.to);
+    finished.add(call.to);
     return undefined;
   };
   for (const call of calls) {
@@ -118,12 +118,14 @@ function findCycle(calls: readonly CallBetween[]): Problem[] {
 
 /** Checks that a program calls a system whose program supports its requests. */
 function checkProgramsCall(
-  { to, path, caller, programs: able, problems, optionsAt }: CallBetween,
+  { to, path, caller, programs: compatiblePrograms, problems, optionsAt }: CallEdge,
   systems: readonly System[],
-): Problem[] {
-  const isAble = ({ program }: System): boolean =>
-    able === undefined ? answersClients(program) : able.includes(program.name);
-  const known = systems.filter(isAble).flatMap(({ name }) => name ?? []);
+): Diagnostic[] {
+  const isCompatible = ({ program }: System): boolean =>
+    compatiblePrograms === undefined
+      ? programServesClients(program)
+      : compatiblePrograms.includes(program.name);
+  const known = systems.filter(isCompatible).flatMap(({ name }) => name ?? []);
   const found = systems.find(({ name }) => name === to);
   if (found !== undefined && known.includes(to))
     return (problems?.(found.replicas) ?? []).map((problem) => optionProblem(problem, optionsAt));
@@ -132,7 +134,9 @@ function checkProgramsCall(
     found === undefined
       ? `unknown system "${to}"`
       : `the program "${caller}" cannot work on "${to}", whose program is "${found.program.name}"`;
-  return [{ path, problem, found: to, accepted: known.length > 0 ? known : withPrograms(able ?? []) }];
+  return [
+    { path, problem, found: to, accepted: known.length > 0 ? known : withPrograms(compatiblePrograms ?? []) },
+  ];
 }
 
 function withPrograms(names: readonly string[]): string[] {
@@ -143,40 +147,50 @@ function checkCall(
   { calls, discovery, path, kind }: ClientGroup,
   systems: readonly System[],
   names: readonly string[],
-): Problem[] {
+): Diagnostic[] {
   if (calls === undefined) return [];
   const system = systems.find(({ name }) => name === calls);
   if (system === undefined) return [unknownAt([...path, "calls"], "system", calls, names)];
   const { program, settings } = system;
-  if (discovery !== undefined && !systems.some((one) => one.name === discovery && isDirectory(one.program)))
-    return [notADirectory(discovery, [...path, "discovery"], systems)];
-  const answered = program.answers?.(settings.options) ?? KEY_VALUE;
-  if (!answersClients(program) || answered.includes(kind)) return [];
+  if (
+    discovery !== undefined &&
+    !systems.some((one) => one.name === discovery && providesDiscovery(one.program))
+  )
+    return [invalidDiscovery(discovery, [...path, "discovery"], systems)];
+  const supportedKinds = program.answers?.(settings.options) ?? KEY_VALUE;
+  if (!programServesClients(program) || supportedKinds.includes(kind)) return [];
   const problem = `the program "${program.name}" of "${calls}" does not answer the operations of "${kind}"`;
-  return [{ path: [...path, "kind"], problem, found: kind, accepted: answered, names: answered }];
+  return [{ path: [...path, "kind"], problem, found: kind, accepted: supportedKinds, names: supportedKinds }];
 }
 
-function isDirectory({ messages }: Program): boolean {
+function providesDiscovery({ messages }: Program): boolean {
   return Object.hasOwn(messages, "Named");
 }
 
-function notADirectory(directory: string, path: Path, systems: readonly System[]): Problem {
-  const known = systems.filter(({ program }) => isDirectory(program)).flatMap(({ name }) => name ?? []);
+function invalidDiscovery(directory: string, path: Path, systems: readonly System[]): Diagnostic {
+  const known = systems.filter(({ program }) => providesDiscovery(program)).flatMap(({ name }) => name ?? []);
   const found = systems.find(({ name }) => name === directory);
   if (found === undefined && known.length > 0) return unknownAt(path, "directory", directory, known);
   const problem =
     found === undefined
       ? `unknown directory "${directory}"`
       : `"${directory}" is no directory: its program "${found.program.name}" names no node to ask`;
-  const able = Object.keys(programs).filter((name) => isDirectory(programs[name]!.program));
-  return { path, problem, found: directory, accepted: known.length > 0 ? known : withPrograms(able) };
+  const compatiblePrograms = Object.keys(programs).filter((name) =>
+    providesDiscovery(programs[name]!.program),
+  );
+  return {
+    path,
+    problem,
+    found: directory,
+    accepted: known.length > 0 ? known : withPrograms(compatiblePrograms),
+  };
 }
 
 /** Returns the client groups whose requests reach a store, directly or through other systems. */
 function groupsReaching(
   store: System,
   groups: readonly ClientGroup[],
-  calls: readonly CallBetween[],
+  calls: readonly CallEdge[],
 ): ClientGroup[] {
   const reaching = new Set([store.name]);
   // Iterating over a set also visits the elements that are added during the loop.
@@ -185,13 +199,13 @@ function groupsReaching(
 }
 
 /** Checks that all clients of a system use the same data model, because its history is checked as a whole. */
-function checkKinds({ name }: System, callers: readonly ClientGroup[]): Problem[] {
+function checkKinds({ name }: System, callers: readonly ClientGroup[]): Diagnostic[] {
   const [first, ...others] = callers;
-  const odd = others.filter(({ kind }) => {
-    const [own, expected] = [judgementOf(kind), judgementOf(first!.kind)];
+  const mismatched = others.filter(({ kind }) => {
+    const [own, expected] = [workloadChecksOf(kind), workloadChecksOf(first!.kind)];
     return own.model !== expected.model || own.family !== expected.family;
   });
-  return odd.map(({ path, kind }) => ({
+  return mismatched.map(({ path, kind }) => ({
     path: [...path, "kind"],
     problem: `"${name}" is already called by clients of the kind "${first!.kind}"`,
     found: kind,
@@ -202,7 +216,7 @@ function checkKinds({ name }: System, callers: readonly ClientGroup[]): Problem[
 /** Workload kinds whose operations are reads and writes. */
 const KEY_VALUE = ["key-value", "write-then-read"];
 
-interface CallBetween {
+interface CallEdge {
   readonly by: string | undefined;
   /** The name of the calling program. */
   readonly caller: string;
@@ -215,14 +229,14 @@ interface CallBetween {
 }
 
 /** Returns the calls that a system's program makes, according to its options. */
-function callsOf({ name, optionsAt, settings }: System): CallBetween[] {
+function callsOf({ name, optionsAt, settings }: System): CallEdge[] {
   const { program, options } = settings;
   const calls = programs[program]!.calls(options);
-  return calls.map(({ at, system, programs: able, problems }) => ({
+  return calls.map(({ at, system, programs: compatiblePrograms, problems }) => ({
     by: name,
     caller: program,
     to: system,
-    programs: able,
+    programs: compatiblePrograms,
     problems,
     path: [...optionsAt, ...at],
     optionsAt,

@@ -1,17 +1,17 @@
 import type * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
 import type { WorkloadKind } from "../../workloads/index.ts";
-import { systemsMeantBy, type Nodes } from "../parse/readable-sections.ts";
+import { systemsSelectedBy, type Nodes } from "../parse/readable-sections.ts";
 import { earliestUs } from "../compile/fault-plan.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import type { Path } from "../parse/source-location.ts";
-import { unknownAt, type Problem } from "../parse/diagnostic.ts";
-import { takesOperation, workloadOf } from "../compile/workload.ts";
+import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
+import { acceptsOperation, workloadOf } from "../compile/workload.ts";
 
 /** Reports faults that target an unknown or unsupported client, operation, setting, timer or message. */
-export function checkAimed(fault: FaultEntry, nodes: Nodes, path: Path): Problem[] {
+export function checkTargetedFault(fault: FaultEntry, nodes: Nodes, path: Path): Diagnostic[] {
   if ("operation" in fault) return checkOperation(fault, nodes, path);
-  if ("reconfigure" in fault) return checkChange(fault, nodes, path);
+  if ("reconfigure" in fault) return checkReconfigure(fault, nodes, path);
   if ("admin" in fault) return checkCommandTargets(fault, nodes, path);
   if ("deliver" in fault) return checkType(fault.type, nodes, path);
   if ("fire-timer" in fault) return checkTimer(fault, nodes, path);
@@ -20,46 +20,50 @@ export function checkAimed(fault: FaultEntry, nodes: Nodes, path: Path): Problem
 }
 
 function checkOperation(
-  { operation: client, do: what }: Extract<FaultEntry, { operation: string }>,
+  { operation: client, do: requested }: Extract<FaultEntry, { operation: string }>,
   { groups, clients, areClientsKnown }: Nodes,
   path: Path,
-): Problem[] {
+): Diagnostic[] {
   if (!areClientsKnown) return [];
-  const place = [...path, "operation"];
+  const errorPath = [...path, "operation"];
   if (groups.length === 0)
-    return [{ path: place, problem: "there are no clients: the scenario has no workload", found: client }];
+    return [
+      { path: errorPath, problem: "there are no clients: the scenario has no workload", found: client },
+    ];
   const own = groups.filter((group) => group.clients.includes(client));
   const kinds = (own.length === 0 ? groups : own).map(({ workload }) => workloadOf(workload));
   return [
-    ...(own.length > 0 ? [] : [unknownAt(place, "client", client, clients)]),
-    ...(kinds.some((kind) => takesOperation(kind, what)) ? [] : [wrongOperation(what, kinds, path)]),
+    ...(own.length > 0 ? [] : [unknownAt(errorPath, "client", client, clients)]),
+    ...(kinds.some((kind) => acceptsOperation(kind, requested))
+      ? []
+      : [wrongOperation(requested, kinds, path)]),
   ];
 }
 
 /** Reports an operation that these clients do not support, or that uses the syntax of another workload. */
-function wrongOperation(what: object, kinds: readonly WorkloadKind[], path: Path): Problem {
-  const [name, input] = Object.entries(what)[0] as [string, unknown];
-  const place = [...path, "do", name];
+function wrongOperation(requested: object, kinds: readonly WorkloadKind[], path: Path): Diagnostic {
+  const [name, input] = Object.entries(requested)[0] as [string, unknown];
+  const errorPath = [...path, "do", name];
   const forms = kinds.flatMap(({ operations }) => operations[name]?.shape[name] ?? []);
   if (forms.length > 0) {
     const problem = `${name} has another form for these clients`;
     const accepted = forms.map((form) => (form as z.ZodType).description ?? "");
-    return { path: place, problem, found: JSON.stringify(input), accepted };
+    return { path: errorPath, problem, found: JSON.stringify(input), accepted };
   }
   const known = kinds.flatMap(({ operations }) => Object.keys(operations));
-  return { ...unknownAt(place, "operation", name, known), atKey: true };
+  return { ...unknownAt(errorPath, "operation", name, known), atKey: true };
 }
 
 /** Reports settings that cannot be changed at run time, and a new policy for clients that have none. */
-function checkChange(
+function checkReconfigure(
   { reconfigure, to }: Extract<FaultEntry, { reconfigure: readonly string[] }>,
   nodes: Nodes,
   path: Path,
-): Problem[] {
+): Diagnostic[] {
   if (Object.keys(to).length === 0) return [{ path: [...path, "to"], problem: "nothing is changed" }];
   const isSystem = (word: string): boolean =>
     nodes.replicas.includes(word) || nodes.systems.some(({ name }) => name === word);
-  return reconfigure.flatMap((word): Problem[] => {
+  return reconfigure.flatMap((word): Diagnostic[] => {
     const groups = nodes.groups.filter(({ name, clients }) => name === word || clients.includes(word));
     if (
       groups.some(({ workload }) => (workload as { policy?: unknown }).policy === undefined) &&
@@ -79,7 +83,7 @@ function checkChange(
     const known =
       groups.length > 0
         ? ["policy"]
-        : systemsMeantBy(word, nodes).flatMap(({ program }) => program.changes ?? []);
+        : systemsSelectedBy(word, nodes).flatMap(({ program }) => program.changes ?? []);
     if (known.length === 0)
       return [
         {
@@ -105,29 +109,33 @@ function checkCommandTargets(
   { admin, command, target }: Extract<FaultEntry, { admin: readonly string[] }>,
   nodes: Nodes,
   path: Path,
-): Problem[] {
+): Diagnostic[] {
   const program = admin
-    .flatMap((word) => systemsMeantBy(word, nodes))
+    .flatMap((word) => systemsSelectedBy(word, nodes))
     .find((system) => system.program.requests?.includes(command) === true)?.program;
   if (target === undefined || program === undefined || program.commandTargets === "many") return [];
-  const place = [...path, "target"];
+  const errorPath = [...path, "target"];
   if (program.commandTargets === undefined)
-    return [{ path: place, atKey: true, problem: `the command "${command}" takes no "target"` }];
+    return [{ path: errorPath, atKey: true, problem: `the command "${command}" takes no "target"` }];
   const isGroup = (word: string): boolean =>
     /^all$|(^|\.)followers$/.test(word) ||
     nodes.systems.some(({ name, replicas }) => name === word && replicas.length > 1);
   if (new Set(target).size === 1 && !isGroup(target[0]!)) return [];
   const problem = `the command "${command}" takes one node, but "target" names several`;
-  return [{ path: place, problem, found: target.join(", "), accepted: ["one node", "follower", "random"] }];
+  return [
+    { path: errorPath, problem, found: target.join(", "), accepted: ["one node", "follower", "random"] },
+  ];
 }
 
 function checkTimer(
   { "fire-timer": fire, timer }: Extract<FaultEntry, { "fire-timer": readonly string[] }>,
   nodes: Nodes,
   path: Path,
-): Problem[] {
+): Diagnostic[] {
   if (nodes.systems.length === 0 || fire.some((name) => nodes.clients.includes(name))) return [];
-  const known = fire.flatMap((word) => systemsMeantBy(word, nodes).flatMap(({ program }) => program.timers));
+  const known = fire.flatMap((word) =>
+    systemsSelectedBy(word, nodes).flatMap(({ program }) => program.timers),
+  );
   return known.includes(timer) ? [] : [unknownAt([...path, "timer"], "timer", timer, [...new Set(known)])];
 }
 
@@ -137,14 +145,14 @@ type MessageEntry = Extract<FaultEntry, { sent: number }>;
  * Checks that the message is sent strictly before the fault. A fault runs before all other events of its time, so a
  * message sent at that time is not yet in flight.
  */
-function checkSent({ at, sent }: MessageEntry, path: Path): Problem[] {
+function checkSent({ at, sent }: MessageEntry, path: Path): Diagnostic[] {
   const atUs = earliestUs(at);
   if (at.kind !== "constant" || sent < atUs) return [];
   const problem = `the message is sent at ${formatDuration(sent)}, not before the fault at ${formatDuration(atUs)}`;
   return [{ path: [...path, "sent"], problem, accepted: [`a time before ${formatDuration(atUs)}`] }];
 }
 
-function checkType(type: string | undefined, { systems, groups }: Nodes, path: Path): Problem[] {
+function checkType(type: string | undefined, { systems, groups }: Nodes, path: Path): Diagnostic[] {
   if (type === undefined || systems.length === 0) return [];
   const sent = systems.flatMap(({ program }) => Object.keys(program.messages));
   const known = [...new Set([...sent, ...(groups.length === 0 ? [] : ["Request"])])];

@@ -1,5 +1,5 @@
 import type { Path } from "../parse/source-location.ts";
-import type { Problem } from "../parse/diagnostic.ts";
+import type { Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
 import type { Nodes } from "../parse/readable-sections.ts";
 import { callersOf, type ClientGroup, type System } from "../topology/systems.ts";
@@ -8,7 +8,7 @@ import { callersOf, type ClientGroup, type System } from "../topology/systems.ts
 export function checkTokens(
   { systems, groups, replicas }: Nodes,
   replicaOptions: readonly unknown[],
-): Problem[] {
+): Diagnostic[] {
   return systems.flatMap((system) => {
     // The options of a node are undefined if they are invalid, which is reported elsewhere.
     const options = system.replicas.flatMap((name) => replicaOptions[replicas.indexOf(name)] ?? []);
@@ -16,18 +16,22 @@ export function checkTokens(
   });
 }
 
-function checkGroup(group: ClientGroup, { program }: System, replicaOptions: readonly unknown[]): Problem[] {
+function checkGroup(
+  group: ClientGroup,
+  { program }: System,
+  replicaOptions: readonly unknown[],
+): Diagnostic[] {
   if (!replicaOptions.some((options) => program.tokens?.(options) === "ignored")) return [];
-  const keeping = Object.keys(programs).filter((name) => keepsTokens(name));
+  const tokenAware = Object.keys(programs).filter((name) => honorsTokens(name));
   const problem = `the program "${program.name}" keeps no sessions: with these options its answers may be old, and it looks at no token`;
-  const accepted = ["none", ...keeping.map((name) => `program: ${name}`)];
+  const accepted = ["none", ...tokenAware.map((name) => `program: ${name}`)];
   return tokenPaths(group).map((path) => ({ path, problem, found: "token", accepted }));
 }
 
-function keepsTokens(name: string): boolean {
+function honorsTokens(name: string): boolean {
   const { program, options } = programs[name]!;
-  const unsaid = options.safeParse({});
-  return unsaid.success && program.tokens?.(unsaid.data) === "kept";
+  const defaults = options.safeParse({});
+  return defaults.success && program.tokens?.(defaults.data) === "kept";
 }
 
 /** The session settings of a workload, with per-client overrides. */

@@ -2,7 +2,7 @@ import { formatDuration } from "../../base/index.ts";
 import { NEVER_APPLIES } from "../../runtime/index.ts";
 import { earliestUs } from "../compile/fault-plan.ts";
 import type { FaultEntry, NemesisKind } from "../schema/fault-schema.ts";
-import { canStrike } from "../compile/nemesis.ts";
+import { canInjectFault } from "../compile/nemesis.ts";
 import { hasPath } from "../parse/source-location.ts";
 import { describeReason } from "./ineffective-settings.ts";
 import { isSystem, settingsOf, type Owner, type Topology } from "./topology.ts";
@@ -16,7 +16,7 @@ export function ineffectiveFaults(topology: Topology): string[] {
     const reason = !fault.disabled && (whyNeutral(fault) || whyInapplicable(fault, topology));
     return reason === false ? [] : [`\`faults[${index}]\` ${describeReason(reason)}`];
   });
-  return [...planned, ...ofNemesis(topology)];
+  return [...planned, ...nemesisWarnings(topology)];
 }
 
 function whyNeutral(fault: FaultEntry): string | false {
@@ -140,11 +140,11 @@ function whySameLoad(fault: Extract<FaultEntry, { load: unknown }>, topology: To
   );
 }
 
-function ofNemesis(topology: Topology): string[] {
+function nemesisWarnings(topology: Topology): string[] {
   const { document, untilUs, written } = topology.scenario;
   const { nemesis } = document;
   if (nemesis === undefined) return [];
-  if (!canStrike(nemesis, untilUs))
+  if (!canInjectFault(nemesis, untilUs))
     return [
       "`nemesis` has no effect: its first fault, at `from` plus `every`, is not before `until`; by default, the last 5s are `quietPeriod`.",
     ];

@@ -1,9 +1,9 @@
-import { counted, formatDuration, isSame } from "../../base/index.ts";
-import { hasTimeout, retryWaitUs, type CallPolicy } from "../../rpc/index.ts";
+import { pluralize, formatDuration, isDeepEqual } from "../../base/index.ts";
+import { hasTimeout, retryBackoffUs, type CallPolicy } from "../../rpc/index.ts";
 import { NEVER_APPLIES, type Ineffective, type Usage } from "../../runtime/index.ts";
 import { optionsIn } from "../validate/nodes.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
-import { metricsAskedFor } from "../compile/requested-metrics.ts";
+import { requestedMetrics } from "../compile/requested-metrics.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import { sparesOf, type ClientGroup, type System } from "../topology/systems.ts";
@@ -43,11 +43,11 @@ type Change = Extract<FaultEntry, { reconfigure: unknown }>["to"];
 export function ineffectiveSettings(topology: Topology, addsFaults: boolean): string[] {
   const flows = traceFlows(topology);
   const findings: Findings[] = [
-    ...topology.systems.flatMap((system) => ofSystem(system, flows.get(system)!, topology, addsFaults)),
-    ...topology.groups.flatMap((group) => ofClients(group, topology, addsFaults)),
-    ...ofPolicies(topology, flows),
-    ...ofNetwork(topology, addsFaults),
-    ...ofChanges(topology, flows, addsFaults),
+    ...topology.systems.flatMap((system) => systemFindings(system, flows.get(system)!, topology, addsFaults)),
+    ...topology.groups.flatMap((group) => clientFindings(group, topology, addsFaults)),
+    ...policyFindings(topology, flows),
+    ...networkFindings(topology, addsFaults),
+    ...reconfigureFindings(topology, flows, addsFaults),
   ];
   const warnings = findings.flatMap(([parent, reasons]) =>
     Object.entries(reasons).flatMap(([option, reason]) => {
@@ -59,10 +59,10 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
   return [
     ...warnings,
     ...topology.systems.flatMap((system) => [
-      ...partlyMerged(system, flows.get(system)!),
-      ...partlyDeduplicated(system, flows.get(system)!, topology),
-      ...disabledNewestFirst(system, topology),
-      ...unusableSlots(system, topology, warnings),
+      ...mergedTenantWarnings(system, flows.get(system)!),
+      ...deduplicationWarnings(system, flows.get(system)!, topology),
+      ...adaptiveLifoWarnings(system, topology),
+      ...unusableConcurrencyWarnings(system, topology, warnings),
     ]),
   ];
 }
@@ -95,7 +95,7 @@ export function isNeutral(option: string, value: unknown): boolean {
   return value === undefined || (typeof value === "string" && /^(0+(\.0*)?[a-z%]*|none)$/.test(value));
 }
 
-function ofSystem(
+function systemFindings(
   system: System,
   flows: readonly Flow[],
   topology: Topology,
@@ -113,7 +113,7 @@ function ofSystem(
   // Unused capacity does not change the run, but it lowers the reported utilization.
   const isMeasured = (option: string): boolean =>
     isService(system) &&
-    metricsAskedFor(topology.scenario).some(({ name }) =>
+    requestedMetrics(topology.scenario).some(({ name }) =>
       name === "cpu-utilization"
         ? option === "cores" || option === "concurrency"
         : name === "utilization" && option === "concurrency",
@@ -144,8 +144,8 @@ function ofSystem(
   );
   return [
     [optionsAt, { ...overriddenOnAllNodes(system), ...commonTo(variants) }],
-    ...ofNodeOptions(system, topology, commonTo),
-    [path, usage.restarts ? {} : ofStoppedNodes(system)],
+    ...nodeOptionFindings(system, topology, commonTo),
+    [path, usage.restarts ? {} : stoppedNodeFindings(system)],
     [
       path,
       {
@@ -159,7 +159,7 @@ function ofSystem(
 }
 
 /** Reports the settings of nodes that are initially down, in a system in which no node restarts. */
-function ofStoppedNodes(system: System): Ineffective {
+function stoppedNodeFindings(system: System): Ineffective {
   return Object.fromEntries(
     sparesOf(system).flatMap((name) =>
       ["nodeOptions", "cpuPerEvent"].map((key) => [
@@ -189,7 +189,7 @@ function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): 
  *
  * @param commonTo - Returns the options that are ineffective in each of the given sets of options.
  */
-function ofNodeOptions(
+function nodeOptionFindings(
   system: System,
   topology: Topology,
   commonTo: (all: readonly unknown[]) => Ineffective,
@@ -215,7 +215,7 @@ function ofNodeOptions(
  * Applies the checks for static settings to `reconfigure` faults. A setting is reported only if it is ineffective for
  * every target.
  */
-function ofChanges(
+function reconfigureFindings(
   topology: Topology,
   flows: ReadonlyMap<System, readonly Flow[]>,
   addsFaults: boolean,
@@ -240,9 +240,9 @@ function ofChanges(
     if (policy === undefined) return [];
     const edge = topology.edges.find(({ from }) => from === owner)!;
     const reasons = Object.entries({
-      ...ofLayers(policy),
-      ...ofConflicts(owner, policy, topology),
-      ...ofContext(edge, policy, [], topology),
+      ...layerFindings(policy),
+      ...conflictRetryFindings(owner, policy, topology),
+      ...contextFindings(edge, policy, [], topology),
     });
     return [Object.fromEntries(reasons.map(([option, reason]) => [`policy.${option}`, reason]))];
   };
@@ -265,12 +265,12 @@ function createChangeCheck(
   const states = [initial, ...all];
   // Assume the combination of changes that queues the most requests.
   const slots = states.reduce((min, state) => Math.min(min, state.concurrency ?? Infinity), Infinity);
-  const isRoomFixed = all.every(({ maxInFlight }) => maxInFlight === undefined);
+  const isMaxInFlightFixed = all.every(({ maxInFlight }) => maxInFlight === undefined);
   const check = (change: Change): Ineffective =>
     program.ineffectiveOptions?.(
       {
         ...initial,
-        ...(!isRoomFixed && { maxInFlight: undefined }),
+        ...(!isMaxInFlightFixed && { maxInFlight: undefined }),
         ...change,
         ...(slots < Infinity && { concurrency: slots }),
       },
@@ -286,7 +286,7 @@ function createChangeCheck(
         ? "loadShedding" in initial && initial.loadShedding !== undefined
         : value !== undefined && !check({ [key]: value })[key],
     );
-    return { isConstant: values.every((value) => isSame(value, values[0])), replacesEffect };
+    return { isConstant: values.every((value) => isDeepEqual(value, values[0])), replacesEffect };
   };
   const keysOf = (change: Change): (keyof Change)[] => Object.keys(change) as (keyof Change)[];
   const summaries = new Map(Array.from(new Set(all.flatMap(keysOf)), (key) => [key, summarize(key)]));
@@ -310,7 +310,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
   const isTarget = (selector: readonly string[]): boolean => topology.ownersOf(selector).includes(system);
   const callees = new Set(edges.filter(({ from }) => from === system).map(({ to }) => to));
   // The model checker issues its own operations.
-  const isExplored = valueAtPath(scenario.written, ["modelCheck"]) !== undefined;
+  const isModelChecked = valueAtPath(scenario.written, ["modelCheck"]) !== undefined;
   return {
     replicas: system.replicas.length,
     calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
@@ -330,10 +330,10 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
       faults.some((fault) => "clock-step" in fault && fault.by < 0 && isTarget(fault["clock-step"])),
     isOperated: faults.some((fault) => "admin" in fault && isTarget(fault.admin)),
     hasConnections: linksOf(topology).some(([, link]) => link.connections !== undefined),
-    hasReads: isExplored || flows.some(({ kind }) => kind === "reads"),
-    hasWrites: isExplored || flows.some(({ kind }) => kind === "writes"),
+    hasReads: isModelChecked || flows.some(({ kind }) => kind === "reads"),
+    hasWrites: isModelChecked || flows.some(({ kind }) => kind === "writes"),
     hasDeletes:
-      isExplored ||
+      isModelChecked ||
       flows.some(({ group }) => ["delete", "remove"].some((f) => topology.operationsOf(group).has(f))),
     hasSessionTokens: flows.some(({ group }) => {
       const { session, overrides } = settingsOf(group);
@@ -353,7 +353,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
 }
 
 /** Warns if a system distinguishes tenants, but some requests lose their tenant before they reach it. */
-function partlyMerged(system: System, flows: readonly Flow[]): string[] {
+function mergedTenantWarnings(system: System, flows: readonly Flow[]): string[] {
   const merged = mergedTenants(flows);
   const { program, settings } = system;
   if (merged === false || program.honors?.(settings.options).includes("tenant") !== true) return [];
@@ -361,7 +361,7 @@ function partlyMerged(system: System, flows: readonly Flow[]): string[] {
 }
 
 /** Warns if compare-and-sets arrive at a system that deduplicates only writes. */
-function partlyDeduplicated(system: System, flows: readonly Flow[], topology: Topology): string[] {
+function deduplicationWarnings(system: System, flows: readonly Flow[], topology: Topology): string[] {
   const { name = "cluster", program } = system;
   const [option] = topology
     .optionsOf(system)
@@ -377,7 +377,7 @@ function partlyDeduplicated(system: System, flows: readonly Flow[], topology: To
 }
 
 /** Warns about each `reconfigure` fault whose queue discipline disables `loadShedding.adaptiveLifo`. */
-function disabledNewestFirst(system: System, topology: Topology): string[] {
+function adaptiveLifoWarnings(system: System, topology: Topology): string[] {
   const options = topology.optionsOf(system) as readonly { loadShedding?: { adaptiveLifo: boolean } }[];
   if (!options.some(({ loadShedding }) => loadShedding?.adaptiveLifo === true)) return [];
   const setting = formatPath([...system.optionsAt, "loadShedding", "adaptiveLifo"]);
@@ -398,7 +398,11 @@ function disabledNewestFirst(system: System, topology: Topology): string[] {
  *
  * @param warnings - Existing warnings. Settings that they already name are skipped.
  */
-function unusableSlots(system: System, topology: Topology, warnings: readonly string[]): string[] {
+function unusableConcurrencyWarnings(
+  system: System,
+  topology: Topology,
+  warnings: readonly string[],
+): string[] {
   const [edge, ...others] = topology.edges.filter(({ to }) => to === system);
   if (edge?.concurrency?.bound === undefined || others.length > 0 || !isSystem(edge.from)) return [];
   const { from } = edge;
@@ -415,7 +419,7 @@ function unusableSlots(system: System, topology: Topology, warnings: readonly st
     const slots = valueAtPath(written, [...parent, "concurrency"]);
     const name = `\`${formatPath([...parent, "concurrency"])}\``;
     return typeof slots === "number" && slots > limit && !warnings.some((text) => text.startsWith(name))
-      ? `${name} is ${slots}, but \`${formatPath(optionPath(from.optionsAt, option))}\` allows at most ${counted(limit, "request")} in flight per node unless one times out.`
+      ? `${name} is ${slots}, but \`${formatPath(optionPath(from.optionsAt, option))}\` allows at most ${pluralize(limit, "request")} in flight per node unless one times out.`
       : [];
   });
 }
@@ -424,12 +428,12 @@ function unusableSlots(system: System, topology: Topology, warnings: readonly st
  * Reports ineffective client settings. A group's setting must be ineffective for every client that does not override
  * it.
  */
-function ofClients(group: ClientGroup, topology: Topology, addsFaults: boolean): Findings[] {
+function clientFindings(group: ClientGroup, topology: Topology, addsFaults: boolean): Findings[] {
   const settings = settingsOf(group);
   const { overrides } = settings;
   const check = (own: object) => ({
     own,
-    reasons: ofClientSettings(group, { ...settings, ...own }, topology, addsFaults),
+    reasons: clientSettingFindings(group, { ...settings, ...own }, topology, addsFaults),
   });
   const named = Object.entries(overrides).map(([name, own]) => ({ name, ...check(own) }));
   const clients = named.length < group.clients.length ? [check({}), ...named] : named;
@@ -444,7 +448,7 @@ function ofClients(group: ClientGroup, topology: Topology, addsFaults: boolean):
   ];
 }
 
-function ofClientSettings(
+function clientSettingFindings(
   group: ClientGroup,
   { rate, thinkTime, from, until = Infinity, keys, retry, timeout, deadline, session }: WorkloadSettings,
   topology: Topology,
@@ -455,7 +459,7 @@ function ofClientSettings(
   const isLate =
     from >= Math.min(until, topology.scenario.untilUs) &&
     "`from` is not before `until` and the end of the run";
-  const isAlone = callee.replicas.length === 1 && "the system has only one node";
+  const isSingleNode = callee.replicas.length === 1 && "the system has only one node";
   // The timeout restarts on each of up to two redirects.
   const longestUs = 3 * timeout;
   return {
@@ -465,8 +469,8 @@ function ofClientSettings(
     arrivals: rate === undefined && "it requires `rate`",
     keyDistribution:
       isScripted || ((typeof keys === "number" ? keys : keys?.length) === 1 && "there is only one key"),
-    target: isAlone,
-    readTarget: isAlone || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
+    target: isSingleNode,
+    readTarget: isSingleNode || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
     timeout: timeout > deadline && `${NEVER_APPLIES}\`deadline\` expires first`,
     deadline:
       !retry &&
@@ -501,16 +505,16 @@ export function tokenReceiver(first: System, topology: Topology): System {
 }
 
 /** Reports ineffective policy settings. A setting that several calls share must be ineffective for all of them. */
-function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow[]>): Findings[] {
+function policyFindings(topology: Topology, flows: ReadonlyMap<System, readonly Flow[]>): Findings[] {
   const byPath = new Map<string, Findings>();
   for (const edge of topology.edges) {
     const { from, policy, policyAt } = edge;
     if (policy === undefined) continue;
     const reasons: Ineffective = {
-      ...ofLayers(policy),
-      ...ofFirstRetry(policy),
-      ...ofConflicts(from, policy, topology),
-      ...ofContext(edge, policy, isSystem(from) ? flows.get(from)! : [], topology),
+      ...layerFindings(policy),
+      ...firstRetryFindings(policy),
+      ...conflictRetryFindings(from, policy, topology),
+      ...contextFindings(edge, policy, isSystem(from) ? flows.get(from)! : [], topology),
     };
     const before = byPath.get(formatPath(policyAt))?.[1] ?? reasons;
     const common = Object.entries(before).filter(([option]) => typeof reasons[option] === "string");
@@ -523,12 +527,12 @@ function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow
  * Reports a first retry that the deadline always prevents. A run cannot detect this, because it counts a retry as soon
  * as it is scheduled.
  */
-function ofFirstRetry(policy: CallPolicy): Ineffective {
+function firstRetryFindings(policy: CallPolicy): Ineffective {
   const { timeoutUs, timeoutMultipliers, deadlineUs, retry } = policy;
   if (retry === undefined || !hasRetries(policy)) return {};
   const failureUs =
     retry.retryOn.join() === "timeout" && timeoutUs < Infinity ? timeoutUs * timeoutMultipliers[0]! : 0;
-  const backoffs = [false, true].map((wasThrottled) => retryWaitUs(retry, 1, wasThrottled, 0, 0, 0));
+  const backoffs = [false, true].map((wasThrottled) => retryBackoffUs(retry, 1, wasThrottled, 0, 0, 0));
   const earliestUs = Math.floor(failureUs + Math.min(...backoffs));
   return { retry: earliestUs > deadlineUs && `${NEVER_APPLIES}\`deadline\` expires before the first retry` };
 }
@@ -537,7 +541,7 @@ function ofFirstRetry(policy: CallPolicy): Ineffective {
  * Marks the `retry` settings as effective for updates, which retry after a conflict regardless of `retry.retryOn` and
  * `deadline`.
  */
-function ofConflicts(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
+function conflictRetryFindings(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
   if (
     retry === undefined ||
     retry.maxAttempts === 1 ||
@@ -579,7 +583,7 @@ function hasRetries({ retry }: CallPolicy): boolean {
   return retry !== undefined && retry.maxAttempts !== 1 && retry.retryOn.length > 0;
 }
 
-function ofLayers(policy: CallPolicy): Ineffective {
+function layerFindings(policy: CallPolicy): Ineffective {
   const { timeoutUs, retry, hedging, circuitBreaker, rateLimit, bulkhead, outside, inside, timesQueue } =
     policy;
   const noRetries = !hasRetries(policy) && "there are no retries";
@@ -608,7 +612,7 @@ function ofLayers(policy: CallPolicy): Ineffective {
   const isDefaultOrder =
     (outside.length === 0 || (noRetries !== false && hedging === undefined && !hasQueue)) &&
     !(timesQueue && hasQueue) &&
-    isSame(
+    isDeepEqual(
       gates,
       ["adaptiveThrottling", "circuitBreaker", "rateLimit", "bulkhead"].filter((gate) =>
         gates.some((one) => one === gate),
@@ -641,7 +645,7 @@ function ofLayers(policy: CallPolicy): Ineffective {
     retryBudget: noRetries,
     timeoutMultipliers: timeoutUs === Infinity && "there is no `timeout`",
     [`timeoutMultipliers.${attempts}`]:
-      timeoutUs < Infinity && `a call has at most ${counted(attempts, "round")}`,
+      timeoutUs < Infinity && `a call has at most ${pluralize(attempts, "round")}`,
     "circuitBreaker.minCalls": isCount,
     "circuitBreaker.compat.inclusiveThreshold": isCount,
     "circuitBreaker.compat.countShortCircuited": isCount || noWindow,
@@ -670,7 +674,7 @@ function ofLayers(policy: CallPolicy): Ineffective {
  *
  * @param incoming - The requests on whose behalf the calls are made. Empty for clients.
  */
-function ofContext(
+function contextFindings(
   edge: Edge,
   policy: CallPolicy,
   incoming: readonly Flow[],
@@ -688,7 +692,7 @@ function ofContext(
     from.program.forwards?.includes("deadline") === true &&
     incoming.some(({ carries }) => carries.has("deadline"));
   const ignored = whyIgnored(to, "cancellation", topology);
-  const givesUp = hasTimeout(policy) || inheritsDeadline || policy.hedging !== undefined;
+  const mayAbandon = hasTimeout(policy) || inheritsDeadline || policy.hedging !== undefined;
   return {
     ...(hasRetries(policy) &&
       !reachesRateLimit(to, topology) &&
@@ -705,7 +709,7 @@ function ofContext(
       circuitBreaker.halfOpenFailureThreshold === 0 &&
       isSequential({ ...edge, policy }, topology) &&
       `${NEVER_APPLIES}each client has one call in flight, and without \`halfOpenFailureThreshold\` the first result decides`,
-    propagateCancellation: givesUp ? ignored && NEVER_APPLIES + ignored : lacks("cancellation"),
+    propagateCancellation: mayAbandon ? ignored && NEVER_APPLIES + ignored : lacks("cancellation"),
     propagateDeadline:
       !inheritsDeadline && (hasTimeout(policy) ? whyIgnored(to, "deadline", topology) : lacks("deadline")),
   };
@@ -734,7 +738,7 @@ export function linksOf({ scenario }: Topology): readonly (readonly [Path, Link]
   ];
 }
 
-function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
+function networkFindings(topology: Topology, addsFaults: boolean): Findings[] {
   const { network, nemesis } = topology.scenario.document;
   const links = linksOf(topology);
   const reorders =

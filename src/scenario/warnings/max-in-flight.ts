@@ -29,9 +29,9 @@ export function maxInFlight(system: System, topology: Topology): number {
     .optionsOf(system)
     .reduce((maxUs: number, one) => Math.max(maxUs, safeTimeoutUs(one)), 0);
   const delayUs = 2 * SAFE_TIMEOUT_FACTOR * meanUs(network.latency);
-  const isAlone = !topology.edges.some(({ from }) => from === system);
+  const isLeaf = !topology.edges.some(({ from }) => from === system);
   const isSafe = ({ timeoutUs }: (typeof incoming)[number]): boolean =>
-    timeoutUs >= topology.scenario.untilUs || (isAlone && timeoutUs >= limit * safeUs + delayUs);
+    timeoutUs >= topology.scenario.untilUs || (isLeaf && timeoutUs >= limit * safeUs + delayUs);
   return incoming.every(isSafe) ? limit : Infinity;
 }
 

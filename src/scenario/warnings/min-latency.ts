@@ -1,9 +1,9 @@
-import { leastUs, type Distribution } from "../../kernel/index.ts";
+import { minSampleUs, type Distribution } from "../../kernel/index.ts";
 import type { System } from "../topology/systems.ts";
 import type { RequestKind, Topology } from "./topology.ts";
 
 /** The service and load balancer options that contribute to latency. */
-interface Working {
+interface LatencyOptions {
   readonly serviceTime?: Distribution;
   readonly calls?: string | readonly (readonly Call[])[];
 }
@@ -26,20 +26,26 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
     ...(link?.latency === undefined ? [] : [link.latency]),
     ...Object.values(link?.latencyByMessage ?? {}),
   ]);
-  const roundTripUs = 2 * latencies.reduce((min, latency) => Math.min(min, leastUs(latency)), Infinity);
+  const roundTripUs = 2 * latencies.reduce((min, latency) => Math.min(min, minSampleUs(latency)), Infinity);
   const known = { reads: new Map<System, number>(), writes: new Map<System, number>() };
   /** Returns the bound of a system, given the bounds of the systems that it calls. */
-  const ofSystem = (system: System, kind: RequestKind, ofCallee: (callee: System) => number): number => {
+  const systemBoundUs = (
+    system: System,
+    kind: RequestKind,
+    calleeBoundUs: (callee: System) => number,
+  ): number => {
     if (system.program.name !== "service" && system.program.name !== "load-balancer") return roundTripUs;
-    const ofCall = ({ to, probability = 1, only = kind }: Call): number =>
-      probability < 1 || only !== kind ? 0 : ofCallee(topology.systemNamed(to));
-    const ofReplica = ({ serviceTime, calls = [] }: Working): number => {
+    const callBoundUs = ({ to, probability = 1, only = kind }: Call): number =>
+      probability < 1 || only !== kind ? 0 : calleeBoundUs(topology.systemNamed(to));
+    const replicaBoundUs = ({ serviceTime, calls = [] }: LatencyOptions): number => {
       const steps = typeof calls === "string" ? [[{ to: calls }]] : calls;
       const workUs =
-        serviceTime === undefined || topology.isChanged(system, "serviceTime") ? 0 : leastUs(serviceTime);
-      return steps.reduce((sum, step) => sum + Math.max(...step.map(ofCall)), workUs);
+        serviceTime === undefined || topology.isChanged(system, "serviceTime") ? 0 : minSampleUs(serviceTime);
+      return steps.reduce((sum, step) => sum + Math.max(...step.map(callBoundUs)), workUs);
     };
-    return roundTripUs + Math.min(...(topology.optionsOf(system) as readonly Working[]).map(ofReplica));
+    return (
+      roundTripUs + Math.min(...(topology.optionsOf(system) as readonly LatencyOptions[]).map(replicaBoundUs))
+    );
   };
   return (root, kind) => {
     const bounds = known[kind];
@@ -48,7 +54,7 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
     const pending = [root];
     while (!bounds.has(root)) {
       const [system, depth] = [pending.at(-1)!, pending.length];
-      const us = ofSystem(system, kind, (callee) => {
+      const us = systemBoundUs(system, kind, (callee) => {
         if (!bounds.has(callee)) pending.push(callee);
         return bounds.get(callee) ?? 0;
       });

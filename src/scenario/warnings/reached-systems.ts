@@ -2,7 +2,7 @@ import { programs } from "../programs.ts";
 import type { System } from "../topology/systems.ts";
 
 /** The options of programs that forward a request before they respond. */
-interface PassingOn {
+interface ForwardingOptions {
   readonly calls: string | readonly (readonly CallTo[])[];
   /** The write policy of a cache. */
   readonly writePolicy?: string;
@@ -18,17 +18,21 @@ interface CallTo {
  * The systems that a request for the operation `f` comes to: the one that is asked, and those that it needs for its answer. A call that
  * only a probability of requests makes is left out. A cache is taken to have no answer of its own.
  */
-export function reachedSystems(asked: System, f: string, systems: readonly System[]): ReadonlySet<System> {
-  const reached = new Set([asked]);
+export function reachedSystems(
+  entrySystem: System,
+  f: string,
+  systems: readonly System[],
+): ReadonlySet<System> {
+  const reached = new Set([entrySystem]);
   // Iterating over a set also visits the elements that are added during the loop.
   for (const system of reached)
-    for (const to of passesTo(system, f === "read")) reached.add(systems.find(({ name }) => name === to)!);
+    for (const to of forwardsTo(system, f === "read")) reached.add(systems.find(({ name }) => name === to)!);
   return reached;
 }
 
-function passesTo({ program, settings }: System, isRead: boolean): readonly string[] {
+function forwardsTo({ program, settings }: System, isRead: boolean): readonly string[] {
   if (!["service", "load-balancer", "cache"].includes(program.name)) return [];
-  const { calls, writePolicy } = settings.options as PassingOn;
+  const { calls, writePolicy } = settings.options as ForwardingOptions;
   if (typeof calls === "string") return writePolicy === "write-behind" && !isRead ? [] : [calls];
   const kind = isRead ? "reads" : "writes";
   return calls
@@ -41,11 +45,11 @@ function passesTo({ program, settings }: System, isRead: boolean): readonly stri
  * Returns the systems that operation `f` can reach, even after it is acknowledged. The search stops at a system that
  * does not support it.
  */
-export function eventuallyReached(asked: System, f: string, systems: readonly System[]): System[] {
+export function eventuallyReached(entrySystem: System, f: string, systems: readonly System[]): System[] {
   const kind = f === "read" ? "reads" : "writes";
-  const reached = new Set([asked]);
+  const reached = new Set([entrySystem]);
   for (const system of reached) {
-    if (refusedBy(system).operations.includes(f)) continue;
+    if (unsupportedBy(system).operations.includes(f)) continue;
     const { program, options } = system.settings;
     for (const { system: to, only = kind, share } of programs[program]!.calls(options))
       if (only === kind && share !== 0) reached.add(systems.find(({ name }) => name === to)!);
@@ -54,12 +58,13 @@ export function eventuallyReached(asked: System, f: string, systems: readonly Sy
 }
 
 /** Returns the operations that a system always rejects, and the setting responsible, if any. */
-export function refusedBy({ program, settings }: System): {
+export function unsupportedBy({ program, settings }: System): {
   operations: readonly string[];
   setting?: string;
 } {
-  const isBehind = program.name === "cache" && (settings.options as PassingOn).writePolicy === "write-behind";
-  return isBehind
+  const isWriteBehind =
+    program.name === "cache" && (settings.options as ForwardingOptions).writePolicy === "write-behind";
+  return isWriteBehind
     ? { operations: ["cas"], setting: "writePolicy: write-behind" }
     : { operations: program.refuses ?? [] };
 }

@@ -1,6 +1,6 @@
 import type { CallPolicy } from "../../rpc/index.ts";
-import { SELECTOR_WORDS, type SystemCall } from "../../runtime/index.ts";
-import { answersClients } from "../validate/program.ts";
+import { SELECTOR_KEYWORDS, type SystemCall } from "../../runtime/index.ts";
+import { programServesClients } from "../validate/program.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { formatPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
@@ -115,7 +115,8 @@ export class Topology {
       // The only node of a protocol without clients may send messages to itself.
       ...this.systems
         .filter(
-          (system) => !isService(system) && (system.replicas.length > 1 || !answersClients(system.program)),
+          (system) =>
+            !isService(system) && (system.replicas.length > 1 || !programServesClients(system.program)),
         )
         .map((system) => [system, system] as const),
       ...this.edges.map(({ from, to }) => [from, to] as const),
@@ -150,7 +151,7 @@ export class Topology {
           const members = this.scenario.document.network.regions[word];
           if (Array.isArray(members)) return this.ownersOf(members);
           if (word === "clients") return this.groups;
-          if (word === "replicas" || SELECTOR_WORDS.includes(word)) return this.systems;
+          if (word === "replicas" || SELECTOR_KEYWORDS.includes(word)) return this.systems;
           return [this.#owners.get(word.split(".")[0]!)!];
         }),
       ),

@@ -44,7 +44,7 @@ export function untriggeredSettings(
   const topology = new Topology(scenario);
   const byNode = new Map(cluster.nodes.map((node) => [node.name, findingsOf(node, cluster)]));
   for (const group of topology.groups) {
-    const session = whyNeedlessTokens(topology.systemNamed(group.calls), topology);
+    const session = whyTokensUnused(topology.systemNamed(group.calls), topology);
     const until = (settingsOf(group).until ?? 0) > scenario.untilUs && "the run ended first";
     for (const name of group.clients) byNode.set(name, { ...byNode.get(name), session, until });
   }
@@ -75,23 +75,23 @@ export function untriggeredSettings(
         : [];
     });
   };
-  const ofNodes = (owner: Owner, key: string, byName: object): UntriggeredSetting[] =>
+  const perNodeSettings = (owner: Owner, key: string, byName: object): UntriggeredSetting[] =>
     Object.keys(byName).flatMap((name) => commonTo([name], [...owner.path, key, name]));
   const settings = [
     ...topology.systems.flatMap((system) => [
       ...commonTo(system.replicas, system.optionsAt),
-      ...ofNodes(system, "nodeOptions", system.settings.nodeOptions),
+      ...perNodeSettings(system, "nodeOptions", system.settings.nodeOptions),
     ]),
     ...topology.groups.flatMap((group) => [
       ...commonTo(group.clients, group.path),
-      ...ofNodes(group, "overrides", settingsOf(group).overrides),
+      ...perNodeSettings(group, "overrides", settingsOf(group).overrides),
     ]),
     ...scenario.document.faults.flatMap((fault, index) =>
       "reconfigure" in fault && !fault.disabled
         ? commonTo(topology.ownersOf(fault.reconfigure).flatMap(namesOf), ["faults", index, "to"])
         : [],
     ),
-    ...ofConnections(topology, cluster),
+    ...untriggeredConnectionSettings(topology, cluster),
   ];
   const warned = new Set(warnings.map((warning) => /^`([^`]+)`/.exec(warning)?.[1]));
   const named = new Set([...warned, ...settings.map(({ setting }) => setting)]);
@@ -132,7 +132,7 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
  * Reports untriggered connection timers. The network does not record on which link a timer expired, so one expiration
  * counts for all links.
  */
-function ofConnections(topology: Topology, { network }: Cluster): UntriggeredSetting[] {
+function untriggeredConnectionSettings(topology: Topology, { network }: Cluster): UntriggeredSetting[] {
   const findings = Object.entries({
     timeout: !network.hasClosedSilent && "never expired",
     retransmitTimeout: !network.hasRetransmitted && "no message retransmitted",
@@ -176,7 +176,7 @@ function withoutPropagated(findings: Ineffective): Ineffective {
   return Object.fromEntries(Object.entries(findings).filter(([option]) => !mayHaveActed(option)));
 }
 
-function whyNeedlessTokens(callee: System, topology: Topology): string | false {
+function whyTokensUnused(callee: System, topology: Topology): string | false {
   const store = tokenReceiver(callee, topology);
   const { program } = store;
   const isNeedless = topology

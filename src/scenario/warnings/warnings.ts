@@ -1,4 +1,4 @@
-import { counted, formatDuration, parseExactDuration } from "../../base/index.ts";
+import { pluralize, formatDuration, parseExactDuration } from "../../base/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { Distribution } from "../../runtime/index.ts";
 import { cyclesOf } from "../topology/cycles.ts";
@@ -10,7 +10,7 @@ import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
 import { metricWarningsOf } from "./metric-warnings.ts";
 import { minLatencies } from "./min-latency.ts";
-import { eventuallyReached, reachedSystems, refusedBy } from "./reached-systems.ts";
+import { eventuallyReached, reachedSystems, unsupportedBy } from "./reached-systems.ts";
 import { isService, isSystem, settingsOf, Topology } from "./topology.ts";
 
 type MinLatency = ReturnType<typeof minLatencies>;
@@ -40,15 +40,15 @@ export function warningsOf(
   const minLatency = minLatencies(topology);
   const warnings = [
     ...topology.groups.flatMap((group) => [
-      ...refusals(group, topology),
-      ...poisonousCas(group, topology),
+      ...unsupportedOperationWarnings(group, topology),
+      ...poisonMessageWarnings(group, topology),
       ...shortTimeouts(group, topology, minLatency),
       ...idlePartitions(group, topology),
       ...synchronizedClients(group, topology, minLatency),
     ]),
     ...topology.systems.flatMap((system) => [
-      ...remarksOnCalls(system, topology, minLatency),
-      ...shortLives(system, topology, minLatency),
+      ...programCallWarnings(system, topology, minLatency),
+      ...shortTtls(system, topology, minLatency),
       ...balancedStore(system, topology),
       ...repeatedCas(system, topology),
       ...listedSpares(system, topology),
@@ -88,7 +88,7 @@ function missedCycles(scenario: Scenario): string[] {
 }
 
 /** Returns a program's own warnings about the systems that it calls. */
-function remarksOnCalls(
+function programCallWarnings(
   { settings: { program, options } }: System,
   topology: Topology,
   minLatency: MinLatency,
@@ -152,7 +152,7 @@ function repeatedCas(system: System, topology: Topology): string[] {
   const stores = programs[program]!.calls(options)
     .filter(({ at, only, share }) => at[0] === "calls" && only !== "reads" && share !== 0)
     .map((call) => topology.systemNamed(call.system))
-    .filter((callee) => !isService(callee) && !refusedBy(callee).operations.includes("cas"));
+    .filter((callee) => !isService(callee) && !unsupportedBy(callee).operations.includes("cas"));
   const store = stores.find((callee, index) => stores.indexOf(callee) < index);
   const receivesCas = (group: ClientGroup): boolean =>
     [...topology.operationsOf(group)].some((f) => f === "cas" || f === "update") &&
@@ -164,11 +164,11 @@ function repeatedCas(system: System, topology: Topology): string[] {
 }
 
 /** Warns about a queue or stream that redelivers a failed compare-and-set without limit. */
-function poisonousCas(group: ClientGroup, topology: Topology): string[] {
+function poisonMessageWarnings(group: ClientGroup, topology: Topology): string[] {
   if (![...topology.operationsOf(group)].some((f) => f === "cas" || f === "update")) return [];
   const reachedFrom = (system: System): System[] => eventuallyReached(system, "cas", topology.systems);
   const canFail = (system: System): boolean =>
-    system.program.contents !== undefined && !refusedBy(system).operations.includes("cas");
+    system.program.contents !== undefined && !unsupportedBy(system).operations.includes("cas");
   return reachedFrom(topology.systemNamed(group.calls)).flatMap((system) => {
     const { program, options } = system.settings;
     const isBlockable = programs[program]!.calls(options).some(
@@ -182,16 +182,16 @@ function poisonousCas(group: ClientGroup, topology: Topology): string[] {
 }
 
 /** Warns about a cache whose TTL is shorter than the minimum time to fetch an entry. */
-function shortLives(
+function shortTtls(
   { name, program, path, settings: { options } }: System,
   topology: Topology,
   minLatency: MinLatency,
 ): string[] {
   const { ttl = Infinity, calls = "" } = options as { readonly ttl?: number; readonly calls?: string };
-  const answerUs = program.name === "cache" ? minLatency(topology.systemNamed(calls), "reads") : 0;
-  if (ttl >= answerUs) return [];
+  const fetchUs = program.name === "cache" ? minLatency(topology.systemNamed(calls), "reads") : 0;
+  if (ttl >= fetchUs) return [];
   return [
-    `\`${path.join(".")}.ttl\`: the entries of "${name}" expire after ${formatDuration(ttl)}, which is less than the time to fetch one from "${calls}" (at least ${formatDuration(answerUs)}).`,
+    `\`${path.join(".")}.ttl\`: the entries of "${name}" expire after ${formatDuration(ttl)}, which is less than the time to fetch one from "${calls}" (at least ${formatDuration(fetchUs)}).`,
   ];
 }
 
@@ -206,7 +206,7 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   const count = typeof keys === "number" ? keys : keys.length;
   if (count >= partitions || (rate === undefined && thinkTime === undefined)) return [];
   return [
-    `With ${counted(count, "key")} in \`${group.path.join(".")}.keys\`, ${partitions - count} of the ${partitions} partitions of "${system.name}" or more get no message.`,
+    `With ${pluralize(count, "key")} in \`${group.path.join(".")}.keys\`, ${partitions - count} of the ${partitions} partitions of "${system.name}" or more get no message.`,
   ];
 }
 
@@ -276,34 +276,34 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
     policy === undefined ? timeout : policy.timeoutUs * Math.max(...policy.timeoutMultipliers);
   const longestUs = Math.min(acceptsLate ? Infinity : attemptUs, policy?.deadlineUs ?? deadline);
   const kinds = topology.kindsOf(group);
-  const hopeless = kinds.filter((kind) => minLatency(callee, kind) >= longestUs);
-  if (hopeless.length === 0) return [];
-  const responseUs = Math.min(...hopeless.map((kind) => minLatency(callee, kind)));
-  const place = `\`${group.path.join(".")}${policy === undefined ? "" : ".policy"}\``;
+  const unservableKinds = kinds.filter((kind) => minLatency(callee, kind) >= longestUs);
+  if (unservableKinds.length === 0) return [];
+  const responseUs = Math.min(...unservableKinds.map((kind) => minLatency(callee, kind)));
+  const location = `\`${group.path.join(".")}${policy === undefined ? "" : ".policy"}\``;
   const [response, outcome] =
-    hopeless.length === kinds.length
+    unservableKinds.length === kinds.length
       ? ["response", "none"]
-      : [`response to ${hopeless[0]}`, `no ${hopeless[0]}`];
+      : [`response to ${unservableKinds[0]}`, `no ${unservableKinds[0]}`];
   return [
-    `${place} times out after ${formatDuration(longestUs)}, but no ${response} can arrive before ${formatDuration(responseUs)}: ${outcome} will succeed.`,
+    `${location} times out after ${formatDuration(longestUs)}, but no ${response} can arrive before ${formatDuration(responseUs)}: ${outcome} will succeed.`,
   ];
 }
 
-function refusals(group: ClientGroup, topology: Topology): string[] {
-  const asked = topology.systemNamed(group.calls);
+function unsupportedOperationWarnings(group: ClientGroup, topology: Topology): string[] {
+  const entrySystem = topology.systemNamed(group.calls);
   return [...topology.operationsOf(group)].flatMap((f) => {
-    const refusers = (f === "update" ? ["read", "cas"] : [f]).flatMap((part) =>
-      eventuallyReached(asked, part, topology.systems).filter((system) =>
-        refusedBy(system).operations.includes(part),
+    const rejectingSystems = (f === "update" ? ["read", "cas"] : [f]).flatMap((part) =>
+      eventuallyReached(entrySystem, part, topology.systems).filter((system) =>
+        unsupportedBy(system).operations.includes(part),
       ),
     );
-    return [...new Set(refusers)].map((system) => {
+    return [...new Set(rejectingSystems)].map((system) => {
       const { name, program } = system;
-      const { setting } = refusedBy(system);
+      const { setting } = unsupportedBy(system);
       const condition = setting === undefined ? "" : ` with \`${setting}\``;
-      const [place, which] =
-        name === asked.name ? ["", "each one"] : [` of "${name}"`, "each one that gets there"];
-      return `The workload asks for ${f}, which the program "${program.name}"${place} does not support${condition}: ${which} fails. Remove ${f} from the operations of \`${group.path.join(".")}\`.`;
+      const [location, which] =
+        name === entrySystem.name ? ["", "each one"] : [` of "${name}"`, "each one that gets there"];
+      return `The workload asks for ${f}, which the program "${program.name}"${location} does not support${condition}: ${which} fails. Remove ${f} from the operations of \`${group.path.join(".")}\`.`;
     });
   });
 }

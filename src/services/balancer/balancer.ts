@@ -11,7 +11,7 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { burstInUse } from "../rate-limit.ts";
-import { check, drain, healthCountdowns, onReturn } from "./health.ts";
+import { runHealthChecks, drain, healthCountdowns, onEjectionEnd } from "./health.ts";
 import {
   admit,
   onCancel,
@@ -20,14 +20,14 @@ import {
   onResponse,
   onTimeout,
   onWorkDone,
-  sendCheck,
+  sendHealthCheck,
 } from "./requests.ts";
-import { ineffectiveBalancerOptions, type WrittenBalancer } from "./schema.ts";
+import { ineffectiveBalancerOptions, type BalancerConfig } from "./schema.ts";
 import type { Server } from "./servers.ts";
 import { createBalancer, EVIDENCE, type BalancerState } from "./state.ts";
 
 /** A load balancer. It distributes requests across the nodes of one system and relays their responses. */
-export const balancer: Program<BalancerState, ClientRequest | ClientReply | Cancel, WrittenBalancer> = {
+export const balancer: Program<BalancerState, ClientRequest | ClientReply | Cancel, BalancerConfig> = {
   name: "load-balancer",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "timeout", "check", "return"],
@@ -44,8 +44,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   onTimer(state, name, ctx, key) {
     if (name === "serviceTime") onWorkDone(state, key, ctx);
     else if (name === "timeout") onTimeout(state, key, ctx);
-    else if (name === "return") onReturn(state, key, ctx);
-    else check(state, ctx, sendCheck);
+    else if (name === "return") onEjectionEnd(state, key, ctx);
+    else runHealthChecks(state, ctx, sendHealthCheck);
     if (state.waiting > 0) admit(state, ctx);
   },
   onDisconnect(state, peer, reason, ctx) {
@@ -163,12 +163,14 @@ function describe(
       ["failed", String(failed)],
       ["retried", String(retried)],
       ...(waiting > 0 ? [["waiting", String(waiting)] as const] : []),
-      ...all.slice(0, 16).map((server): [string, string] => [names(server.node), stateOf(server)]),
+      ...all
+        .slice(0, 16)
+        .map((server): [string, string] => [names(server.node), formatBackendStatus(server)]),
     ],
   };
 }
 
-function stateOf({ inFlight, isDown, isDraining, outUntilUs }: Server): string {
+function formatBackendStatus({ inFlight, isDown, isDraining, outUntilUs }: Server): string {
   if (isDown) return "out: its health checks fail";
   if (outUntilUs > 0) return "out: requests failed";
   return isDraining ? `drains: ${inFlight} under way` : `${inFlight} under way`;

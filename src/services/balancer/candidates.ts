@@ -5,19 +5,22 @@ import { shardOf, type Shard } from "./shards.ts";
 import type { BalancerState } from "./state.ts";
 
 /** Selects the backend for a request with the configured algorithm. */
-export function chooseFor(state: BalancerState, pending: Pending, ctx: Context): Choice {
+export function chooseBackend(state: BalancerState, pending: Pending, ctx: Context): Choice {
   const { servers, options } = state;
   const { key } = pending.request;
   const shard = shardFor(state, pending, ctx);
   if (shard === undefined && pending.failedAt.length === 0) return choose(servers, options, key, ctx);
-  const turns = shard ?? servers;
-  const some = { ...servers, alive: candidatesFor(state, pending, ctx), turn: turns.turn };
+  const rotation = shard ?? servers;
+  const candidates = { ...servers, alive: candidatesFor(state, pending, ctx), turn: rotation.turn };
   // As in HAProxy's redispatch, a retry returns to the backend where it just failed only if no other is available.
   const avoided = options.algorithm === "hash" ? undefined : pending.failedAt.at(-1);
-  if (avoided !== undefined && some.alive.some((server) => server !== avoided && !isFull(state, server)))
-    some.alive = some.alive.filter((server) => server !== avoided);
-  const chosen = choose(some, options, key, ctx);
-  turns.turn = some.turn;
+  if (
+    avoided !== undefined &&
+    candidates.alive.some((server) => server !== avoided && !isFull(state, server))
+  )
+    candidates.alive = candidates.alive.filter((server) => server !== avoided);
+  const chosen = choose(candidates, options, key, ctx);
+  rotation.turn = candidates.turn;
   return chosen;
 }
 
@@ -26,9 +29,11 @@ export function chooseFor(state: BalancerState, pending: Pending, ctx: Context):
  * where it has failed.
  */
 export function candidatesFor(state: BalancerState, pending: Pending, ctx: Context): number[] {
-  const own = shardFor(state, pending, ctx)?.places;
+  const shardBackends = shardFor(state, pending, ctx)?.places;
   const except = state.options.retries.to === "another" ? pending.failedAt : [];
-  return state.servers.alive.filter((place) => own?.includes(place) !== false && !except.includes(place));
+  return state.servers.alive.filter(
+    (index) => shardBackends?.includes(index) !== false && !except.includes(index),
+  );
 }
 
 export function isFull({ servers, options: { connections } }: BalancerState, server: number): boolean {

@@ -10,7 +10,7 @@ export type Choice = number | "none" | "full";
  * The inputs to a backend's slow-start weight. Passed as data, because allocating a closure on every request is
  * expensive.
  */
-interface Warmth {
+interface SlowStartContext {
   /** The time until a backend reaches its full weight, in microseconds. 0 disables slow start. */
   readonly slowStart: number;
   readonly nowUs: number;
@@ -30,21 +30,22 @@ export function choose(
   let { alive } = servers;
   if (alive.length === 0) return "none";
   if (algorithm === "hash") return alive[hashText(key) % alive.length]!;
-  if (algorithm === "consistent-hash") return onRing(servers, hashText(key));
+  if (algorithm === "consistent-hash") return lookupRing(servers, hashText(key));
   if (connections !== undefined) {
-    alive = withConnections(servers, connections.max);
+    alive = withFreeConnection(servers, connections.max);
     if (alive.length === 0) return "full";
   }
   // Weights matter only if they differ, either as configured or because of slow start.
   const nowUs = slowStart === 0 ? 0 : ctx.monotonicTime();
   const areEqual =
-    servers.areEqual && (slowStart === 0 || alive.every((place) => isWarm(all[place]!, slowStart, nowUs)));
-  if (algorithm === "least-connections" && areEqual) return fewest(servers, alive);
-  const warmth: Warmth = { slowStart, nowUs };
-  if (algorithm === "least-connections") return inWeightedTurn(all, leastLoaded(all, alive, warmth), warmth);
+    servers.areEqual &&
+    (slowStart === 0 || alive.every((backend) => isWarm(all[backend]!, slowStart, nowUs)));
+  if (algorithm === "least-connections" && areEqual) return leastConnections(servers, alive);
+  const ramp: SlowStartContext = { slowStart, nowUs };
+  if (algorithm === "least-connections") return weightedRoundRobin(all, leastLoaded(all, alive, ramp), ramp);
   if (algorithm === "round-robin")
-    return areEqual ? inTurn(servers, alive) : inWeightedTurn(all, alive, warmth);
-  let chosen = areEqual ? draw(alive, NONE, ctx) : drawWeighted(all, alive, NONE, warmth, ctx);
+    return areEqual ? roundRobin(servers, alive) : weightedRoundRobin(all, alive, ramp);
+  let chosen = areEqual ? draw(alive, NONE, ctx) : drawWeighted(all, alive, NONE, ramp, ctx);
   if (algorithm === "random" || alive.length === 1) return chosen;
   // The first draw wins a tie, so idle backends get requests in proportion to their weights.
   const drawn = withReplacement ? [] : [chosen];
@@ -53,34 +54,34 @@ export function choose(
     left > 0;
     left--
   ) {
-    const other = areEqual ? draw(alive, drawn, ctx) : drawWeighted(all, alive, drawn, warmth, ctx);
-    if (!withReplacement) drawn.splice(indexFrom(drawn, other), 0, other);
-    if (loadOf(all[other]!, warmth) < loadOf(all[chosen]!, warmth)) chosen = other;
+    const other = areEqual ? draw(alive, drawn, ctx) : drawWeighted(all, alive, drawn, ramp, ctx);
+    if (!withReplacement) drawn.splice(lowerBound(drawn, other), 0, other);
+    if (loadOf(all[other]!, ramp) < loadOf(all[chosen]!, ramp)) chosen = other;
   }
   return chosen;
 }
 
 const NONE: readonly number[] = [];
 
-function withConnections({ all, alive }: Servers, most: number): number[] {
-  return alive.filter((place) => all[place]!.inFlight < most);
+function withFreeConnection({ all, alive }: Servers, maxConnections: number): number[] {
+  return alive.filter((backend) => all[backend]!.inFlight < maxConnections);
 }
 
 /** Returns the requests in flight per unit of weight. All idle backends tie at 0. */
-function loadOf(server: Server, warmth: Warmth): number {
-  return server.inFlight / weightNow(server, warmth);
+function loadOf(server: Server, ramp: SlowStartContext): number {
+  return server.inFlight / effectiveWeight(server, ramp);
 }
 
 /**
  * Returns the backends that tie for the lowest load. As in nginx's `least_conn`, weighted round robin breaks the tie.
  */
-function leastLoaded(all: Servers["all"], alive: readonly number[], warmth: Warmth): number[] {
-  const least = alive.reduce((min, place) => Math.min(min, loadOf(all[place]!, warmth)), Infinity);
-  return alive.filter((place) => loadOf(all[place]!, warmth) === least);
+function leastLoaded(all: Servers["all"], alive: readonly number[], ramp: SlowStartContext): number[] {
+  const minLoad = alive.reduce((min, backend) => Math.min(min, loadOf(all[backend]!, ramp)), Infinity);
+  return alive.filter((backend) => loadOf(all[backend]!, ramp) === minLoad);
 }
 
-function inTurn(servers: Servers, alive: readonly number[]): number {
-  const chosen = alive[indexFrom(alive, servers.turn)] ?? alive[0]!;
+function roundRobin(servers: Servers, alive: readonly number[]): number {
+  const chosen = alive[lowerBound(alive, servers.turn)] ?? alive[0]!;
   servers.turn = chosen + 1;
   return chosen;
 }
@@ -89,10 +90,10 @@ function inTurn(servers: Servers, alive: readonly number[]): number {
  * Returns the position of the first element of a sorted array that is at least `first`, or the array's length if there
  * is none.
  */
-function indexFrom(places: readonly number[], first: number): number {
+function lowerBound(backends: readonly number[], first: number): number {
   // Fast path: this holds as long as no earlier backend is excluded.
-  if (places[first] === first) return first;
-  return countLeading(places.length, (index) => places[index]! < first);
+  if (backends[first] === first) return first;
+  return countLeading(backends.length, (index) => backends[index]! < first);
 }
 
 /**
@@ -100,29 +101,29 @@ function indexFrom(places: readonly number[], first: number): number {
  * one with the most credit is chosen and pays the total weight. With weights 5, 1 and 1, the first backend is therefore
  * not chosen five times in a row.
  */
-function inWeightedTurn(all: Servers["all"], alive: readonly number[], warmth: Warmth): number {
+function weightedRoundRobin(all: Servers["all"], alive: readonly number[], ramp: SlowStartContext): number {
   let sum = 0;
   let chosen = alive[0]!;
-  for (const place of alive) {
-    const weight = weightNow(all[place]!, warmth);
+  for (const backend of alive) {
+    const weight = effectiveWeight(all[backend]!, ramp);
     sum += weight;
-    all[place]!.credit += weight;
-    if (all[place]!.credit > all[chosen]!.credit) chosen = place;
+    all[backend]!.credit += weight;
+    if (all[backend]!.credit > all[chosen]!.credit) chosen = backend;
   }
   all[chosen]!.credit -= sum;
   return chosen;
 }
 
 /** Returns the backend with the fewest requests in flight, breaking ties by round robin. */
-function fewest(servers: Servers, alive: readonly number[]): number {
+function leastConnections(servers: Servers, alive: readonly number[]): number {
   const { all } = servers;
-  let at = indexFrom(alive, servers.turn) % alive.length;
+  let at = lowerBound(alive, servers.turn) % alive.length;
   let chosen = at;
-  let least = Infinity;
+  let minLoad = Infinity;
   for (let left = alive.length; left > 0; left--) {
     const { inFlight } = all[alive[at]!]!;
-    if (inFlight < least) {
-      least = inFlight;
+    if (inFlight < minLoad) {
+      minLoad = inFlight;
       chosen = at;
     }
     at = at + 1 === alive.length ? 0 : at + 1;
@@ -134,7 +135,7 @@ function fewest(servers: Servers, alive: readonly number[]): number {
 /** Draws uniformly from the backends that are not in `except`, a sorted subset of `alive`. */
 function draw(alive: readonly number[], except: readonly number[], ctx: Context): number {
   let at = Math.floor(ctx.random() * (alive.length - except.length));
-  for (const place of except) if (alive[at]! >= place) at++;
+  for (const backend of except) if (alive[at]! >= backend) at++;
   return alive[at]!;
 }
 
@@ -142,21 +143,21 @@ function drawWeighted(
   all: Servers["all"],
   alive: readonly number[],
   except: readonly number[],
-  warmth: Warmth,
+  ramp: SlowStartContext,
   ctx: Context,
 ): number {
-  const places = alive.filter((place) => !except.includes(place));
-  const weights = places.map((place) => weightNow(all[place]!, warmth));
+  const backends = alive.filter((backend) => !except.includes(backend));
+  const weights = backends.map((backend) => effectiveWeight(all[backend]!, ramp));
   let left = ctx.random() * weights.reduce((sum, weight) => sum + weight, 0);
-  return places.find((_, at) => (left -= weights[at]!) < 0) ?? places.at(-1)!;
+  return backends.find((_, at) => (left -= weights[at]!) < 0) ?? backends.at(-1)!;
 }
 
 /** Returns the first backend in rotation at or after `point` on the hash ring. */
-function onRing({ ring, alive }: Servers, point: number): number {
+function lookupRing({ ring, alive }: Servers, point: number): number {
   const first = countLeading(ring.length, (index) => ring[index]![0] < point);
   for (let step = 0; ; step++) {
-    const [, place] = ring[(first + step) % ring.length]!;
-    if (alive.includes(place)) return place;
+    const [, backend] = ring[(first + step) % ring.length]!;
+    if (alive.includes(backend)) return backend;
   }
 }
 
@@ -167,7 +168,7 @@ function isWarm({ sinceUs }: Server, slowStartUs: number, nowUs: number): boolea
 /**
  * Returns a backend's effective weight, which grows linearly during slow start. The 1% floor keeps the weight positive.
  */
-function weightNow({ weight, sinceUs }: Server, { slowStart, nowUs }: Warmth): number {
+function effectiveWeight({ weight, sinceUs }: Server, { slowStart, nowUs }: SlowStartContext): number {
   if (slowStart === 0) return weight;
   return weight * Math.min(1, Math.max(0.01, (nowUs - sinceUs) / slowStart));
 }

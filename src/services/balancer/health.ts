@@ -1,15 +1,15 @@
 import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
 import type { Failure } from "./options.ts";
-import { refresh } from "./servers.ts";
+import { updateRotation } from "./servers.ts";
 import type { BalancerState } from "./state.ts";
 
 /** Sends a health check to every backend and schedules the next round. */
-export function check(
+export function runHealthChecks(
   state: BalancerState,
   ctx: Context,
   send: (state: BalancerState, server: number, ctx: Context) => void,
 ): void {
-  for (const place of state.servers.all.keys()) send(state, place, ctx);
+  for (const index of state.servers.all.keys()) send(state, index, ctx);
   ctx.setTimer("check", state.options.healthCheck!.interval);
 }
 
@@ -17,9 +17,14 @@ export function check(
  * Records a health check result. Enough consecutive failures mark the backend down, and enough consecutive passes mark
  * it up.
  */
-export function onChecked(state: BalancerState, place: number, isPassed: boolean, ctx: Context): void {
+export function onHealthCheckResult(
+  state: BalancerState,
+  index: number,
+  isPassed: boolean,
+  ctx: Context,
+): void {
   const { servers, options, triggered } = state;
-  const server = servers.all[place]!;
+  const server = servers.all[index]!;
   const { unhealthyThreshold, healthyThreshold } = options.healthCheck!;
   server.streak = isPassed ? Math.max(0, server.streak) + 1 : Math.min(0, server.streak) - 1;
   const changes = server.isDown ? server.streak >= healthyThreshold : -server.streak >= unhealthyThreshold;
@@ -29,7 +34,7 @@ export function onChecked(state: BalancerState, place: number, isPassed: boolean
   server.isDown = !server.isDown;
   if (server.isDown) state.ejections++;
   server.sinceUs = ctx.monotonicTime();
-  refresh(servers);
+  updateRotation(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} ${server.isDown ? "is out" : "is back"}`);
 }
 
@@ -37,10 +42,10 @@ export function onChecked(state: BalancerState, place: number, isPassed: boolean
  * Records a failed client request for passive health checking. A sole backend is never ejected, because there is no
  * alternative.
  */
-export function onFailure(state: BalancerState, place: number, failure: Failure, ctx: Context): void {
+export function onFailure(state: BalancerState, index: number, failure: Failure, ctx: Context): void {
   const { servers, options, triggered } = state;
   const { passiveHealthCheck } = options;
-  const server = servers.all[place]!;
+  const server = servers.all[index]!;
   if (passiveHealthCheck === undefined || !passiveHealthCheck.on.includes(failure)) return;
   if (server.outUntilUs > 0 || servers.all.length === 1) return;
   const nowUs = ctx.monotonicTime();
@@ -56,18 +61,18 @@ export function onFailure(state: BalancerState, place: number, failure: Failure,
   state.ejections++;
   server.failures = [];
   server.outUntilUs = nowUs + passiveHealthCheck.ejectionDuration;
-  refresh(servers);
-  ctx.setTimer("return", passiveHealthCheck.ejectionDuration, place);
+  updateRotation(servers);
+  ctx.setTimer("return", passiveHealthCheck.ejectionDuration, index);
   ctx.note("health", `${ctx.nameOf(server.node)} is ejected`);
 }
 
 /** Returns an ejected backend to rotation. */
-export function onReturn({ servers, triggered }: BalancerState, place: number, ctx: Context): void {
-  const server = servers.all[place]!;
+export function onEjectionEnd({ servers, triggered }: BalancerState, index: number, ctx: Context): void {
+  const server = servers.all[index]!;
   triggered.slowStart = true;
   server.outUntilUs = 0;
   server.sinceUs = ctx.monotonicTime();
-  refresh(servers);
+  updateRotation(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} is back`);
 }
 
@@ -87,7 +92,7 @@ export function drain(
     triggered.slowStart = true;
     server.sinceUs = ctx.monotonicTime();
   }
-  refresh(servers);
+  updateRotation(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} ${isDraining ? "drains" : "is back"}`);
   return undefined;
 }

@@ -2,7 +2,7 @@ import * as z from "zod";
 import type { RateLimit } from "../../rpc/index.ts";
 import { duration, positiveDuration, wholeNumber, type Distribution } from "../../runtime/index.ts";
 
-export const RULES = [
+export const BALANCING_ALGORITHMS = [
   "round-robin",
   "random",
   "power-of-two-choices",
@@ -10,7 +10,7 @@ export const RULES = [
   "hash",
   "consistent-hash",
 ] as const;
-export type Rule = (typeof RULES)[number];
+export type BalancingAlgorithm = (typeof BALANCING_ALGORITHMS)[number];
 
 /**
  * The ways in which a request can fail at a backend. `rejected`, `throttled` and `error` are responses. `unreachable`
@@ -22,7 +22,7 @@ export type Failure = (typeof FAILURES)[number];
 /** Load balancer options with presets and defaults resolved. Times are in microseconds. */
 export interface BalancerOptions {
   readonly calls: string;
-  readonly algorithm: Rule;
+  readonly algorithm: BalancingAlgorithm;
   /** The number of backends that `power-of-two-choices` samples. Default: 2. */
   readonly choiceCount?: number;
   /** Whether the same backend can be sampled more than once. */
@@ -102,14 +102,16 @@ const retries = z
 const connections = z
   .strictObject({
     max: wholeNumber(1).describe("Maximum number of concurrent requests per node."),
-    queueTimeout: positiveDuration.describe("Maximum time to wait for a free connection. Default: `timeout`."),
+    queueTimeout: positiveDuration.describe(
+      "Maximum time to wait for a free connection. Default: `timeout`.",
+    ),
   })
   .partial();
 
 /** The load balancer options that a preset can set. */
-export const balancerKnobs = {
+export const balancerPresetFields = {
   algorithm: z
-    .enum(RULES)
+    .enum(BALANCING_ALGORITHMS)
     .optional()
     .describe(
       "Algorithm that selects the node for a request. `round-robin` rotates through the nodes. `random` picks any node. `power-of-two-choices` samples two nodes and picks the one with fewer requests in flight. `least-connections` picks the node with the fewest. `hash` takes the key's hash modulo the number of nodes, and `consistent-hash` looks it up on a hash ring. Default: round-robin.",
@@ -134,8 +136,12 @@ export const balancerKnobs = {
       timeout: positiveDuration
         .prefault("2s")
         .describe("Time to wait for a response before the check fails."),
-      unhealthyThreshold: wholeNumber(1).prefault(3).describe("Number of consecutive failed checks that take a node out of rotation."),
-      healthyThreshold: wholeNumber(1).prefault(2).describe("Number of consecutive passed checks that return a node to rotation."),
+      unhealthyThreshold: wholeNumber(1)
+        .prefault(3)
+        .describe("Number of consecutive failed checks that take a node out of rotation."),
+      healthyThreshold: wholeNumber(1)
+        .prefault(2)
+        .describe("Number of consecutive passed checks that return a node to rotation."),
     })
     .optional()
     .describe(
@@ -143,10 +149,16 @@ export const balancerKnobs = {
     ),
   passiveHealthCheck: z
     .strictObject({
-      maxFailures: wholeNumber(1).describe("Number of failed requests within `window` that eject a node. Default: 1."),
+      maxFailures: wholeNumber(1).describe(
+        "Number of failed requests within `window` that eject a node. Default: 1.",
+      ),
       window: positiveDuration.describe("Window in which failures are counted. Default: 10s."),
-      ejectionDuration: positiveDuration.describe("Time for which an ejected node gets no requests. Default: 10s."),
-      on: failures.describe("Failures that count toward ejection, named as in `retries.on`. Default: all except `throttled`."),
+      ejectionDuration: positiveDuration.describe(
+        "Time for which an ejected node gets no requests. Default: 10s.",
+      ),
+      on: failures.describe(
+        "Failures that count toward ejection, named as in `retries.on`. Default: all except `throttled`.",
+      ),
     })
     .partial()
     .optional()
@@ -161,7 +173,9 @@ export const balancerKnobs = {
   connections: z
     .union([wholeNumber(1).transform((max): z.output<typeof connections> => ({ max })), connections])
     .optional()
-    .describe("Limit on concurrent requests per node. Excess requests queue in the load balancer. A number, such as `10`, is shorthand for `max`."),
+    .describe(
+      "Limit on concurrent requests per node. Excess requests queue in the load balancer. A number, such as `10`, is shorthand for `max`.",
+    ),
 };
 
-export type BalancerKnobs = z.input<z.ZodObject<typeof balancerKnobs>>;
+export type BalancerPresetOptions = z.input<z.ZodObject<typeof balancerPresetFields>>;

@@ -1,6 +1,6 @@
-import { createTimeParts, type TimeParts } from "../../rpc/index.ts";
+import { createLatencyBreakdown, type LatencyBreakdown } from "../../rpc/index.ts";
 import { isLoad, type ClientRequest, type Context, type NodeId } from "../../runtime/index.ts";
-import { attemptNumber } from "../attempt-number.ts";
+import { attemptKey } from "../attempt-number.ts";
 import type { BalancerState } from "./state.ts";
 
 /** An accepted request or a health check in flight. Its handle is its index in `BalancerState.pending`. */
@@ -22,11 +22,11 @@ export interface Pending {
   /** The reason for which the request is waiting, if any. */
   waits: "connection" | "retry" | undefined;
   /** The latency breakdown up to `toldUs`. */
-  readonly time: TimeParts;
+  readonly time: LatencyBreakdown;
   toldUs: number;
 }
 
-const NOWHERE: readonly number[] = [];
+const NO_BACKENDS: readonly number[] = [];
 
 export function addPending(
   { pending, free, places }: BalancerState,
@@ -34,9 +34,9 @@ export function addPending(
   request: ClientRequest,
   ctx: Context,
 ): number {
-  const place = free.pop() ?? pending.length;
+  const handle = free.pop() ?? pending.length;
   const nowUs = ctx.monotonicTime();
-  pending[place] = {
+  pending[handle] = {
     client,
     request,
     arrivedUs: nowUs,
@@ -44,31 +44,31 @@ export function addPending(
     server: -1,
     retries: 0,
     redirects: 0,
-    failedAt: NOWHERE,
+    failedAt: NO_BACKENDS,
     isUncertain: false,
     waits: undefined,
-    time: createTimeParts(),
+    time: createLatencyBreakdown(),
     toldUs: nowUs,
   };
-  if (client !== undefined) places?.set(attemptNumber(request), place);
-  return place;
+  if (client !== undefined) places?.set(attemptKey(request), handle);
+  return handle;
 }
 
-/** Attributes the time since the previous call to one `TIME_PART` component. */
-export function tellTime(pending: Pending, part: number, ctx: Context): void {
+/** Attributes the time since the previous call to one `LATENCY_COMPONENT` component. */
+export function recordLatency(pending: Pending, part: number, ctx: Context): void {
   const nowUs = ctx.monotonicTime();
   pending.time[part]! += nowUs - pending.toldUs;
   pending.toldUs = nowUs;
 }
 
-export function removePending(state: BalancerState, place: number, ctx: Context): Pending {
-  const pending = state.pending[place]!;
-  state.pending[place] = undefined;
-  state.free.push(place);
-  if (pending.client !== undefined) state.places?.delete(attemptNumber(pending.request));
+export function removePending(state: BalancerState, handle: number, ctx: Context): Pending {
+  const pending = state.pending[handle]!;
+  state.pending[handle] = undefined;
+  state.free.push(handle);
+  if (pending.client !== undefined) state.places?.delete(attemptKey(pending.request));
   if (pending.waits === "connection") changeWaiting(state, pending, -1);
   else if (pending.client !== undefined && pending.server >= 0) state.servers.all[pending.server]!.inFlight--;
-  ctx.cancelTimer("timeout", place);
+  ctx.cancelTimer("timeout", handle);
   return pending;
 }
 

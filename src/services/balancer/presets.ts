@@ -1,11 +1,11 @@
 import * as z from "zod";
 import { findPreset, type Versioned } from "../../rpc/index.ts";
-import { balancerKnobs, type BalancerKnobs } from "./options.ts";
+import { balancerPresetFields, type BalancerPresetOptions } from "./options.ts";
 
 /** The default behavior of a real load balancer, expressed as scenario options. */
 export interface BalancerPreset extends Versioned {
   readonly server: string;
-  readonly options: BalancerKnobs;
+  readonly options: BalancerPresetOptions;
 }
 
 /**
@@ -47,12 +47,12 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
   },
 };
 
-const knobs = z.strictObject(balancerKnobs);
+const presetOptions = z.strictObject(balancerPresetFields);
 
 /** Resolves a preset name such as `haproxy` or `haproxy@2.6` to its settings. */
-export const like = z.string().transform((wanted, context) => {
+export const balancerPresetSchema = z.string().transform((wanted, context) => {
   const preset = findPreset(BALANCER_PRESETS, wanted);
-  if ("options" in preset) return knobs.parse(preset.options);
+  if ("options" in preset) return presetOptions.parse(preset.options);
   const { problem, found, accepted } = preset;
   context.addIssue({ code: "custom", message: problem, params: { found, accepted, names: accepted } });
   return z.NEVER;

@@ -11,22 +11,22 @@ import {
   type NodeId,
 } from "../../runtime/index.ts";
 import {
-  addAnswer,
+  addRoundTrip,
   createRequest,
   isSuccess,
-  placeOf,
+  sessionSlot,
   recordArrival,
   sessionAt,
-  TIME_PART,
+  LATENCY_COMPONENT,
 } from "../../rpc/index.ts";
-import { answer } from "../answer.ts";
-import { attemptNumber } from "../attempt-number.ts";
+import { respond } from "../answer.ts";
+import { attemptKey } from "../attempt-number.ts";
 import { deadlineOf } from "../deadline.ts";
 import { checkRate } from "../rate-limit.ts";
-import { candidatesFor, chooseFor, isFull } from "./candidates.ts";
-import { onChecked, onFailure } from "./health.ts";
+import { candidatesFor, chooseBackend, isFull } from "./candidates.ts";
+import { onHealthCheckResult, onFailure } from "./health.ts";
 import type { Failure } from "./options.ts";
-import { addPending, changeWaiting, removePending, tellTime } from "./pending.ts";
+import { addPending, changeWaiting, removePending, recordLatency } from "./pending.ts";
 import type { BalancerState } from "./state.ts";
 
 /** Probes have their own sessions, so that a late response still shows whether it belongs to a probe or to a request. */
@@ -39,50 +39,55 @@ export function onRequest(state: BalancerState, client: NodeId, request: ClientR
   const retryAfterUs = rateLimit && checkRate(state.limiter, rateLimit, client, request, ctx.monotonicTime());
   if (retryAfterUs !== undefined) {
     if (isLoad(request)) state.throttled++;
-    answer(client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);
+    respond(client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);
     return;
   }
-  const place = addPending(state, client, request, ctx);
-  if (serviceTime === undefined) forward(state, place, ctx);
-  else ctx.setTimer("work", ctx.drawUs(serviceTime), place);
+  const handle = addPending(state, client, request, ctx);
+  if (serviceTime === undefined) forward(state, handle, ctx);
+  else ctx.setTimer("work", ctx.drawUs(serviceTime), handle);
 }
 
 /** Drops a request that its caller has canceled, and propagates the cancellation to the backend. */
 export function onCancel(state: BalancerState, message: Cancel, ctx: Context): void {
-  const place = state.places?.get(attemptNumber(message));
-  if (place === undefined || state.pending[place]!.request.id !== message.id) return;
-  const { server, id, request, waits } = removePending(state, place, ctx);
-  ctx.cancelTimer("work", place);
+  const handle = state.places?.get(attemptKey(message));
+  if (handle === undefined || state.pending[handle]!.request.id !== message.id) return;
+  const { server, id, request, waits } = removePending(state, handle, ctx);
+  ctx.cancelTimer("work", handle);
   if (server < 0 || waits !== undefined) return;
   const { node } = state.servers.all[server]!;
   ctx.send<Cancel>(node, {
     ...message,
-    session: sessionOf(request, place, ctx),
+    session: sessionOf(request, handle, ctx),
     id,
     attempt: request.attempt ?? 1,
   });
 }
 
 /** Forwards a request after the load balancer's own service time. */
-export function onWorkDone(state: BalancerState, place: number, ctx: Context): void {
-  tellTime(state.pending[place]!, TIME_PART.service, ctx);
-  forward(state, place, ctx);
+export function onWorkDone(state: BalancerState, handle: number, ctx: Context): void {
+  recordLatency(state.pending[handle]!, LATENCY_COMPONENT.service, ctx);
+  forward(state, handle, ctx);
 }
 
 /** Sends a request to the selected backend, or queues it for a connection. */
-function forward(state: BalancerState, place: number, ctx: Context): void {
-  const pending = state.pending[place]!;
+function forward(state: BalancerState, handle: number, ctx: Context): void {
+  const pending = state.pending[handle]!;
   if (avoidsFullBackend(state)) state.triggered.connections = true;
   recordArrival(state.saturation, state.waiting);
-  const server = chooseFor(state, pending, ctx);
+  const server = chooseBackend(state, pending, ctx);
   if (server === "none") {
-    giveUp(state, place, "refused", ctx);
+    failRequest(state, handle, "refused", ctx);
   } else if (server === "full" || isFull(state, server)) {
     // A retry that excludes a backend must not block the requests that can use it.
     const excluded = state.options.retries.to === "another" ? pending.failedAt.at(-1) : undefined;
-    waitFor(state, place, server === "full" ? (excluded ?? state.servers.all.length) : server, ctx);
+    queueForConnection(
+      state,
+      handle,
+      server === "full" ? (excluded ?? state.servers.all.length) : server,
+      ctx,
+    );
   } else {
-    sendTo(state, place, server, ctx);
+    sendTo(state, handle, server, ctx);
   }
 }
 
@@ -106,7 +111,7 @@ function avoidsFullBackend(state: BalancerState): boolean {
   return servers.alive.some((server) => isFull(state, server));
 }
 
-function waitFor(state: BalancerState, place: number, queue: number, ctx: Context): void {
+function queueForConnection(state: BalancerState, place: number, queue: number, ctx: Context): void {
   const pending = state.pending[place]!;
   pending.id = ++state.sent;
   pending.server = -1;
@@ -125,11 +130,11 @@ export function admit(state: BalancerState, ctx: Context): void {
       const { place, id } = queue.items[queue.head]!;
       const pending = state.pending[place];
       if (pending?.id === id && pending.waits === "connection") {
-        const server = chooseFor(state, pending, ctx);
+        const server = chooseBackend(state, pending, ctx);
         if (typeof server !== "number" || isFull(state, server)) break;
         changeWaiting(state, pending, -1);
         pending.waits = undefined;
-        tellTime(pending, TIME_PART["pool-wait"], ctx);
+        recordLatency(pending, LATENCY_COMPONENT["pool-wait"], ctx);
         sendTo(state, place, server, ctx);
       }
       dequeue(queue);
@@ -138,19 +143,19 @@ export function admit(state: BalancerState, ctx: Context): void {
 }
 
 /** Sends a health check to one backend. */
-export function sendCheck(state: BalancerState, server: number, ctx: Context): void {
+export function sendHealthCheck(state: BalancerState, server: number, ctx: Context): void {
   const request: ClientRequest = { kind: "Request", session: 0, id: 0, f: "check", key: "", value: null };
   sendTo(state, addPending(state, undefined, request, ctx), server, ctx);
 }
 
-function sendTo(state: BalancerState, place: number, server: number, ctx: Context, id = ++state.sent): void {
-  const pending = state.pending[place]!;
+function sendTo(state: BalancerState, handle: number, server: number, ctx: Context, id = ++state.sent): void {
+  const pending = state.pending[handle]!;
   const { attempt, tenant, priority, token, deadlineUs, isResent } = pending.request;
   const { node } = state.servers.all[server]!;
   pending.server = server;
   pending.id = id;
   if (pending.client !== undefined) state.servers.all[server]!.inFlight++;
-  const session = sessionOf(pending.request, place, ctx);
+  const session = sessionOf(pending.request, handle, ctx);
   const request = createRequest(session, pending.id, attempt, pending.request);
   if (pending.retries > 0 || isResent === true) request.isResent = true;
   if (tenant !== undefined) request.tenant = tenant;
@@ -160,17 +165,17 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
     request.deadlineUs = Math.max(0, deadlineOf(pending.request, pending.arrivedUs) - ctx.monotonicTime());
   ctx.send<ClientRequest>(node, request);
   const { timeout, healthCheck } = state.options;
-  ctx.setTimer("timeout", pending.client === undefined ? healthCheck!.timeout : timeout, place);
+  ctx.setTimer("timeout", pending.client === undefined ? healthCheck!.timeout : timeout, handle);
 }
 
-function sessionOf(request: ClientRequest, place: number, ctx: Context): number {
-  return sessionAt(ctx.self, isProbe(request) ? SESSIONS.probe : SESSIONS.request, place);
+function sessionOf(request: ClientRequest, handle: number, ctx: Context): number {
+  return sessionAt(ctx.self, isProbe(request) ? SESSIONS.probe : SESSIONS.request, handle);
 }
 
 export function onResponse(state: BalancerState, reply: ClientReply, ctx: Context): void {
-  const isRequest = Number.isInteger(placeOf(reply.session, ctx.self, SESSIONS.request));
-  const place = placeOf(reply.session, ctx.self, isRequest ? SESSIONS.request : SESSIONS.probe);
-  const pending = state.pending[place];
+  const isRequest = Number.isInteger(sessionSlot(reply.session, ctx.self, SESSIONS.request));
+  const handle = sessionSlot(reply.session, ctx.self, isRequest ? SESSIONS.request : SESSIONS.probe);
+  const pending = state.pending[handle];
   if (pending === undefined || pending.id !== reply.id) {
     if (isRequest && isSuccess(reply)) state.late++;
     return;
@@ -178,23 +183,23 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
   if (isRequest && isSuccess(reply)) state.timely++;
   const { client, server } = pending;
   if (client === undefined) {
-    removePending(state, place, ctx);
-    onChecked(state, server, reply.error !== "refused", ctx);
+    removePending(state, handle, ctx);
+    onHealthCheckResult(state, server, reply.error !== "refused", ctx);
     return;
   }
-  if (reply.outcome === "redirect" && followRedirect(state, place, reply, ctx)) return;
+  if (reply.outcome === "redirect" && followRedirect(state, handle, reply, ctx)) return;
   const failure = failureOf(reply);
   if (failure !== undefined) {
     if (reply.outcome === "info") pending.isUncertain = true;
     onFailure(state, server, failure, ctx);
-    if (retry(state, place, failure, ctx)) return;
+    if (retry(state, handle, failure, ctx)) return;
   }
-  removePending(state, place, ctx);
+  removePending(state, handle, ctx);
   if (isLoad(pending.request)) state.answered++;
   // This backend did not execute the request, but an earlier one may have.
   const isUnknown = pending.isUncertain && reply.outcome === "fail";
-  addAnswer(pending.time, ctx.monotonicTime() - pending.toldUs, reply);
-  answer(client, pending.request, isUnknown ? { ...reply, outcome: "info" } : reply, ctx, pending.time);
+  addRoundTrip(pending.time, ctx.monotonicTime() - pending.toldUs, reply);
+  respond(client, pending.request, isUnknown ? { ...reply, outcome: "info" } : reply, ctx, pending.time);
 }
 
 /**
@@ -204,8 +209,13 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
  * @returns False if the leader is not another backend, it has no free connection, or the request has already been
  *   redirected once per backend.
  */
-function followRedirect(state: BalancerState, place: number, { leader }: ClientReply, ctx: Context): boolean {
-  const pending = state.pending[place]!;
+function followRedirect(
+  state: BalancerState,
+  handle: number,
+  { leader }: ClientReply,
+  ctx: Context,
+): boolean {
+  const pending = state.pending[handle]!;
   const { all } = state.servers;
   const server = all.findIndex(({ node }) => node === leader);
   if (server < 0 || server === pending.server || pending.redirects === all.length) return false;
@@ -215,7 +225,7 @@ function followRedirect(state: BalancerState, place: number, { leader }: ClientR
   }
   pending.redirects++;
   all[pending.server]!.inFlight--;
-  sendTo(state, place, server, ctx, pending.id);
+  sendTo(state, handle, server, ctx, pending.id);
   return true;
 }
 
@@ -233,53 +243,53 @@ export function onDisconnect(
   ctx: Context,
 ): void {
   const failure = reason === "refused" ? "unreachable" : "disconnected";
-  state.pending.forEach((pending, place) => {
+  state.pending.forEach((pending, handle) => {
     if (pending === undefined || pending.waits !== undefined) return;
-    if (state.servers.all[pending.server]?.node === peer) onUnanswered(state, place, failure, ctx);
+    if (state.servers.all[pending.server]?.node === peer) onNoResponse(state, handle, failure, ctx);
   });
 }
 
 /** Handles a request's timer: a response timeout, a connection queue timeout or the end of a retry delay. */
-export function onTimeout(state: BalancerState, place: number, ctx: Context): void {
-  const pending = state.pending[place]!;
+export function onTimeout(state: BalancerState, handle: number, ctx: Context): void {
+  const pending = state.pending[handle]!;
   // `timeout` is also the default of `connections.queueTimeout`.
   if (pending.waits !== "retry")
     state.triggered[pending.client === undefined ? "healthCheck.timeout" : "timeout"] = true;
   if (pending.waits === undefined) {
-    onUnanswered(state, place, "timeout", ctx);
+    onNoResponse(state, handle, "timeout", ctx);
   } else if (pending.waits === "connection") {
     state.triggered["connections.queueTimeout"] = true;
     state.saturation.heldBack++;
-    giveUp(state, place, "refused", ctx);
+    failRequest(state, handle, "refused", ctx);
   } else {
     pending.waits = undefined;
-    tellTime(pending, TIME_PART.backoff, ctx);
+    recordLatency(pending, LATENCY_COMPONENT.backoff, ctx);
     state.servers.all[pending.server]!.inFlight--;
-    sendTo(state, place, pending.server, ctx);
+    sendTo(state, handle, pending.server, ctx);
   }
 }
 
 /** Handles an attempt that got no response by retrying it or returning an error to the caller. */
-function onUnanswered(state: BalancerState, place: number, failure: Failure, ctx: Context): void {
-  const pending = state.pending[place]!;
+function onNoResponse(state: BalancerState, handle: number, failure: Failure, ctx: Context): void {
+  const pending = state.pending[handle]!;
   const { client, server } = pending;
   if (client === undefined) {
-    removePending(state, place, ctx);
-    onChecked(state, server, false, ctx);
+    removePending(state, handle, ctx);
+    onHealthCheckResult(state, server, false, ctx);
     return;
   }
   if (failure !== "unreachable") pending.isUncertain = true;
   onFailure(state, server, failure, ctx);
-  if (!retry(state, place, failure, ctx)) giveUp(state, place, ERRORS[failure] ?? failure, ctx);
+  if (!retry(state, handle, failure, ctx)) failRequest(state, handle, ERRORS[failure] ?? failure, ctx);
 }
 
 /** The error returned to the caller, for failures whose name differs from it. */
 const ERRORS: Readonly<Partial<Record<Failure, string>>> = { unreachable: "refused", timeout: "timed-out" };
 
 /** Retries a request that failed at its backend. Returns false if no retry is allowed. */
-function retry(state: BalancerState, place: number, failure: Failure, ctx: Context): boolean {
+function retry(state: BalancerState, handle: number, failure: Failure, ctx: Context): boolean {
   state.hadFailure = true;
-  const pending = state.pending[place]!;
+  const pending = state.pending[handle]!;
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
   if (!on.includes(failure)) return false;
@@ -296,25 +306,25 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   pending.retries++;
   state.triggered.retries = true;
   if (isLoad(pending.request)) state.retried++;
-  tellTime(pending, TIME_PART.retry, ctx);
-  ctx.cancelTimer("timeout", place);
+  recordLatency(pending, LATENCY_COMPONENT.retry, ctx);
+  ctx.cancelTimer("timeout", handle);
   if (to === "same" || (to === "same-then-algorithm" && pending.retries < most)) {
     // As in HAProxy, the request still counts against its backend. Otherwise, a dead backend would always be the least
     // loaded.
     pending.id = ++state.sent;
     pending.waits = "retry";
     state.triggered["retries.wait"] = true;
-    ctx.setTimer("timeout", wait, place);
+    ctx.setTimer("timeout", wait, handle);
   } else {
     state.servers.all[pending.server]!.inFlight--;
     pending.server = -1;
-    forward(state, place, ctx);
+    forward(state, handle, ctx);
   }
   return true;
 }
 
-function giveUp(state: BalancerState, place: number, error: string, ctx: Context): void {
-  const { client, request, isUncertain } = removePending(state, place, ctx);
+function failRequest(state: BalancerState, handle: number, error: string, ctx: Context): void {
+  const { client, request, isUncertain } = removePending(state, handle, ctx);
   if (isLoad(request)) state.failed++;
-  answer(client!, request, { outcome: isUncertain ? "info" : "fail", error }, ctx);
+  respond(client!, request, { outcome: isUncertain ? "info" : "fail", error }, ctx);
 }

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import { override, rateLimit } from "../../rpc/index.ts";
 import {
   distribution,
@@ -10,21 +10,26 @@ import {
   type SystemCall,
   type Usage,
 } from "../../runtime/index.ts";
-import { balancerKnobs, FAILURES, type BalancerOptions, type Ejection, type Failure } from "./options.ts";
-import { like } from "./presets.ts";
+import {
+  balancerPresetFields,
+  FAILURES,
+  type BalancerOptions,
+  type Ejection,
+  type Failure,
+} from "./options.ts";
+import { balancerPresetSchema } from "./presets.ts";
 
 /**
  * Load balancer options as written in a scenario. Omitted keys fall back to the preset, then to the documented default.
  */
 export const balancerOptions = z.strictObject({
-  calls: z
-    .string()
-    .min(1)
-    .describe("System whose nodes are the backends, by its key under `services`."),
-  preset: like
+  calls: z.string().min(1).describe("System whose nodes are the backends, by its key under `services`."),
+  preset: balancerPresetSchema
     .optional()
-    .describe("Real load balancer whose default behavior to use, optionally with a version, such as `haproxy` or `nginx@1.22`. All other keys override the preset."),
-  ...balancerKnobs,
+    .describe(
+      "Real load balancer whose default behavior to use, optionally with a version, such as `haproxy` or `nginx@1.22`. All other keys override the preset.",
+    ),
+  ...balancerPresetFields,
   weights: z
     .record(z.string(), z.number().min(0).max(1_000))
     .default({})
@@ -38,17 +43,15 @@ export const balancerOptions = z.strictObject({
     ),
   rateLimit: rateLimit
     .optional()
-    .describe(
-      "Rate limit, such as `100/s`. Excess requests get a `throttled` response with Retry-After.",
-    ),
+    .describe("Rate limit, such as `100/s`. Excess requests get a `throttled` response with Retry-After."),
   serviceTime: distribution
     .optional()
     .describe("Time that a request spends in the load balancer. Default: none."),
 });
 
-export type WrittenBalancer = z.output<typeof balancerOptions>;
+export type BalancerConfig = z.output<typeof balancerOptions>;
 
-export function completeOptions({ preset: preset = {}, ...own }: WrittenBalancer): BalancerOptions {
+export function resolveBalancerOptions({ preset: preset = {}, ...own }: BalancerConfig): BalancerOptions {
   const { calls, weights, shuffleShardSize, rateLimit, serviceTime, ...knobs } = own;
   const {
     algorithm,
@@ -79,7 +82,7 @@ export function completeOptions({ preset: preset = {}, ...own }: WrittenBalancer
       onlyIdempotent: retries?.onlyIdempotent ?? false,
     },
     healthCheck,
-    passiveHealthCheck: passiveHealthCheck && completeEjection(passiveHealthCheck),
+    passiveHealthCheck: passiveHealthCheck && resolveEjection(passiveHealthCheck),
     slowStart: slowStart ?? 0,
     connections:
       connections?.max === undefined
@@ -88,22 +91,22 @@ export function completeOptions({ preset: preset = {}, ...own }: WrittenBalancer
   };
 }
 
-function completeEjection(written: NonNullable<WrittenBalancer["passiveHealthCheck"]>): Ejection {
+function resolveEjection(config: NonNullable<BalancerConfig["passiveHealthCheck"]>): Ejection {
   return {
-    maxFailures: written.maxFailures ?? 1,
-    window: written.window ?? 10_000_000,
-    ejectionDuration: written.ejectionDuration ?? 10_000_000,
-    on: written.on ?? FAILURES.filter((failure) => failure !== "throttled"),
+    maxFailures: config.maxFailures ?? 1,
+    window: config.window ?? 10_000_000,
+    ejectionDuration: config.ejectionDuration ?? 10_000_000,
+    on: config.on ?? FAILURES.filter((failure) => failure !== "throttled"),
   };
 }
 
-export function balancerCalls(written: WrittenBalancer): readonly SystemCall[] {
-  const { calls, weights, shuffleShardSize, healthCheck, connections } = completeOptions(written);
+export function balancerCalls(config: BalancerConfig): readonly SystemCall[] {
+  const { calls, weights, shuffleShardSize, healthCheck, connections } = resolveBalancerOptions(config);
   const membership =
     shuffleShardSize !== undefined ? "sharded" : healthCheck === undefined ? "static" : "checked";
   const problems = (nodes: readonly string[]): readonly OptionProblem[] => [
-    ...problemsOfWeights(weights, nodes),
-    ...problemsOfShards(shuffleShardSize, calls, nodes),
+    ...validateWeights(weights, nodes),
+    ...validateShardSize(shuffleShardSize, calls, nodes),
   ];
   // There is no hard bound, because health checks and canceled requests hold no connection.
   const concurrency = connections && { option: "connections" };
@@ -117,13 +120,13 @@ export function balancerCalls(written: WrittenBalancer): readonly SystemCall[] {
 export function balancerProblems({
   shuffleShardSize,
   connections,
-}: WrittenBalancer): readonly OptionProblem[] {
+}: BalancerConfig): readonly OptionProblem[] {
   if (shuffleShardSize === undefined || connections === undefined) return [];
   const problem = "tenants with nodes of their own cannot wait for connections in one queue";
   return [{ option: "connections", problem, found: "connections", accepted: ["room of the service"] }];
 }
 
-function problemsOfShards(
+function validateShardSize(
   shards: number | undefined,
   system: string,
   nodes: readonly string[],
@@ -133,8 +136,8 @@ function problemsOfShards(
   return [{ option: "shuffleShardSize", problem, found: String(shards), accepted: [`1 to ${nodes.length}`] }];
 }
 
-function problemsOfWeights(
-  weights: WrittenBalancer["weights"],
+function validateWeights(
+  weights: BalancerConfig["weights"],
   nodes: readonly string[],
 ): readonly OptionProblem[] {
   const unknown = Object.keys(weights).filter((name) => !nodes.includes(name));
@@ -150,7 +153,7 @@ function problemsOfWeights(
   return [{ option: "weights", problem, found: JSON.stringify(weights), accepted: [`${nodes[0]}: 1`] }];
 }
 
-export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usage): Ineffective {
+export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage): Ineffective {
   const {
     algorithm,
     retries,
@@ -160,45 +163,50 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
     rateLimit,
     weights,
     shuffleShardSize,
-  } = completeOptions(written);
-  const isAlone = usage.calleeReplicas === 1 && `"${written.calls}" has only one node`;
-  const shares = Object.values(weights);
+  } = resolveBalancerOptions(config);
+  const hasOneBackend = usage.calleeReplicas === 1 && `"${config.calls}" has only one node`;
+  const weightValues = Object.values(weights);
   const eligible =
     usage.calleeReplicas === 0
       ? Infinity
-      : usage.calleeReplicas - shares.filter((share) => share === 0).length;
+      : usage.calleeReplicas - weightValues.filter((value) => value === 0).length;
   // The number of backends eligible for one request.
   const choices = Math.min(eligible, shuffleShardSize ?? Infinity);
   const hasNoChoice =
-    isAlone ||
-    (eligible === 1 && `only one node of "${written.calls}" has a weight above 0`) ||
+    hasOneBackend ||
+    (eligible === 1 && `only one node of "${config.calls}" has a weight above 0`) ||
     (shuffleShardSize === 1 && "with `shuffleShardSize: 1`, each tenant has only one node");
   const isHashed =
     (algorithm === "hash" || algorithm === "consistent-hash") &&
     `\`algorithm: ${algorithm}\` ignores weights`;
-  const common = shares.length < usage.calleeReplicas ? 1 : shares[0];
+  const common = weightValues.length < usage.calleeReplicas ? 1 : weightValues[0];
   const areEqual =
-    shares.length > 0 && shares.every((share) => share === common) && "all nodes have the same weight";
-  const drawsNone =
+    weightValues.length > 0 &&
+    weightValues.every((value) => value === common) &&
+    "all nodes have the same weight";
+  const samplingUnused =
     (algorithm !== "power-of-two-choices" && "it applies only to `algorithm: power-of-two-choices`") ||
     hasNoChoice ||
     (connections?.max === 1 && `${NEVER_APPLIES}with \`connections.max: 1\`, only idle nodes are drawn`);
-  const retriesNone = retries.most === 0 && "`retries.most` is 0";
+  const retriesDisabled = retries.most === 0 && "`retries.most` is 0";
   const neverOccur = (on: readonly Failure[]): string | false =>
     !usage.hasConnections &&
     on.length > 0 &&
     on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
     // The setting may override a preset value that does have an effect.
-    `${written.preset === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
-  const ignoredWeights = Object.keys(weights).filter((name) => shares.includes(0) && weights[name] !== 1);
+    `${config.preset === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
+  const ignoredWeights = Object.keys(weights).filter(
+    (name) => weightValues.includes(0) && weights[name] !== 1,
+  );
   return {
     ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, hasNoChoice || isHashed])),
     // Some algorithms consume a random number even when there is no choice.
     algorithm: hasNoChoice && NEVER_APPLIES + hasNoChoice,
-    choiceCount: drawsNone,
-    withReplacement: drawsNone,
-    weights: !shares.includes(0) && (hasNoChoice || isHashed || areEqual),
-    passiveHealthCheck: isAlone || (passiveHealthCheck !== undefined && neverOccur(passiveHealthCheck.on)),
+    choiceCount: samplingUnused,
+    withReplacement: samplingUnused,
+    weights: !weightValues.includes(0) && (hasNoChoice || isHashed || areEqual),
+    passiveHealthCheck:
+      hasOneBackend || (passiveHealthCheck !== undefined && neverOccur(passiveHealthCheck.on)),
     "passiveHealthCheck.window":
       passiveHealthCheck?.maxFailures === 1 &&
       "the first failure ejects a node; it requires `passiveHealthCheck.maxFailures` above 1",
@@ -213,18 +221,18 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
       shuffleShardSize !== undefined &&
       shuffleShardSize >= eligible &&
       // Each tenant still has its own round-robin position.
-      `${NEVER_APPLIES}every tenant gets all nodes${shares.includes(0) ? " with a weight above 0" : ""}`,
-    retries: !retriesNone && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
+      `${NEVER_APPLIES}every tenant gets all nodes${weightValues.includes(0) ? " with a weight above 0" : ""}`,
+    retries: !retriesDisabled && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
     "retries.most":
       retries.to === "another" &&
       !hasNoChoice &&
       retries.most >= choices &&
-      `${NEVER_APPLIES}with \`to: another\` and ${choices} nodes to choose from, a request is retried at most ${counted(choices - 1, "time")}`,
-    "retries.to": retriesNone,
-    "retries.on": retriesNone,
-    "retries.onlyIdempotent": retriesNone,
+      `${NEVER_APPLIES}with \`to: another\` and ${choices} nodes to choose from, a request is retried at most ${pluralize(choices - 1, "time")}`,
+    "retries.to": retriesDisabled,
+    "retries.on": retriesDisabled,
+    "retries.onlyIdempotent": retriesDisabled,
     "retries.wait":
-      retriesNone || (!retries.to.startsWith("same") && "it applies only to retries on the same node"),
+      retriesDisabled || (!retries.to.startsWith("same") && "it applies only to retries on the same node"),
     "connections.queueTimeout": connections === undefined && "it requires `connections.max`",
     "rateLimit.per": rateLimit?.per === "tenant" && usage.tenantProblem,
     "rateLimit.burst":

@@ -39,7 +39,7 @@ export interface Server {
 }
 
 /** The number of points per backend on the hash ring. */
-const POINTS = 160;
+const RING_POINTS = 160;
 
 export function createServers(
   nodes: readonly NodeId[],
@@ -47,8 +47,8 @@ export function createServers(
   { weights, algorithm }: BalancerOptions,
   isDown: (node: NodeId) => boolean,
 ): Servers {
-  const all = nodes.map((node, place): Server => {
-    const name = names[place]!;
+  const all = nodes.map((node, index): Server => {
+    const name = names[index]!;
     return {
       node,
       weight: Object.hasOwn(weights, name) ? weights[name]! : 1,
@@ -64,8 +64,8 @@ export function createServers(
   });
   const points =
     algorithm === "consistent-hash"
-      ? names.flatMap((name, place) =>
-          Array.from({ length: POINTS }, (_, point) => [hashText(`${name}-${point}`), place] as const),
+      ? names.flatMap((name, index) =>
+          Array.from({ length: RING_POINTS }, (_, point) => [hashText(`${name}-${point}`), index] as const),
         )
       : [];
   const servers: Servers = {
@@ -75,18 +75,18 @@ export function createServers(
     areEqual: true,
     ring: points.sort(([a, one], [b, other]) => a - b || one - other),
   };
-  refresh(servers);
+  updateRotation(servers);
   return servers;
 }
 
 /** Recomputes the backends in rotation. Must be called whenever one leaves or returns. */
-export function refresh(servers: Servers): void {
+export function updateRotation(servers: Servers): void {
   const { all } = servers;
-  servers.alive = Array.from(all.keys()).filter((place) => getsRequests(all[place]!));
+  servers.alive = Array.from(all.keys()).filter((index) => isInRotation(all[index]!));
   const [first] = servers.alive;
-  servers.areEqual = servers.alive.every((place) => all[place]!.weight === all[first!]!.weight);
+  servers.areEqual = servers.alive.every((index) => all[index]!.weight === all[first!]!.weight);
 }
 
-function getsRequests({ weight, isDown, isDraining, outUntilUs }: Server): boolean {
+function isInRotation({ weight, isDown, isDraining, outUntilUs }: Server): boolean {
   return weight > 0 && !isDown && !isDraining && outUntilUs === 0;
 }

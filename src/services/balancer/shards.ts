@@ -22,7 +22,8 @@ export type Shards = Map<string, Shard>;
 
 export function shardOf(shards: Shards, tenant: string, size: number, nodes: readonly Weighted[]): Shard {
   let shard = shards.get(tenant);
-  if (shard === undefined) shards.set(tenant, (shard = { places: placesFor(tenant, size, nodes), turn: 0 }));
+  if (shard === undefined)
+    shards.set(tenant, (shard = { places: selectBackends(tenant, size, nodes), turn: 0 }));
   return shard;
 }
 
@@ -30,10 +31,10 @@ export function shardOf(shards: Shards, tenant: string, size: number, nodes: rea
  * Returns the backends with the smallest hashes for the tenant, so that every subset is equally likely. Excludes
  * backends with weight 0.
  */
-function placesFor(tenant: string, size: number, nodes: readonly Weighted[]): readonly number[] {
-  const hashes = nodes.map((_, place) => hashText(`${place} ${tenant}`));
+function selectBackends(tenant: string, size: number, nodes: readonly Weighted[]): readonly number[] {
+  const hashes = nodes.map((_, index) => hashText(`${index} ${tenant}`));
   return Array.from(hashes.keys())
-    .filter((place) => nodes[place]!.weight > 0)
+    .filter((index) => nodes[index]!.weight > 0)
     .sort((a, b) => hashes[a]! - hashes[b]! || a - b)
     .slice(0, size);
 }

@@ -1,10 +1,10 @@
 import { createFifo, type Fifo } from "../../base/index.ts";
-import { callsBefore } from "../../rpc/index.ts";
+import { initialCallId } from "../../rpc/index.ts";
 import type { Context, NodeId, Saturation } from "../../runtime/index.ts";
 import type { RateLimiter } from "../rate-limit.ts";
 import type { BalancerOptions } from "./options.ts";
 import type { Pending } from "./pending.ts";
-import { completeOptions, type WrittenBalancer } from "./schema.ts";
+import { resolveBalancerOptions, type BalancerConfig } from "./schema.ts";
 import type { Shards } from "./shards.ts";
 import { createServers, type Servers } from "./servers.ts";
 
@@ -71,8 +71,8 @@ export interface Waiter {
   readonly id: number;
 }
 
-export function createBalancer(written: WrittenBalancer, ctx: Context): BalancerState {
-  const options = completeOptions(written);
+export function createBalancer(config: BalancerConfig, ctx: Context): BalancerState {
+  const options = resolveBalancerOptions(config);
   const nodes = ctx.resolve(options.calls);
   if (options.healthCheck !== undefined) ctx.setTimer("check", options.healthCheck.interval);
   // Without health checks, nothing would add a spare to the rotation after it starts.
@@ -94,7 +94,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     saturation: { requests: 0, heldBack: 0 },
     limiter: new Map(),
     shards: new Map(),
-    sent: callsBefore(ctx.monotonicTime()),
+    sent: initialCallId(ctx.monotonicTime()),
     arrived: 0,
     repeated: 0,
     throttled: 0,

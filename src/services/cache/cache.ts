@@ -1,18 +1,18 @@
 import { toPercent } from "../../base/index.ts";
 import {
-  CALLER_TIMERS,
+  RPC_TIMERS,
   callsInProgress,
   cooldownsOf,
   countdownsOf,
   guarded,
-  onDownstreamAnswer,
+  onDownstreamResponse,
   onDownstreamDisconnect,
   onDownstreamTimer,
   outstandingOf,
   reactionsOf,
   saturationOf,
   spentReserveOf,
-  type Answered,
+  type DownstreamResult,
 } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
@@ -23,14 +23,21 @@ import {
   type NodeDescription,
   type Program,
 } from "../../runtime/index.ts";
-import { answer } from "../answer.ts";
-import { putIn, takeOut } from "../slab.ts";
+import { respond } from "../answer.ts";
+import { slabInsert, slabRemove } from "../slab.ts";
 import { purge } from "./entries.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";
 import { ineffectiveCacheOptions, type CacheOptions } from "./options.ts";
 import { onFetched, onRead } from "./reads.ts";
-import { callerOf, createCache, type Asker, type CacheState, type CrashLosses, type Task } from "./state.ts";
-import { onWrite, onWriteBehind, onWritten, onWrittenBehind } from "./writes.ts";
+import {
+  callerOf,
+  createCache,
+  type PendingRequest,
+  type CacheState,
+  type CrashLosses,
+  type Task,
+} from "./state.ts";
+import { onWrite, onWriteBehind, onWritten, onFlushResult } from "./writes.ts";
 
 /**
  * A cache in front of a store, a service or another cache.
@@ -41,7 +48,7 @@ import { onWrite, onWriteBehind, onWritten, onWrittenBehind } from "./writes.ts"
 export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOptions> = {
   name: "cache",
   messages: CLIENT_MESSAGES,
-  timers: ["work", "write-behind", ...CALLER_TIMERS],
+  timers: ["work", "write-behind", ...RPC_TIMERS],
   workTimers: ["work"],
   ignoresWallClock: true,
   init: createCache,
@@ -49,21 +56,26 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   saveAccounting: countCrashLosses,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Response") {
-      onEnded(state, onDownstreamAnswer(state.downstream, from, message, ctx), ctx);
+      onCallResult(state, onDownstreamResponse(state.downstream, from, message, ctx), ctx);
       return;
     }
     const { serviceTime } = state.options;
     const asker = { client: from, request: message, arrivedUs: ctx.monotonicTime() };
     if (serviceTime === undefined) onRequest(state, asker, ctx);
-    else ctx.setTimer("work", ctx.drawUs(serviceTime), putIn<Task>(state.tasks, { kind: "request", asker }));
+    else
+      ctx.setTimer(
+        "work",
+        ctx.drawUs(serviceTime),
+        slabInsert<Task>(state.tasks, { kind: "request", asker }),
+      );
   },
   onTimer(state, name, ctx, key) {
     if (name === "write-behind") onWriteBehind(state, ctx);
-    else if (name !== "work") onEnded(state, onDownstreamTimer(state.downstream, name, key, ctx), ctx);
-    else onRequest(state, (takeOut(state.tasks, key) as Extract<Task, { kind: "request" }>).asker, ctx);
+    else if (name !== "work") onCallResult(state, onDownstreamTimer(state.downstream, name, key, ctx), ctx);
+    else onRequest(state, (slabRemove(state.tasks, key) as Extract<Task, { kind: "request" }>).asker, ctx);
   },
   onDisconnect(state, peer, _reason, ctx) {
-    for (const ended of onDownstreamDisconnect(state.downstream, peer, ctx)) onEnded(state, ended, ctx);
+    for (const ended of onDownstreamDisconnect(state.downstream, peer, ctx)) onCallResult(state, ended, ctx);
   },
   requests: ["purge"],
   onAsk(state) {
@@ -139,22 +151,22 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
 
 function onRequest(
   state: CacheState,
-  { client, request, arrivedUs }: Omit<Asker, "readyUs">,
+  { client, request, arrivedUs }: Omit<PendingRequest, "readyUs">,
   ctx: Context,
 ): void {
-  const asker = { client, request, arrivedUs, readyUs: ctx.monotonicTime() };
-  if (request.f === "read") onRead(state, asker, ctx);
-  else if (isProbe(request)) answer(client, request, { outcome: "ok" }, ctx);
-  else onWrite(state, asker, ctx);
+  const pending = { client, request, arrivedUs, readyUs: ctx.monotonicTime() };
+  if (request.f === "read") onRead(state, pending, ctx);
+  else if (isProbe(request)) respond(client, request, { outcome: "ok" }, ctx);
+  else onWrite(state, pending, ctx);
 }
 
-function onEnded(state: CacheState, answered: Answered | undefined, ctx: Context): void {
-  if (answered === undefined) return;
-  const { place, call: ended } = answered;
-  const task = takeOut(state.tasks, place);
+function onCallResult(state: CacheState, result: DownstreamResult | undefined, ctx: Context): void {
+  if (result === undefined) return;
+  const { place, call: ended } = result;
+  const task = slabRemove(state.tasks, place);
   if (task.kind === "fetch") onFetched(state, place, task, ended, ctx);
   else if (task.kind === "write") onWritten(state, task.asker, ended, ctx);
-  else if (task.kind === "write-behind") onWrittenBehind(state, task.key, task.version, ended, ctx);
+  else if (task.kind === "write-behind") onFlushResult(state, task.key, task.version, ended, ctx);
 }
 
 function describe(state: CacheState): NodeDescription {

@@ -1,26 +1,26 @@
 import type { Context } from "../../runtime/index.ts";
 import type { CacheState, Entry } from "./state.ts";
-import { forgetKey, requestKey } from "./replacement.ts";
+import { invalidateKey, accessKey } from "./replacement.ts";
 
 /** Stores a value, evicting another entry if the cache is full. */
-export function keep(state: CacheState, key: string, value: Entry["value"], ctx: Context): void {
+export function storeEntry(state: CacheState, key: string, value: Entry["value"], ctx: Context): void {
   const ttlUs = ttlOf(state, value, ctx);
   if (ttlUs === 0) {
-    forget(state, key);
+    deleteEntry(state, key);
     return;
   }
-  requestKey(state.keys, key, ctx);
+  accessKey(state.keys, key, ctx);
   const { evicted } = state.keys;
   if (evicted !== undefined) {
     state.entries.delete(evicted);
     state.evicted++;
   }
   const nowUs = ctx.monotonicTime();
-  begin(state, key, { value, storedUs: nowUs }, ttlUs, nowUs);
+  startTtl(state, key, { value, storedUs: nowUs }, ttlUs, nowUs);
 }
 
 /** Sets an entry and starts or restarts its TTL. */
-export function begin(
+export function startTtl(
   { entries, options: { refreshAhead, slidingTtl } }: CacheState,
   key: string,
   { value, storedUs }: Pick<Entry, "value" | "storedUs">,
@@ -50,17 +50,17 @@ export function lifetimeOption(
 }
 
 /** Looks up a key and reports a hit to the eviction policy. Returns undefined if there is no entry. */
-export function use(state: CacheState, key: string, ctx: Context): Entry | undefined {
+export function accessEntry(state: CacheState, key: string, ctx: Context): Entry | undefined {
   const entry = state.entries.get(key);
-  if (entry !== undefined) requestKey(state.keys, key, ctx);
+  if (entry !== undefined) accessKey(state.keys, key, ctx);
   return entry;
 }
 
-export function forget(state: CacheState, key: string): void {
-  if (forgetKey(state.keys, key)) state.entries.delete(key);
+export function deleteEntry(state: CacheState, key: string): void {
+  if (invalidateKey(state.keys, key)) state.entries.delete(key);
 }
 
 /** Removes all entries, on an operator's command. Unflushed writes remain. */
 export function purge(state: CacheState): void {
-  for (const key of Array.from(state.entries.keys())) forget(state, key);
+  for (const key of Array.from(state.entries.keys())) deleteEntry(state, key);
 }

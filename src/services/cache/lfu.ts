@@ -1,4 +1,4 @@
-import { evict, isFull, type Policy } from "./policy.ts";
+import { evict, isFull, type EvictionPolicy } from "./policy.ts";
 import {
   addToQueue,
   createQueue,
@@ -7,7 +7,7 @@ import {
   removeFromQueue,
   type SlotQueue,
 } from "./slot-queue.ts";
-import { findSlot, keyAt, NONE, takeSlot, type CacheKey, type Slots } from "./slots.ts";
+import { findSlot, keyAt, NONE, allocateSlot, type CacheKey, type Slots } from "./slots.ts";
 
 /**
  * Keys ordered by access count, then by recency. Keys with the same count form a group that tracks its newest slot, so
@@ -32,26 +32,26 @@ export const lfu = createLfu(false);
  */
 export const perfectLfu = createLfu(true);
 
-function createLfu(keepsPast: boolean): Policy<Groups> {
-  const policy: Policy<Groups> = {
+function createLfu(retainsCounts: boolean): EvictionPolicy<Groups> {
+  const policy: EvictionPolicy<Groups> = {
     create: () => ({
       queue: createQueue(),
       requests: [],
       newest: [],
       empty: [],
-      past: keepsPast ? new Map() : null,
+      past: retainsCounts ? new Map() : null,
     }),
 
     request(cache, key) {
       const { own, slots } = cache;
       const slot = findSlot(slots, key);
       if (slot !== NONE) {
-        count(own, slots, slot);
+        recordAccess(own, slots, slot);
         return true;
       }
       if (isFull(cache)) evict(policy, cache, own.queue.oldest);
       const requests = (own.past?.get(key) ?? 0) + 1;
-      join(own, slots, takeSlot(slots, key), requests, lastBelow(own, slots, requests));
+      joinGroup(own, slots, allocateSlot(slots, key), requests, lastBelow(own, slots, requests));
       return false;
     },
 
@@ -78,25 +78,25 @@ function lastBelow(own: Groups, slots: Slots<CacheKey>, requests: number): numbe
   return older;
 }
 
-function count(own: Groups, slots: Slots<CacheKey>, slot: number): void {
+function recordAccess(own: Groups, slots: Slots<CacheKey>, slot: number): void {
   const group = slots.notes[slot]!;
   const requests = own.requests[group]! + 1;
   const isNewest = own.newest[group] === slot;
   const older = isNewest ? olderSlot(slots, slot) : own.newest[group]!;
   leaveGroup(own, slots, slot);
   removeFromQueue(own.queue, slots, slot);
-  join(own, slots, slot, requests, older);
+  joinGroup(own, slots, slot, requests, older);
 }
 
 /**
  * Adds a slot to the group with the given access count. That group starts, or is created, right after the slot `older`.
  */
-function join(own: Groups, slots: Slots<CacheKey>, slot: number, requests: number, older: number): void {
+function joinGroup(own: Groups, slots: Slots<CacheKey>, slot: number, requests: number, older: number): void {
   const next = older === NONE ? own.queue.oldest : newerSlot(slots, older);
   const found = next === NONE ? NONE : slots.notes[next]!;
-  const isThere = found !== NONE && own.requests[found] === requests;
-  const group = isThere ? found : (own.empty.pop() ?? own.requests.length);
-  addToQueue(own.queue, slots, slot, isThere ? own.newest[group] : older);
+  const groupExists = found !== NONE && own.requests[found] === requests;
+  const group = groupExists ? found : (own.empty.pop() ?? own.requests.length);
+  addToQueue(own.queue, slots, slot, groupExists ? own.newest[group] : older);
   own.requests[group] = requests;
   own.newest[group] = slot;
   slots.notes[slot] = group;

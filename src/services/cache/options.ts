@@ -14,7 +14,7 @@ import {
 } from "../../runtime/index.ts";
 import { POLICY_NAMES, type PolicyName } from "./policies.ts";
 
-export const WRITES = ["invalidate", "write-through", "write-behind", "write-around"] as const;
+export const WRITE_POLICIES = ["invalidate", "write-through", "write-behind", "write-around"] as const;
 
 /** The options of a cache. Times are in microseconds. */
 export interface CacheOptions {
@@ -25,7 +25,7 @@ export interface CacheOptions {
   readonly slidingTtl?: boolean | undefined;
   readonly ttlJitter: number;
   readonly negativeTtl?: number | undefined;
-  readonly writePolicy: (typeof WRITES)[number];
+  readonly writePolicy: (typeof WRITE_POLICIES)[number];
   readonly flushInterval?: number | undefined;
   readonly singleFlight: boolean;
   readonly leases: boolean;
@@ -39,9 +39,7 @@ export const cacheOptions = z.strictObject({
   calls: z
     .string()
     .min(1)
-    .describe(
-      "Backing system, by its key under `services`: a store, a service or another cache.",
-    ),
+    .describe("Backing system, by its key under `services`: a store, a service or another cache."),
   capacity: wholeNumber(1, 100_000_000).prefault(10_000).describe("Maximum number of entries."),
   eviction: z.enum(POLICY_NAMES).default("lru").describe("Eviction policy."),
   ttl: positiveDuration
@@ -52,19 +50,19 @@ export const cacheOptions = z.strictObject({
   slidingTtl: z
     .boolean()
     .optional()
-    .describe(
-      "Whether a hit restarts the entry's `ttl`, which makes it a time to idle. Default: false.",
-    ),
+    .describe("Whether a hit restarts the entry's `ttl`, which makes it a time to idle. Default: false."),
   ttlJitter: probability
     .prefault("0%")
-    .describe("Maximum fraction by which each entry's `ttl` is randomly shortened, to prevent synchronized expiration."),
+    .describe(
+      "Maximum fraction by which each entry's `ttl` is randomly shortened, to prevent synchronized expiration.",
+    ),
   negativeTtl: duration
     .optional()
     .describe(
       "Time to live of an entry for a missing key (negative caching). `0s` disables negative caching. Default: `ttl`.",
     ),
   writePolicy: z
-    .enum(WRITES)
+    .enum(WRITE_POLICIES)
     .default("invalidate")
     .describe(
       "Handling of writes. `invalidate` writes to the store and then deletes the entry (cache-aside). `write-through` writes to the store and then updates the entry. `write-behind` acknowledges immediately and writes to the store every `flushInterval`. `write-around` writes to the store and leaves the entry unchanged.",
@@ -75,7 +73,9 @@ export const cacheOptions = z.strictObject({
   singleFlight: z
     .boolean()
     .default(false)
-    .describe("Whether misses for a key that is already being fetched wait for that fetch (request coalescing)."),
+    .describe(
+      "Whether misses for a key that is already being fetched wait for that fetch (request coalescing).",
+    ),
   leases: z
     .boolean()
     .default(false)
@@ -88,15 +88,15 @@ export const cacheOptions = z.strictObject({
       "Time after `ttl` for which the stale value is still served while a new one is fetched in the background.",
     ),
   refreshAhead: probability
-    .refine((share) => share > 0 && share < 1, "a share of `ttl` between 0 and 1")
+    .refine((fraction) => fraction > 0 && fraction < 1, "a share of `ttl` between 0 and 1")
     .optional()
-    .describe(
-      "Fraction of `ttl` after which a hit refreshes the entry in the background before it expires.",
-    ),
+    .describe("Fraction of `ttl` after which a hit refreshes the entry in the background before it expires."),
   serviceTime: distribution.optional().describe("Time that the cache spends on a request. Default: none."),
   policy: callPolicy
     .optional()
-    .describe("Call policy for the backing system, such as timeouts and retries. Has the same keys as a service's `policy`."),
+    .describe(
+      "Call policy for the backing system, such as timeouts and retries. Has the same keys as a service's `policy`.",
+    ),
 }) satisfies z.ZodType<CacheOptions>;
 
 export function cacheCalls({ calls, policy }: CacheOptions): readonly SystemCall[] {

@@ -1,6 +1,6 @@
 import { lfu, perfectLfu } from "./lfu.ts";
 import { memcached, memcachedFlat } from "./memcached.ts";
-import type { Policy } from "./policy.ts";
+import type { EvictionPolicy } from "./policy.ts";
 import { clock, fifo, lru, sieve } from "./queue-policies.ts";
 import { random } from "./random.ts";
 import { redis, redisLfu } from "./redis.ts";
@@ -23,7 +23,7 @@ export const POLICY_NAMES = [
 ] as const;
 export type PolicyName = (typeof POLICY_NAMES)[number];
 
-export const policies: Readonly<Record<PolicyName, Policy<unknown>>> = {
+export const policies: Readonly<Record<PolicyName, EvictionPolicy<unknown>>> = {
   lru,
   fifo,
   clock,

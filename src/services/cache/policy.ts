@@ -14,13 +14,13 @@ export interface Replacement<K extends CacheKey = CacheKey, Own = unknown> {
 }
 
 /** The subset of `Context` that an eviction policy needs. */
-export type Surroundings = Pick<Context, "random" | "monotonicTime">;
+export type EvictionContext = Pick<Context, "random" | "monotonicTime">;
 
 /** An eviction policy, as functions over its own state. */
-export interface Policy<Own> {
+export interface EvictionPolicy<Own> {
   create(entries: number): Own;
-  /** See `requestKey`. */
-  request<K extends CacheKey>(cache: Replacement<K, Own>, key: K, around: Surroundings): boolean;
+  /** See `accessKey`. */
+  request<K extends CacheKey>(cache: Replacement<K, Own>, key: K, around: EvictionContext): boolean;
   /** Removes a slot from the policy's state before the slot is released. */
   remove(cache: Replacement<CacheKey, Own>, slot: number): void;
 }
@@ -31,7 +31,7 @@ export function isFull({ slots, entries }: Replacement): boolean {
 
 /** Evicts the key in a slot to free it for a new key. */
 export function evict<K extends CacheKey, Own>(
-  policy: Policy<Own>,
+  policy: EvictionPolicy<Own>,
   cache: Replacement<K, Own>,
   slot: number,
 ): void {

@@ -1,15 +1,15 @@
-import { isFull, type Policy, type Replacement } from "./policy.ts";
+import { isFull, type EvictionPolicy, type Replacement } from "./policy.ts";
 import {
   addToQueue,
   createQueue,
   newerSlot,
   removeFromQueue,
-  renewInQueue,
+  moveToNewest,
   type SlotQueue,
 } from "./slot-queue.ts";
-import { findSlot, NONE, replaceKey, takeSlot, type CacheKey, type Slots } from "./slots.ts";
+import { findSlot, NONE, replaceKey, allocateSlot, type CacheKey, type Slots } from "./slots.ts";
 
-interface OneQueue {
+interface QueuePolicyState {
   readonly queue: SlotQueue;
   /** For SIEVE, the slot at which the next eviction scan starts, or `NONE` for the oldest. */
   hand: number;
@@ -17,8 +17,8 @@ interface OneQueue {
 
 /** The hit handler and victim selection of a single-queue policy. */
 interface Rules {
-  use(own: OneQueue, slots: Slots<CacheKey>, slot: number): void;
-  victim(own: OneQueue, slots: Slots<CacheKey>): number;
+  use(own: QueuePolicyState, slots: Slots<CacheKey>, slot: number): void;
+  victim(own: QueuePolicyState, slots: Slots<CacheKey>): number;
 }
 
 /** Evicts the oldest key, regardless of accesses. */
@@ -27,7 +27,7 @@ export const fifo = createQueuePolicy({ use() {}, victim: oldest });
 /** Evicts the least recently used key. */
 export const lru = createQueuePolicy({
   use({ queue }, slots, slot) {
-    renewInQueue(queue, slots, slot);
+    moveToNewest(queue, slots, slot);
   },
   victim: oldest,
 });
@@ -38,7 +38,7 @@ export const clock = createQueuePolicy({
   victim({ queue }, slots) {
     while (slots.notes[queue.oldest] === 1) {
       slots.notes[queue.oldest] = 0;
-      renewInQueue(queue, slots, queue.oldest);
+      moveToNewest(queue, slots, queue.oldest);
     }
     return queue.oldest;
   },
@@ -62,7 +62,7 @@ export const sieve = createQueuePolicy({
   },
 });
 
-function createQueuePolicy({ use, victim }: Rules): Policy<OneQueue> {
+function createQueuePolicy({ use, victim }: Rules): EvictionPolicy<QueuePolicyState> {
   return {
     create: () => ({ queue: createQueue(), hand: NONE }),
     request(cache, key) {
@@ -73,7 +73,7 @@ function createQueuePolicy({ use, victim }: Rules): Policy<OneQueue> {
         return true;
       }
       if (isFull(cache)) replace(cache, victim(own, slots), key);
-      else addToQueue(own.queue, slots, takeSlot(slots, key));
+      else addToQueue(own.queue, slots, allocateSlot(slots, key));
       return false;
     },
     remove({ own, slots }, slot) {
@@ -83,18 +83,18 @@ function createQueuePolicy({ use, victim }: Rules): Policy<OneQueue> {
   };
 }
 
-function oldest({ queue }: OneQueue): number {
+function oldest({ queue }: QueuePolicyState): number {
   return queue.oldest;
 }
 
-function mark(_: OneQueue, slots: Slots<CacheKey>, slot: number): void {
+function mark(_: QueuePolicyState, slots: Slots<CacheKey>, slot: number): void {
   slots.notes[slot] = 1;
 }
 
 /** Evicts the key in a slot and reuses the slot as the newest for `key`. */
-function replace<K extends CacheKey>(cache: Replacement<K, OneQueue>, slot: number, key: K): void {
+function replace<K extends CacheKey>(cache: Replacement<K, QueuePolicyState>, slot: number, key: K): void {
   const { own, slots } = cache;
   if (slot === own.hand) own.hand = newerSlot(slots, slot);
   cache.evicted = replaceKey(slots, slot, key);
-  renewInQueue(own.queue, slots, slot);
+  moveToNewest(own.queue, slots, slot);
 }

@@ -1,6 +1,6 @@
 import { decodeUtf8, err, ok, unknownName, type InputError, type Result } from "../../base/index.ts";
 import { FieldReader, SEPARATORS, type Span } from "./field-reader.ts";
-import { TextNumbers } from "./text-numbers.ts";
+import { ByteInterner } from "./text-numbers.ts";
 
 /** A sequence of key accesses. */
 export interface KeyTrace {
@@ -14,15 +14,15 @@ export interface KeyTrace {
 }
 
 /** The maximum key length in bytes. A longer key suggests that the file is not a trace. */
-const LONGEST_KEY = 4096;
+const MAX_KEY_BYTES = 4096;
 /** The number of lines that must have the same column count for a file to be detected as a table. */
-const ALIKE = 20;
+const TABLE_DETECTION_LINES = 20;
 const TAB = 9;
 const LINE_END = 10;
 const RETURN = 13;
 const SPACE = 32;
 /** The magic bytes of compressed files, and the command that decompresses each. */
-const PACKED = [
+const COMPRESSED_FORMATS = [
   { bytes: [0x1f, 0x8b], command: "gunzip" },
   { bytes: [0x28, 0xb5, 0x2f, 0xfd], command: "unzstd" },
   { bytes: [0xfd, 0x37, 0x7a, 0x58], command: "unxz" },
@@ -30,7 +30,7 @@ const PACKED = [
 ];
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 
-type Answer<T> = Result<T, readonly InputError[]>;
+type ParseResult<T> = Result<T, readonly InputError[]>;
 
 /**
  * Parses a trace with one key per line. Skips empty lines and lines with only `*`, which some public traces use as
@@ -39,15 +39,20 @@ type Answer<T> = Result<T, readonly InputError[]>;
  * @param column - For a table, the key column: a 1-based index, or a name in the header line. 0 uses whole lines as
  *   keys.
  */
-export function readTrace(bytes: Uint8Array, file: string, column?: number | string): Answer<KeyTrace> {
-  const packed = PACKED.find((kind) => startsWith(bytes, kind.bytes));
-  if (packed !== undefined) return refuse(file, 0, "the file is packed", `${packed.command} ${file}`);
+export function parseKeyTrace(
+  bytes: Uint8Array,
+  file: string,
+  column?: number | string,
+): ParseResult<KeyTrace> {
+  const compressed = COMPRESSED_FORMATS.find((kind) => startsWith(bytes, kind.bytes));
+  if (compressed !== undefined)
+    return traceError(file, 0, "the file is packed", `${compressed.command} ${file}`);
   const begin = startsWith(bytes, BYTE_ORDER_MARK) ? 3 : 0;
   // A file with NUL bytes is not a table. Parsing it as lines reports where the binary data starts.
-  if (column === undefined && !bytes.subarray(0, LONGEST_KEY).includes(0)) {
-    const separator = separatorOf(bytes, begin, ALIKE);
+  if (column === undefined && !bytes.subarray(0, MAX_KEY_BYTES).includes(0)) {
+    const separator = detectSeparator(bytes, begin, TABLE_DETECTION_LINES);
     if (separator !== undefined)
-      return refuse(
+      return traceError(
         file,
         1,
         `this is a table with columns between ${separator.name}, and not one key a line`,
@@ -56,19 +61,19 @@ export function readTrace(bytes: Uint8Array, file: string, column?: number | str
       );
   }
   if (column === undefined || column === 0)
-    return numberKeys(bytes, file, new FieldReader(bytes, undefined, begin), 1);
+    return internKeys(bytes, file, new FieldReader(bytes, undefined, begin), 1);
   // An explicit column implies a table, so the first line is enough to detect the separator.
-  const { code } = separatorOf(bytes, begin, 1) ?? SEPARATORS[0]!;
+  const { code } = detectSeparator(bytes, begin, 1) ?? SEPARATORS[0]!;
   const fields = new FieldReader(bytes, code, begin);
-  const place = typeof column === "number" ? ok(column) : placeOf(column, bytes, file, fields);
-  return place.ok ? numberKeys(bytes, file, fields, place.value) : place;
+  const columnIndex = typeof column === "number" ? ok(column) : findColumn(column, bytes, file, fields);
+  return columnIndex.ok ? internKeys(bytes, file, fields, columnIndex.value) : columnIndex;
 }
 
 /** Consumes the header line and returns the 1-based index of the named column. */
-function placeOf(name: string, bytes: Uint8Array, file: string, fields: FieldReader): Answer<number> {
+function findColumn(name: string, bytes: Uint8Array, file: string, fields: FieldReader): ParseResult<number> {
   let names: readonly string[] = [];
   while (names.join("") === "" && !fields.isAtEnd) names = readNames(fields, bytes);
-  if (fields.problem !== undefined) return refuse(file, fields.line, fields.problem);
+  if (fields.problem !== undefined) return traceError(file, fields.line, fields.problem);
   const index = names.indexOf(name);
   if (index >= 0) return ok(index + 1);
   return err([unknownName({ file, line: fields.line, column: 1 }, "column", name, names)]);
@@ -83,8 +88,13 @@ function readNames(fields: FieldReader, bytes: Uint8Array): readonly string[] {
   return names;
 }
 
-function numberKeys(bytes: Uint8Array, file: string, fields: FieldReader, column: number): Answer<KeyTrace> {
-  const numbers = new TextNumbers(bytes);
+function internKeys(
+  bytes: Uint8Array,
+  file: string,
+  fields: FieldReader,
+  column: number,
+): ParseResult<KeyTrace> {
+  const numbers = new ByteInterner(bytes);
   const keys = new Int32Array(bytes.reduce((count, byte) => count + (byte === LINE_END ? 1 : 0), 1));
   const key = { start: 0, end: 0 };
   let first = "";
@@ -92,22 +102,23 @@ function numberKeys(bytes: Uint8Array, file: string, fields: FieldReader, column
   let passedOver = 0;
   while (!fields.isAtEnd) {
     const count = fields.nextRecord(column, key);
-    const problem = fields.problem ?? problemOf(key, bytes);
-    if (problem !== undefined) return refuse(file, fields.line, problem, "text with one short key a line");
+    const problem = fields.problem ?? validateKey(key, bytes);
+    if (problem !== undefined)
+      return traceError(file, fields.line, problem, "text with one short key a line");
     if (count === 0) continue;
     if (key.start === key.end) {
       passedOver++;
       continue;
     }
     if (requests === 0) first = textOf(key, bytes);
-    keys[requests++] = numbers.numberOf(key.start, key.end);
+    keys[requests++] = numbers.intern(key.start, key.end);
   }
-  if (requests === 0) return refuse(file, 0, "there is no key in this file", "text with one key a line");
+  if (requests === 0) return traceError(file, 0, "there is no key in this file", "text with one key a line");
   return ok({ keys: keys.subarray(0, requests), distinct: numbers.count, first, passedOver });
 }
 
-function problemOf({ start, end }: Span, bytes: Uint8Array): string | undefined {
-  if (end - start > LONGEST_KEY) return `a key of ${end - start} bytes; ${LONGEST_KEY} are the most`;
+function validateKey({ start, end }: Span, bytes: Uint8Array): string | undefined {
+  if (end - start > MAX_KEY_BYTES) return `a key of ${end - start} bytes; ${MAX_KEY_BYTES} are the most`;
   for (let at = start; at < end; at++)
     if (bytes[at]! < SPACE && bytes[at] !== TAB && !isLineEnd(bytes, at))
       return "this is a binary file, or text that is not in UTF-8";
@@ -120,15 +131,15 @@ function isLineEnd(bytes: Uint8Array, at: number): boolean {
 }
 
 /** Detects the separator that splits each of the first lines into the same number of columns, at least two. */
-function separatorOf(
+function detectSeparator(
   bytes: Uint8Array,
   begin: number,
-  most: number,
+  maxLines: number,
 ): (typeof SEPARATORS)[number] | undefined {
   return SEPARATORS.find(({ code }) => {
     const fields = new FieldReader(bytes, code, begin);
     const counts = new Set<number>();
-    for (let lines = 0; lines < most && !fields.isAtEnd;) {
+    for (let lines = 0; lines < maxLines && !fields.isAtEnd;) {
       const count = fields.nextRecord(1, { start: 0, end: 0 });
       if (count > 0) lines++;
       if (count > 0) counts.add(count);
@@ -146,7 +157,7 @@ function startsWith(bytes: Uint8Array, beginning: readonly number[]): boolean {
   return beginning.every((byte, index) => bytes[index] === byte);
 }
 
-function refuse(
+function traceError(
   file: string,
   line: number,
   problem: string,

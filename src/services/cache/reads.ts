@@ -1,18 +1,18 @@
-import { addCall, callFor, TIME_PART, type EndedCall } from "../../rpc/index.ts";
+import { addCallLatency, callDownstream, LATENCY_COMPONENT, type CallResult } from "../../rpc/index.ts";
 import type { Context } from "../../runtime/index.ts";
-import { answer, type Answer } from "../answer.ts";
-import { putIn } from "../slab.ts";
-import { begin, keep, lifetimeOption, use } from "./entries.ts";
-import { ownTime, type Asker, type CacheState, type Entry, type Task } from "./state.ts";
+import { respond, type ServiceResponse } from "../answer.ts";
+import { slabInsert } from "../slab.ts";
+import { startTtl, storeEntry, lifetimeOption, accessEntry } from "./entries.ts";
+import { cacheLatency, type PendingRequest, type CacheState, type Entry, type Task } from "./state.ts";
 
 type Fetch = Extract<Task, { kind: "fetch" }>;
 
 /** Serves a read from the cache or fetches it from the backing system. */
-export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
-  const { key } = asker.request;
+export function onRead(state: CacheState, pending: PendingRequest, ctx: Context): void {
+  const { key } = pending.request;
   const nowUs = ctx.monotonicTime();
   const unwritten = state.unwritten.size === 0 ? undefined : state.unwritten.get(key);
-  const entry = use(state, key, ctx);
+  const entry = accessEntry(state, key, ctx);
   if (entry !== undefined && nowUs >= entry.freshUntilUs)
     state.expired[lifetimeOption(state.options, entry.value)]++;
   if (
@@ -23,81 +23,82 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
     state.hasRenewedHit = true;
   if (unwritten !== undefined) {
     state.hits++;
-    reply(asker, unwritten.value, ctx);
+    reply(pending, unwritten.value, ctx);
   } else if (entry !== undefined && nowUs < entry.freshUntilUs) {
     state.hits++;
-    reply(asker, entry.value, ctx);
+    reply(pending, entry.value, ctx);
     const { options } = state;
     if (
       lifetimeOption(options, entry.value) === "negativeTtl" &&
       nowUs >= entry.storedUs + (options.ttl ?? Infinity)
     )
       state.hasLateAbsentHit = true;
-    if (nowUs >= entry.refreshFromUs && fetchAhead(state, asker, ctx))
+    if (nowUs >= entry.refreshFromUs && fetchAhead(state, pending, ctx))
       state.refreshed[lifetimeOption(state.options, entry.value)]++;
-    if (entry.ttlUs !== undefined) begin(state, key, entry, entry.ttlUs, nowUs);
+    if (entry.ttlUs !== undefined) startTtl(state, key, entry, entry.ttlUs, nowUs);
   } else if (entry !== undefined && nowUs < entry.freshUntilUs + state.options.staleWhileRevalidate) {
     state.stale++;
-    reply(asker, entry.value, ctx);
-    fetchAhead(state, asker, ctx);
+    reply(pending, entry.value, ctx);
+    fetchAhead(state, pending, ctx);
   } else {
     state.misses++;
     const { singleFlight, leases } = state.options;
-    const under = singleFlight || leases ? state.fetches.get(key)?.at(-1) : undefined;
-    if (under === undefined) {
-      fetch(state, asker, [asker], ctx);
+    const inFlight = singleFlight || leases ? state.fetches.get(key)?.at(-1) : undefined;
+    if (inFlight === undefined) {
+      fetch(state, pending, [pending], ctx);
     } else {
       state.joined++;
-      (state.tasks.at[under] as Fetch).askers.push(asker);
+      (state.tasks.at[inFlight] as Fetch).askers.push(pending);
     }
   }
 }
 
 /** Starts a background refresh unless the key is already being fetched. Returns whether it started one. */
-function fetchAhead(state: CacheState, asker: Asker, ctx: Context): boolean {
-  if (state.fetches.has(asker.request.key)) return false;
-  fetch(state, asker, [], ctx);
+function fetchAhead(state: CacheState, pending: PendingRequest, ctx: Context): boolean {
+  if (state.fetches.has(pending.request.key)) return false;
+  fetch(state, pending, [], ctx);
   return true;
 }
 
-function fetch(state: CacheState, { request }: Asker, askers: Asker[], ctx: Context): void {
+function fetch(state: CacheState, { request }: PendingRequest, askers: PendingRequest[], ctx: Context): void {
   const { key } = request;
-  const place = putIn<Task>(state.tasks, { kind: "fetch", key, askers, isVoid: false });
+  const handle = slabInsert<Task>(state.tasks, { kind: "fetch", key, askers, isVoid: false });
   const others = state.fetches.get(key);
-  if (others === undefined) state.fetches.set(key, [place]);
-  else others.push(place);
-  callFor(state.downstream, { index: 0 }, place, request, originOf(request), ctx);
+  if (others === undefined) state.fetches.set(key, [handle]);
+  else others.push(handle);
+  callDownstream(state.downstream, { index: 0 }, handle, request, requestContextOf(request), ctx);
 }
 
-export function originOf({ tenant, priority }: Asker["request"]) {
+export function requestContextOf({ tenant, priority }: PendingRequest["request"]) {
   return tenant === undefined && priority === undefined ? undefined : { tenant, priority, untilUs: Infinity };
 }
 
 /** Handles the result of a fetch and responds to the requests waiting for it. */
 export function onFetched(
   state: CacheState,
-  place: number,
+  handle: number,
   fetched: Fetch,
-  ended: EndedCall,
+  ended: CallResult,
   ctx: Context,
 ): void {
   const { key, askers, isVoid } = fetched;
   const nowUs = ctx.monotonicTime();
-  const kept = ended.call.isStateless ? undefined : ended.value;
+  const fetchedValue = ended.call.isStateless ? undefined : ended.value;
   if (ended.type === "ok") state.refreshedUs = nowUs;
-  if (!isVoid) endFetch(state, key, place);
+  if (!isVoid) endFetch(state, key, handle);
   if (ended.type === "ok" && isVoid) state.voided++;
   else if (ended.type === "ok" && !hasNewer(state, key, ended.call.sinceUs, nowUs))
-    keep(state, key, kept, ctx);
-  askers.forEach((asker, index) => {
-    const { client, request, readyUs } = asker;
-    const time = ownTime(asker);
-    if (index === 0 && readyUs === ended.call.sinceUs) addCall(time, ended.call, nowUs);
+    storeEntry(state, key, fetchedValue, ctx);
+  askers.forEach((pending, index) => {
+    const { client, request, readyUs } = pending;
+    const time = cacheLatency(pending);
+    if (index === 0 && readyUs === ended.call.sinceUs) addCallLatency(time, ended.call, nowUs);
     // A request that coalesced with another fetch or a refresh counts its wait as queue time.
-    else time[TIME_PART.queue] = nowUs - readyUs;
+    else time[LATENCY_COMPONENT.queue] = nowUs - readyUs;
     const { type: outcome, error } = ended;
-    const result = outcome === "ok" ? found(kept) : { outcome, ...(error !== undefined && { error }) };
-    answer(client, request, result, ctx, time);
+    const result =
+      outcome === "ok" ? readResponse(fetchedValue) : { outcome, ...(error !== undefined && { error }) };
+    respond(client, request, result, ctx, time);
   });
 }
 
@@ -107,16 +108,16 @@ function hasNewer({ entries }: CacheState, key: string, sinceUs: number, nowUs: 
   return entry !== undefined && entry.storedUs >= sinceUs && entry.freshUntilUs > nowUs;
 }
 
-function endFetch({ fetches }: CacheState, key: string, place: number): void {
-  const others = fetches.get(key)!.filter((one) => one !== place);
+function endFetch({ fetches }: CacheState, key: string, handle: number): void {
+  const others = fetches.get(key)!.filter((one) => one !== handle);
   if (others.length === 0) fetches.delete(key);
   else fetches.set(key, others);
 }
 
-function reply(asker: Asker, value: Entry["value"], ctx: Context): void {
-  answer(asker.client, asker.request, found(value), ctx, ownTime(asker));
+function reply(pending: PendingRequest, value: Entry["value"], ctx: Context): void {
+  respond(pending.client, pending.request, readResponse(value), ctx, cacheLatency(pending));
 }
 
-function found(value: Entry["value"]): Answer {
+function readResponse(value: Entry["value"]): ServiceResponse {
   return value === undefined ? { outcome: "ok", isStateless: true } : { outcome: "ok", value };
 }

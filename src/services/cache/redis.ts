@@ -1,5 +1,5 @@
-import { evict, isFull, type Policy, type Replacement, type Surroundings } from "./policy.ts";
-import { findSlot, keyAt, NONE, takeSlot, type CacheKey } from "./slots.ts";
+import { evict, isFull, type EvictionPolicy, type Replacement, type EvictionContext } from "./policy.ts";
+import { findSlot, keyAt, NONE, allocateSlot, type CacheKey } from "./slots.ts";
 
 /** Eviction candidates, best last. Some keys may no longer be in the cache. */
 interface Pool {
@@ -10,11 +10,11 @@ interface Pool {
 /** The encoding and scoring of per-slot metadata. */
 interface Rules {
   /** Returns the metadata of a new key. */
-  first(around: Surroundings): number;
+  first(around: EvictionContext): number;
   /** Returns the metadata after a hit. */
-  next(note: number, around: Surroundings): number;
+  next(note: number, around: EvictionContext): number;
   /** Returns the eviction score. Higher scores are evicted first. */
-  score(note: number, around: Surroundings): number;
+  score(note: number, around: EvictionContext): number;
 }
 
 const SAMPLES = 5;
@@ -28,12 +28,12 @@ const MINUTE_US = 60 * SECOND_US;
  */
 export const redis = createSampled({
   first: secondsOf,
-  next: (_, around) => secondsOf(around),
-  score: (note, around) => secondsOf(around) - note,
+  next: (_, ctx) => secondsOf(ctx),
+  score: (metadata, ctx) => secondsOf(ctx) - metadata,
 });
 
-const MOST_COUNTED = 255;
-const FIRST_COUNT = 5;
+const MAX_COUNTER = 255;
+const INITIAL_COUNTER = 5;
 const LOG_FACTOR = 10;
 
 /**
@@ -41,27 +41,27 @@ const LOG_FACTOR = 10;
  * increments it. It decays by one per minute. The metadata packs the minute and the counter.
  */
 export const redisLfu = createSampled({
-  first: (around) => noteOf(minutesOf(around), FIRST_COUNT),
-  next(note, around) {
-    const counter = decayed(note, around);
-    const isCounted = around.random() * (Math.max(0, counter - FIRST_COUNT) * LOG_FACTOR + 1) < 1;
-    return noteOf(minutesOf(around), isCounted ? Math.min(MOST_COUNTED, counter + 1) : counter);
+  first: (ctx) => packMetadata(minutesOf(ctx), INITIAL_COUNTER),
+  next(metadata, ctx) {
+    const counter = decayedCounter(metadata, ctx);
+    const isCounted = ctx.random() * (Math.max(0, counter - INITIAL_COUNTER) * LOG_FACTOR + 1) < 1;
+    return packMetadata(minutesOf(ctx), isCounted ? Math.min(MAX_COUNTER, counter + 1) : counter);
   },
-  score: (note, around) => MOST_COUNTED - decayed(note, around),
+  score: (metadata, ctx) => MAX_COUNTER - decayedCounter(metadata, ctx),
 });
 
-function createSampled(rules: Rules): Policy<Pool> {
-  const policy: Policy<Pool> = {
+function createSampled(rules: Rules): EvictionPolicy<Pool> {
+  const policy: EvictionPolicy<Pool> = {
     create: () => ({ keys: [], scores: [] }),
-    request(cache, key, around) {
+    request(cache, key, ctx) {
       const { slots } = cache;
       const slot = findSlot(slots, key);
       if (slot !== NONE) {
-        slots.notes[slot] = rules.next(slots.notes[slot]!, around);
+        slots.notes[slot] = rules.next(slots.notes[slot]!, ctx);
         return true;
       }
-      if (isFull(cache)) evict(policy, cache, victim(cache, rules, around));
-      slots.notes[takeSlot(slots, key)] = rules.first(around);
+      if (isFull(cache)) evict(policy, cache, victim(cache, rules, ctx));
+      slots.notes[allocateSlot(slots, key)] = rules.first(ctx);
       return false;
     },
     remove() {},
@@ -69,13 +69,13 @@ function createSampled(rules: Rules): Policy<Pool> {
   return policy;
 }
 
-function victim(cache: Replacement<CacheKey, Pool>, rules: Rules, around: Surroundings): number {
+function victim(cache: Replacement<CacheKey, Pool>, rules: Rules, ctx: EvictionContext): number {
   const { own, slots, entries } = cache;
   for (;;) {
     for (let sample = 0; sample < SAMPLES; sample++) {
       // A full cache has a key in every slot.
-      const slot = Math.floor(around.random() * entries);
-      offer(own, keyAt(slots, slot), rules.score(slots.notes[slot]!, around));
+      const slot = Math.floor(ctx.random() * entries);
+      offer(own, keyAt(slots, slot), rules.score(slots.notes[slot]!, ctx));
     }
     while (own.keys.length > 0) {
       own.scores.pop();
@@ -99,18 +99,18 @@ function offer({ keys, scores }: Pool, key: CacheKey, score: number): void {
   scores.splice(at, 0, score);
 }
 
-function secondsOf(around: Surroundings): number {
-  return Math.floor(around.monotonicTime() / SECOND_US);
+function secondsOf(ctx: EvictionContext): number {
+  return Math.floor(ctx.monotonicTime() / SECOND_US);
 }
 
-function minutesOf(around: Surroundings): number {
-  return Math.floor(around.monotonicTime() / MINUTE_US);
+function minutesOf(ctx: EvictionContext): number {
+  return Math.floor(ctx.monotonicTime() / MINUTE_US);
 }
 
-function noteOf(minutes: number, counter: number): number {
+function packMetadata(minutes: number, counter: number): number {
   return (minutes << 8) | counter;
 }
 
-function decayed(note: number, around: Surroundings): number {
-  return Math.max(0, (note & MOST_COUNTED) - (minutesOf(around) - (note >> 8)));
+function decayedCounter(metadata: number, ctx: EvictionContext): number {
+  return Math.max(0, (metadata & MAX_COUNTER) - (minutesOf(ctx) - (metadata >> 8)));
 }

@@ -1,5 +1,5 @@
 import { policies, type PolicyName } from "./policies.ts";
-import type { Policy, Replacement, Surroundings } from "./policy.ts";
+import type { EvictionPolicy, Replacement, EvictionContext } from "./policy.ts";
 import { createSlots, findSlot, NONE, releaseSlot, type CacheKey } from "./slots.ts";
 
 /** Creates an empty cache with a capacity of at least one key. Memory is allocated as keys are added. */
@@ -17,13 +17,13 @@ export function createReplacement<K extends CacheKey>(policy: PolicyName, entrie
  * Accesses a key and returns whether it was a hit. On a miss, inserts the key and sets `cache.evicted` to the evicted
  * key, if any.
  */
-export function requestKey<K extends CacheKey>(cache: Replacement<K>, key: K, around: Surroundings): boolean {
+export function accessKey<K extends CacheKey>(cache: Replacement<K>, key: K, ctx: EvictionContext): boolean {
   cache.evicted = undefined;
-  return policyOf(cache).request(cache, key, around);
+  return policyOf(cache).request(cache, key, ctx);
 }
 
 /** Removes a key, as for an invalidation. Returns whether it was present. */
-export function forgetKey<K extends CacheKey>(cache: Replacement<K>, key: K): boolean {
+export function invalidateKey<K extends CacheKey>(cache: Replacement<K>, key: K): boolean {
   const slot = findSlot(cache.slots, key);
   if (slot === NONE) return false;
   policyOf(cache).remove(cache, slot);
@@ -31,6 +31,6 @@ export function forgetKey<K extends CacheKey>(cache: Replacement<K>, key: K): bo
   return true;
 }
 
-function policyOf({ policy }: Replacement): Policy<unknown> {
+function policyOf({ policy }: Replacement): EvictionPolicy<unknown> {
   return policies[policy as PolicyName];
 }

@@ -1,5 +1,5 @@
 import type { Replacement } from "./policy.ts";
-import { requestKey } from "./replacement.ts";
+import { accessKey } from "./replacement.ts";
 import type { CacheKey } from "./slots.ts";
 
 /** The timing and randomness of a trace replay. */
@@ -18,7 +18,7 @@ export function countHits<K extends CacheKey>(
 ): number {
   let hits = 0;
   let request = 0;
-  const around = { random, monotonicTime: () => Math.floor(request / rate) };
-  for (; request < keys.length; request++) if (requestKey(cache, keys[request]!, around)) hits++;
+  const ctx = { random, monotonicTime: () => Math.floor(request / rate) };
+  for (; request < keys.length; request++) if (accessKey(cache, keys[request]!, ctx)) hits++;
   return hits;
 }

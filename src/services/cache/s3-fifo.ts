@@ -1,4 +1,4 @@
-import { evict, isFull, type Policy, type Replacement } from "./policy.ts";
+import { evict, isFull, type EvictionPolicy, type Replacement } from "./policy.ts";
 import { addToQueue, createQueue, removeFromQueue, type SlotQueue } from "./slot-queue.ts";
 import {
   createSlots,
@@ -6,15 +6,15 @@ import {
   keyAt,
   NONE,
   releaseSlot,
-  takeSlot,
+  allocateSlot,
   type CacheKey,
   type Slots,
 } from "./slots.ts";
 
-const SMALL_SHARE = 0.1;
-const MOST_USES = 3;
+const SMALL_FRACTION = 0.1;
+const MAX_HITS = 3;
 /** The number of hits that promote a key from the small queue to the main queue. */
-const PROMOTED_FROM = 2;
+const PROMOTION_HITS = 2;
 /** A flag added to the hit count of a key in the main queue. */
 const IN_MAIN = 4;
 
@@ -31,12 +31,12 @@ interface Queues {
  * move to the main queue. The rest are evicted and tracked in a ghost queue, and go directly to the main queue if they
  * return.
  */
-export const s3Fifo: Policy<Queues> = {
+export const s3Fifo: EvictionPolicy<Queues> = {
   create: (entries) => ({
     small: createQueue(),
     main: createQueue(),
     // One extra slot, because a new ghost is added before the oldest is removed.
-    ghosts: createSlots(ghostsOf(entries) + 1),
+    ghosts: createSlots(ghostCapacity(entries) + 1),
     ghostQueue: createQueue(),
   }),
 
@@ -44,12 +44,12 @@ export const s3Fifo: Policy<Queues> = {
     const { own, slots } = cache;
     const slot = findSlot(slots, key);
     if (slot !== NONE) {
-      if ((slots.notes[slot]! & MOST_USES) < MOST_USES) slots.notes[slot]!++;
+      if ((slots.notes[slot]! & MAX_HITS) < MAX_HITS) slots.notes[slot]!++;
       return true;
     }
-    const isGhost = forgetGhost(own, findSlot(own.ghosts, key));
+    const isGhost = removeGhost(own, findSlot(own.ghosts, key));
     if (isFull(cache)) evict(s3Fifo, cache, victim(cache));
-    const taken = takeSlot(slots, key);
+    const taken = allocateSlot(slots, key);
     if (isGhost) slots.notes[taken] = IN_MAIN;
     addToQueue(isGhost ? own.main : own.small, slots, taken);
     return false;
@@ -61,17 +61,17 @@ export const s3Fifo: Policy<Queues> = {
 };
 
 function victim({ own, slots, entries }: Replacement<CacheKey, Queues>): number {
-  const smallEntries = Math.floor(entries * SMALL_SHARE);
+  const smallEntries = Math.floor(entries * SMALL_FRACTION);
   const hasLargeMain = own.main.size > entries - smallEntries;
   const slot = hasLargeMain ? NONE : victimOfSmall(own, slots);
   if (slot === NONE) return victimOfMain(own, slots);
-  remember(own, keyAt(slots, slot), ghostsOf(entries));
+  addGhost(own, keyAt(slots, slot), ghostCapacity(entries));
   return slot;
 }
 
 /** Promotes keys until it finds one to evict. Returns `NONE` if the small queue becomes empty. */
 function victimOfSmall({ small, main }: Queues, slots: Slots<CacheKey>): number {
-  while (small.size > 0 && slots.notes[small.oldest]! >= PROMOTED_FROM) {
+  while (small.size > 0 && slots.notes[small.oldest]! >= PROMOTION_HITS) {
     const slot = small.oldest;
     removeFromQueue(small, slots, slot);
     slots.notes[slot] = IN_MAIN;
@@ -90,17 +90,17 @@ function victimOfMain({ main }: Queues, slots: Slots<CacheKey>): number {
   return main.oldest;
 }
 
-function ghostsOf(entries: number): number {
-  return Math.floor(entries * (1 - SMALL_SHARE));
+function ghostCapacity(entries: number): number {
+  return Math.floor(entries * (1 - SMALL_FRACTION));
 }
 
-function remember({ ghosts, ghostQueue }: Queues, key: CacheKey, mostGhosts: number): void {
-  addToQueue(ghostQueue, ghosts, takeSlot(ghosts, key));
-  if (ghosts.size > mostGhosts) forgetGhost({ ghosts, ghostQueue }, ghostQueue.oldest);
+function addGhost({ ghosts, ghostQueue }: Queues, key: CacheKey, maxGhosts: number): void {
+  addToQueue(ghostQueue, ghosts, allocateSlot(ghosts, key));
+  if (ghosts.size > maxGhosts) removeGhost({ ghosts, ghostQueue }, ghostQueue.oldest);
 }
 
 /** Removes a ghost entry. Returns false if `slot` is `NONE`. */
-function forgetGhost({ ghosts, ghostQueue }: Pick<Queues, "ghosts" | "ghostQueue">, slot: number): boolean {
+function removeGhost({ ghosts, ghostQueue }: Pick<Queues, "ghosts" | "ghostQueue">, slot: number): boolean {
   if (slot === NONE) return false;
   removeFromQueue(ghostQueue, ghosts, slot);
   releaseSlot(ghosts, slot);

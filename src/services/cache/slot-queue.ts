@@ -47,7 +47,7 @@ export function newerSlot({ records }: Slots<CacheKey>, slot: number): number {
 }
 
 /** Moves a slot to the newest end of its queue. */
-export function renewInQueue(queue: SlotQueue, { records }: Slots<CacheKey>, slot: number): void {
+export function moveToNewest(queue: SlotQueue, { records }: Slots<CacheKey>, slot: number): void {
   const { newest } = queue;
   if (slot === newest) return;
   const older = records[slot * WIDTH + OLDER]!;

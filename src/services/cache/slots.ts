@@ -38,15 +38,15 @@ export const WIDTH = 4;
 const NEXT = 1;
 export const OLDER = 2;
 export const NEWER = 3;
-const FIRST_SLOTS = 16;
+const INITIAL_SLOTS = 16;
 
 export function createSlots<K extends CacheKey>(most: number): Slots<K> {
-  const slots = Math.min(most, FIRST_SLOTS);
+  const slots = Math.min(most, INITIAL_SLOTS);
   return {
     most,
     records: new Int32Array(slots * WIDTH),
     notes: new Int32Array(slots),
-    chains: new Int32Array(2 * FIRST_SLOTS).fill(NONE),
+    chains: new Int32Array(2 * INITIAL_SLOTS).fill(NONE),
     texts: [],
     size: 0,
     used: 0,
@@ -66,10 +66,10 @@ export function findSlot<K extends CacheKey>({ records, chains, texts }: Slots<K
 }
 
 /** Allocates a slot for a key that is not stored yet. */
-export function takeSlot<K extends CacheKey>(slots: Slots<K>, key: K): number {
+export function allocateSlot<K extends CacheKey>(slots: Slots<K>, key: K): number {
   const slot = nextSlot(slots);
   slots.size++;
-  hold(slots, slot, key);
+  assignKey(slots, slot, key);
   return slot;
 }
 
@@ -87,7 +87,7 @@ export function releaseSlot<K extends CacheKey>(slots: Slots<K>, slot: number): 
 export function replaceKey<K extends CacheKey>(slots: Slots<K>, slot: number, key: K): K {
   const replaced = keyAt(slots, slot);
   unchain(slots, slot);
-  hold(slots, slot, key);
+  assignKey(slots, slot, key);
   return replaced;
 }
 
@@ -126,7 +126,7 @@ function grow(slots: Slots<CacheKey>): void {
   for (let slot = 0; slot < used; slot++) chain(slots, slot);
 }
 
-function hold<K extends CacheKey>(slots: Slots<K>, slot: number, key: K): void {
+function assignKey<K extends CacheKey>(slots: Slots<K>, slot: number, key: K): void {
   slots.records[slot * WIDTH] = codeOf(key);
   slots.notes[slot] = 0;
   if (typeof key === "string") slots.texts[slot] = key;

@@ -1,13 +1,13 @@
 import { PersistentMap } from "../../base/index.ts";
 import {
   createDownstream,
-  createTimeParts,
-  TIME_PART,
+  createLatencyBreakdown,
+  LATENCY_COMPONENT,
   type Downstream,
-  type TimeParts,
+  type LatencyBreakdown,
 } from "../../rpc/index.ts";
 import type { ClientRequest, Context, NodeId, Value, WrittenValue } from "../../runtime/index.ts";
-import { createPlaces, type Places } from "../slab.ts";
+import { createSlab, type Slab } from "../slab.ts";
 import type { CacheOptions } from "./options.ts";
 import type { Replacement } from "./policy.ts";
 import { createReplacement } from "./replacement.ts";
@@ -19,7 +19,7 @@ export interface CacheState {
   readonly entries: PersistentMap<string, Entry>;
   readonly downstream: readonly Downstream[];
   /** Requests in their `serviceTime`, and calls to the backing system. */
-  readonly tasks: Places<Task>;
+  readonly tasks: Slab<Task>;
   /** The fetches in flight that no write has invalidated, by key. Misses can coalesce with the last one. */
   readonly fetches: Map<string, number[]>;
   /** With `leases`: whether a write has invalidated a reusable fetch, or an update has overlapped another write. */
@@ -29,9 +29,9 @@ export interface CacheState {
   /** With `negativeTtl`: whether a read was served from a negative entry that `ttl` would have expired. */
   hasLateAbsentHit: boolean;
   /** With `leases`: the writes in flight, by key. */
-  readonly writing: Map<string, Writing>;
+  readonly writing: Map<string, WritesInFlight>;
   /** Acknowledged writes that have not been flushed to the store. */
-  readonly unwritten: PersistentMap<string, Unwritten>;
+  readonly unwritten: PersistentMap<string, DirtyEntry>;
   /**
    * The keys in `unwritten` whose flush has failed or outlasted a flush interval, with the time at which each became
    * overdue, in microseconds. Oldest first.
@@ -73,7 +73,7 @@ export interface Entry {
   readonly refreshFromUs: number;
 }
 
-export interface Asker {
+export interface PendingRequest {
   readonly client: NodeId;
   readonly request: ClientRequest;
   readonly arrivedUs: number;
@@ -82,25 +82,25 @@ export interface Asker {
 }
 
 export type Task =
-  | { readonly kind: "request"; readonly asker: Omit<Asker, "readyUs"> }
+  | { readonly kind: "request"; readonly asker: Omit<PendingRequest, "readyUs"> }
   | {
       readonly kind: "fetch";
       readonly key: string;
       /** The requests waiting for this fetch. Initially empty for a background refresh. */
-      readonly askers: Asker[];
+      readonly askers: PendingRequest[];
       /** Whether the key was written during the fetch. */
       isVoid: boolean;
     }
-  | { readonly kind: "write"; readonly asker: Asker }
+  | { readonly kind: "write"; readonly asker: PendingRequest }
   | { readonly kind: "write-behind"; readonly key: string; readonly version: number };
 
-export interface Writing {
+export interface WritesInFlight {
   count: number;
   /** Whether writes have overlapped, so that their order at the store is unknown. */
   areSeveral: boolean;
 }
 
-export interface Unwritten extends WrittenValue {
+export interface DirtyEntry extends WrittenValue {
   /** The sequence number of the write. */
   readonly version: number;
   /** The version being flushed, or undefined if no flush is in flight. */
@@ -110,9 +110,9 @@ export interface Unwritten extends WrittenValue {
 }
 
 /** Returns a latency breakdown that holds the cache's own service time for a request. */
-export function ownTime({ arrivedUs, readyUs }: Asker): TimeParts {
-  const time = createTimeParts();
-  time[TIME_PART.service] = readyUs - arrivedUs;
+export function cacheLatency({ arrivedUs, readyUs }: PendingRequest): LatencyBreakdown {
+  const time = createLatencyBreakdown();
+  time[LATENCY_COMPONENT.service] = readyUs - arrivedUs;
   return time;
 }
 
@@ -127,7 +127,7 @@ export function createCache(
     keys: createReplacement(eviction, capacity),
     entries: new PersistentMap(),
     downstream: [createDownstream({ to: calls, index: 0, policy }, undefined, ctx)],
-    tasks: createPlaces(),
+    tasks: createSlab(),
     fetches: new Map(),
     writing: new Map(),
     unwritten: new PersistentMap(),

@@ -2,7 +2,7 @@
  * Interns byte ranges, assigning ids from 0 in order of first appearance. Ranges are compared without copying, because
  * creating a string per request would dominate the replay time.
  */
-export class TextNumbers {
+export class ByteInterner {
   count = 0;
   readonly #bytes: Uint8Array;
   /** The hash, start and end of the first occurrence, by id. */
@@ -16,23 +16,23 @@ export class TextNumbers {
     this.#bytes = bytes;
   }
 
-  numberOf(start: number, end: number): number {
+  intern(start: number, end: number): number {
     const hash = this.#hash(start, end);
     const mask = this.#table.length - 1;
-    let place = hash & mask;
+    let cell = hash & mask;
     for (;;) {
-      const number = this.#table[place]! - 1;
-      if (number < 0) return this.#add(place, hash, start, end);
+      const number = this.#table[cell]! - 1;
+      if (number < 0) return this.#add(cell, hash, start, end);
       if (this.#hashes[number] === hash && this.#isSame(number, start, end)) return number;
-      place = (place + 1) & mask;
+      cell = (cell + 1) & mask;
     }
   }
 
-  #add(place: number, hash: number, start: number, end: number): number {
+  #add(cell: number, hash: number, start: number, end: number): number {
     this.#hashes.push(hash);
     this.#starts.push(start);
     this.#ends.push(end);
-    this.#table[place] = ++this.count;
+    this.#table[cell] = ++this.count;
     if (2 * this.count > this.#table.length) this.#grow();
     return this.count - 1;
   }
@@ -40,9 +40,9 @@ export class TextNumbers {
   #grow(): void {
     const table = new Int32Array(2 * this.#table.length);
     for (const [number, hash] of this.#hashes.entries()) {
-      let place = hash & (table.length - 1);
-      while (table[place] !== 0) place = (place + 1) & (table.length - 1);
-      table[place] = number + 1;
+      let cell = hash & (table.length - 1);
+      while (table[cell] !== 0) cell = (cell + 1) & (table.length - 1);
+      table[cell] = number + 1;
     }
     this.#table = table;
   }

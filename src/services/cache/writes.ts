@@ -1,12 +1,12 @@
-import { addCall, callFor, RESENT, type EndedCall } from "../../rpc/index.ts";
+import { addCallLatency, callDownstream, RETRY_CONTEXT, type CallResult } from "../../rpc/index.ts";
 import type { ClientRequest, Context, Value } from "../../runtime/index.ts";
-import { answer } from "../answer.ts";
-import { putIn } from "../slab.ts";
-import { forget, keep } from "./entries.ts";
-import { originOf } from "./reads.ts";
-import { ownTime, type Asker, type CacheState, type Task } from "./state.ts";
+import { respond } from "../answer.ts";
+import { slabInsert } from "../slab.ts";
+import { deleteEntry, storeEntry } from "./entries.ts";
+import { requestContextOf } from "./reads.ts";
+import { cacheLatency, type PendingRequest, type CacheState, type Task } from "./state.ts";
 
-export function onWrite(state: CacheState, asker: Asker, ctx: Context): void {
+export function onWrite(state: CacheState, asker: PendingRequest, ctx: Context): void {
   const { request } = asker;
   state.writes++;
   if (state.options.writePolicy === "write-behind") {
@@ -14,13 +14,13 @@ export function onWrite(state: CacheState, asker: Asker, ctx: Context): void {
     return;
   }
   if (state.options.leases) beginWriting(state, request.key);
-  const place = putIn<Task>(state.tasks, { kind: "write", asker });
-  callFor(state.downstream, { index: 0 }, place, request, originOf(request), ctx);
+  const handle = slabInsert<Task>(state.tasks, { kind: "write", asker });
+  callDownstream(state.downstream, { index: 0 }, handle, request, requestContextOf(request), ctx);
 }
 
 /** Handles the result of a write to the store: success, failure or an indeterminate outcome. */
-export function onWritten(state: CacheState, asker: Asker, ended: EndedCall, ctx: Context): void {
-  const { client, request } = asker;
+export function onWritten(state: CacheState, pending: PendingRequest, ended: CallResult, ctx: Context): void {
+  const { client, request } = pending;
   const { key } = request;
   const { type, value, error } = ended;
   const isUnchanged = type === "fail" && error === undefined;
@@ -28,23 +28,23 @@ export function onWritten(state: CacheState, asker: Asker, ended: EndedCall, ctx
   if (!isUnchanged && state.options.writePolicy !== "write-around") {
     const updates = type === "ok" && state.options.writePolicy === "write-through";
     state.hasLeaseConflict ||= updates && !isSole;
-    if (updates && isSole) keep(state, key, writtenBy(request), ctx);
-    else forget(state, key);
+    if (updates && isSole) storeEntry(state, key, writtenValue(request), ctx);
+    else deleteEntry(state, key);
   }
-  const time = ownTime(asker);
-  addCall(time, ended.call, ctx.monotonicTime());
+  const time = cacheLatency(pending);
+  addCallLatency(time, ended.call, ctx.monotonicTime());
   const isStateless =
     type === "ok" && ended.call.isStateless && state.options.writePolicy !== "write-through";
   const result = { outcome: type, value, ...(error !== undefined && { error }) };
-  answer(client, request, isStateless ? { outcome: type, isStateless } : result, ctx, time);
+  respond(client, request, isStateless ? { outcome: type, isStateless } : result, ctx, time);
 }
 
 function beginWriting({ writing }: CacheState, key: string): void {
-  const under = writing.get(key);
-  if (under === undefined) writing.set(key, { count: 1, areSeveral: false });
+  const inFlight = writing.get(key);
+  if (inFlight === undefined) writing.set(key, { count: 1, areSeveral: false });
   else {
-    under.count++;
-    under.areSeveral = true;
+    inFlight.count++;
+    inFlight.areSeveral = true;
   }
 }
 
@@ -54,44 +54,44 @@ function beginWriting({ writing }: CacheState, key: string): void {
  */
 function endWriting(state: CacheState, key: string): boolean {
   const { writing } = state;
-  const under = writing.get(key)!;
+  const inFlight = writing.get(key)!;
   // These options would have reused the fetch. A fetch whose value is only discarded is counted in `voided` when it
   // succeeds.
   const { singleFlight, staleWhileRevalidate, refreshAhead } = state.options;
   state.hasLeaseConflict ||=
     state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);
-  voidFetches(state, key);
-  under.count--;
-  if (under.count === 0) writing.delete(key);
-  return !under.areSeveral;
+  invalidateFetches(state, key);
+  inFlight.count--;
+  if (inFlight.count === 0) writing.delete(key);
+  return !inFlight.areSeveral;
 }
 
-function voidFetches({ fetches, tasks }: CacheState, key: string): void {
-  for (const place of fetches.get(key) ?? [])
-    (tasks.at[place] as Extract<Task, { kind: "fetch" }>).isVoid = true;
+function invalidateFetches({ fetches, tasks }: CacheState, key: string): void {
+  for (const handle of fetches.get(key) ?? [])
+    (tasks.at[handle] as Extract<Task, { kind: "fetch" }>).isVoid = true;
   fetches.delete(key);
 }
 
-function writtenBy({ f, value }: ClientRequest): Value {
+function writtenValue({ f, value }: ClientRequest): Value {
   return f === "cas" ? (value as readonly Value[])[1]! : value;
 }
 
 /** Acknowledges a write from memory. A crash before the flush loses it. */
-function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
-  const { client, request } = asker;
+function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): void {
+  const { client, request } = pending;
   const { f, key, value, operationId } = request;
   if (f !== "write") {
-    answer(client, request, { outcome: "fail", error: "unsupported" }, ctx);
+    respond(client, request, { outcome: "fail", error: "unsupported" }, ctx);
     return;
   }
-  voidFetches(state, key);
-  if (state.unwritten.size === 0) planRound(state, ctx);
+  invalidateFetches(state, key);
+  if (state.unwritten.size === 0) scheduleFlush(state, ctx);
   ctx.note("buffered", "buffers the write", operationId);
   const before = state.unwritten.get(key);
   if (before !== undefined) ctx.noteDiscard(key, before, request);
   state.unwritten.set(key, { ...before, value, operationId, version: state.writes });
-  keep(state, key, value, ctx);
-  answer(client, request, { outcome: "ok", value }, ctx, ownTime(asker));
+  storeEntry(state, key, value, ctx);
+  respond(client, request, { outcome: "ok", value }, ctx, cacheLatency(pending));
 }
 
 /** Flushes the latest value of each dirty key to the store, with at most one write in flight per key. */
@@ -102,23 +102,30 @@ export function onWriteBehind(state: CacheState, ctx: Context): void {
       continue;
     }
     state.unwritten.set(key, { value, operationId, version, sent: version });
-    const place = putIn<Task>(state.tasks, { kind: "write-behind", key, version });
-    const origin = previous === version ? RESENT : undefined;
-    callFor(state.downstream, { index: 0 }, place, { f: "write", key, value, operationId }, origin, ctx);
+    const handle = slabInsert<Task>(state.tasks, { kind: "write-behind", key, version });
+    const origin = previous === version ? RETRY_CONTEXT : undefined;
+    callDownstream(
+      state.downstream,
+      { index: 0 },
+      handle,
+      { f: "write", key, value, operationId },
+      origin,
+      ctx,
+    );
   }
-  if (state.unwritten.size > 0) planRound(state, ctx);
+  if (state.unwritten.size > 0) scheduleFlush(state, ctx);
 }
 
-function planRound({ options: { flushInterval = 100_000 } }: CacheState, ctx: Context): void {
+function scheduleFlush({ options: { flushInterval = 100_000 } }: CacheState, ctx: Context): void {
   ctx.setTimer("write-behind", flushInterval);
 }
 
 /** Handles the result of a flush. If it failed or the key has changed since, the key stays dirty for the next flush. */
-export function onWrittenBehind(
+export function onFlushResult(
   state: CacheState,
   key: string,
   sent: number,
-  { type }: EndedCall,
+  { type }: CallResult,
   ctx: Context,
 ): void {
   const { value, operationId, version } = state.unwritten.get(key)!;

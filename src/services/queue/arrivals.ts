@@ -1,7 +1,7 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
-import { findOriginal, remember } from "../../rpc/index.ts";
-import { followSync, isLoad, isProbe, isRetry, type Context } from "../../runtime/index.ts";
-import { answer } from "../answer.ts";
+import { findOriginal, addIdempotencyKey } from "../../rpc/index.ts";
+import { queueUntilSynced, isLoad, isProbe, isRetry, type Context } from "../../runtime/index.ts";
+import { respond } from "../answer.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
 
@@ -10,22 +10,22 @@ export function onSend(state: QueueState, sender: Sender, ctx: Context): void {
   const { client, request } = sender;
   if (isLoad(request)) state.counts.arrived++;
   if (isRetry(request)) state.counts.repeated++;
-  if (isProbe(request)) answer(client, request, { outcome: "ok" }, ctx);
-  else if (request.f === "read") answer(client, request, { outcome: "fail", error: "unsupported" }, ctx);
-  else if (isKnown(state, sender, ctx)) acknowledgeKnown(state, sender, ctx);
-  else take(state, sender, ctx);
+  if (isProbe(request)) respond(client, request, { outcome: "ok" }, ctx);
+  else if (request.f === "read") respond(client, request, { outcome: "fail", error: "unsupported" }, ctx);
+  else if (isDuplicate(state, sender, ctx)) acknowledgeDuplicate(state, sender, ctx);
+  else acceptMessage(state, sender, ctx);
 }
 
-function isKnown({ window }: QueueState, { request }: Sender, ctx: Context): boolean {
+function isDuplicate({ window }: QueueState, { request }: Sender, ctx: Context): boolean {
   return window !== undefined && findOriginal(window, request, ctx.monotonicTime()) !== undefined;
 }
 
-function acknowledgeKnown(state: QueueState, sender: Sender, ctx: Context): void {
+function acknowledgeDuplicate(state: QueueState, sender: Sender, ctx: Context): void {
   state.counts.deduplicated++;
   acknowledge(state, sender, ctx);
 }
 
-function take(state: QueueState, sender: Sender, ctx: Context): void {
+function acceptMessage(state: QueueState, sender: Sender, ctx: Context): void {
   const { maxLength, overflow } = state.options;
   if (state.waiting < maxLength) {
     storeNew(state, sender, ctx);
@@ -37,7 +37,7 @@ function take(state: QueueState, sender: Sender, ctx: Context): void {
     block(state, sender);
   } else if (overflow === "reject") {
     state.counts.refused++;
-    answer(sender.client, sender.request, { outcome: "fail", error: "refused" }, ctx);
+    respond(sender.client, sender.request, { outcome: "fail", error: "refused" }, ctx);
   } else {
     state.triggered.room = true;
     state.counts.dropped++;
@@ -57,18 +57,23 @@ function storeNew(state: QueueState, sender: Sender, ctx: Context): void {
   const { f, key, value, operationId, tenant, priority = 5 } = sender.request;
   store(state, { f, key, value, operationId, tenant, priority }, ctx);
   if (state.window !== undefined)
-    remember(state.window, sender.request, ctx.monotonicTime(), state.options.durable ? ctx.disk : undefined);
+    addIdempotencyKey(
+      state.window,
+      sender.request,
+      ctx.monotonicTime(),
+      state.options.durable ? ctx.disk : undefined,
+    );
   acknowledge(state, sender, ctx);
 }
 
 /** Acknowledges a message to its producer, after the next sync if the queue is durable. */
 function acknowledge(state: QueueState, sender: Sender, ctx: Context): void {
-  if (state.options.durable) followSync(state, sender, ctx, () => 1);
-  else tell(sender, ctx);
+  if (state.options.durable) queueUntilSynced(state, sender, ctx, () => 1);
+  else sendAck(sender, ctx);
 }
 
-export function tell({ client, request }: Sender, ctx: Context): void {
-  answer(client, request, { outcome: "ok", value: request.value }, ctx);
+export function sendAck({ client, request }: Sender, ctx: Context): void {
+  respond(client, request, { outcome: "ok", value: request.value }, ctx);
 }
 
 /**
@@ -79,7 +84,8 @@ export function admit(state: QueueState, ctx: Context): void {
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {
     const sender = dequeue(state.blocked)!;
     const copies = state.blockedCopies.get(sender.request.operationId);
-    if (copies?.isStored === true || isKnown(state, sender, ctx)) acknowledgeKnown(state, sender, ctx);
+    if (copies?.isStored === true || isDuplicate(state, sender, ctx))
+      acknowledgeDuplicate(state, sender, ctx);
     else storeNew(state, sender, ctx);
     if (copies === undefined) continue;
     copies.isStored = true;

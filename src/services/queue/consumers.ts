@@ -1,34 +1,34 @@
-import { createRequest, isSessionOf, placeOf, sessionAt } from "../../rpc/index.ts";
+import { createRequest, isSessionOf, sessionSlot, sessionAt } from "../../rpc/index.ts";
 import { HEARTBEAT, type ClientReply, type ClientRequest, type Context } from "../../runtime/index.ts";
 import { endDelivery, expire } from "./failures.ts";
 import { releaseSlots } from "./free-slots.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
 /** The heartbeat interval for an unresponsive consumer, in microseconds. */
-export const CHECK_US = 1_000_000;
+export const HEARTBEAT_INTERVAL_US = 1_000_000;
 /** The request id of heartbeats. Delivery ids start at 1. */
-const CHECK_ID = 0;
+const HEARTBEAT_ID = 0;
 
 /** Whether a response is for a heartbeat. */
-export function isAboutConsumer({ id }: ClientReply): boolean {
-  return id === CHECK_ID;
+export function isHeartbeatReply({ id }: ClientReply): boolean {
+  return id === HEARTBEAT_ID;
 }
 
 /**
  * Sends each consumer an initial heartbeat, so that a restart can later be distinguished from slowness. A spare gets no
  * messages until it responds.
  */
-export function checkAll(state: QueueState, ctx: Context): void {
+export function sendInitialHeartbeats(state: QueueState, ctx: Context): void {
   state.consumers.forEach((consumer, index) => {
     consumer.isSilent = !ctx.hasRoles(state.options.consumer) && ctx.isStoppedSpare(consumer.node);
-    if (consumer.isSilent) doubt(state, index, ctx);
-    else ask(state, index, ctx);
+    if (consumer.isSilent) suspect(state, index, ctx);
+    else sendHeartbeat(state, index, ctx);
   });
 }
 
 /** Sends a heartbeat to a consumer, or to every node of a store with roles. */
-function ask({ consumers, options }: QueueState, index: number, ctx: Context): void {
-  const request = createRequest(sessionAt(ctx.self, 1, index), CHECK_ID, undefined, HEARTBEAT);
+function sendHeartbeat({ consumers, options }: QueueState, index: number, ctx: Context): void {
+  const request = createRequest(sessionAt(ctx.self, 1, index), HEARTBEAT_ID, undefined, HEARTBEAT);
   for (const node of ctx.hasRoles(options.consumer)
     ? ctx.resolve(options.consumer)
     : [consumers[index]!.node])
@@ -36,62 +36,62 @@ function ask({ consumers, options }: QueueState, index: number, ctx: Context): v
 }
 
 /** Suspends deliveries to a consumer until it responds to a heartbeat, canceling any backoff. */
-export function doubt(state: QueueState, index: number, ctx: Context): void {
+export function suspect(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   if (consumer.isDoubted) return;
   ctx.cancelTimer("backoff", index);
   consumer.isDoubted = true;
   consumer.isSuspended = true;
-  ask(state, index, ctx);
-  ctx.setTimer("check", CHECK_US, index);
+  sendHeartbeat(state, index, ctx);
+  ctx.setTimer("check", HEARTBEAT_INTERVAL_US, index);
 }
 
 /** Marks a consumer that missed a heartbeat as unresponsive, and sends another. */
-export function check(state: QueueState, index: number, ctx: Context): void {
+export function onHeartbeatTimeout(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   if (!consumer.isSilent && ctx.traced)
     ctx.note("consumer", `hears nothing from ${ctx.nameOf(consumer.node)}`);
   consumer.isSilent = true;
-  ask(state, index, ctx);
-  ctx.setTimer("check", CHECK_US, index);
+  sendHeartbeat(state, index, ctx);
+  ctx.setTimer("check", HEARTBEAT_INTERVAL_US, index);
 }
 
-/** Handles a delivery that has had no response for `CHECK_US`. One timer per consumer serves all its slow deliveries. */
-export function onSlowDelivery(state: QueueState, place: number, ctx: Context): void {
-  const delivery = state.deliveries.at[place]!;
+/** Handles a delivery that has had no response for `HEARTBEAT_INTERVAL_US`. One timer per consumer serves all its slow deliveries. */
+export function onSlowDelivery(state: QueueState, handle: number, ctx: Context): void {
+  const delivery = state.deliveries.at[handle]!;
   if (delivery.isOrphaned || delivery.isOverdue) return;
   const consumer = state.consumers[delivery.consumer]!;
-  consumer.slowDeliveries.add(place);
+  consumer.slowDeliveries.add(handle);
   if (!consumer.isProbing) probe(state, delivery.consumer, ctx);
 }
 
 /**
- * Sends a heartbeat every `CHECK_US` while a consumer has slow deliveries, to detect a restart or failover before their
+ * Sends a heartbeat every `HEARTBEAT_INTERVAL_US` while a consumer has slow deliveries, to detect a restart or failover before their
  * visibility timeouts expire.
  */
 export function probe(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   consumer.isProbing = consumer.slowDeliveries.size > 0;
   if (!consumer.isProbing) return;
-  ctx.setTimer("heartbeat", CHECK_US, index);
+  ctx.setTimer("heartbeat", HEARTBEAT_INTERVAL_US, index);
   if (consumer.isSuspended) return;
   consumer.pendingHeartbeats++;
-  ask(state, index, ctx);
+  sendHeartbeat(state, index, ctx);
 }
 
 /** Frees the prefetch slot of a delivery. Its message still waits for a response or the visibility timeout. */
-export function orphan(state: QueueState, delivery: Delivery, place: number): void {
+export function orphan(state: QueueState, delivery: Delivery, handle: number): void {
   delivery.isOrphaned = true;
-  state.consumers[delivery.consumer]!.slowDeliveries.delete(place);
+  state.consumers[delivery.consumer]!.slowDeliveries.delete(handle);
   releaseSlots(state, delivery.consumer, 1);
 }
 
 /** Orphans the deliveries sent to a consumer before `beforeUs`, which it lost in a restart. */
 function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
-  state.deliveries.at.forEach((delivery, place) => {
+  state.deliveries.at.forEach((delivery, handle) => {
     if (delivery?.consumer !== index || delivery.isOrphaned || delivery.sentUs >= beforeUs) return;
-    orphan(state, delivery, place);
+    orphan(state, delivery, handle);
     if (!delivery.hasEnded) return;
     expire(state, delivery, ctx);
     if (
@@ -103,25 +103,25 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
       state.unanswered.delete(delivery.id);
       state.counts.lost++;
     }
-    endDelivery(state, place, ctx);
+    endDelivery(state, handle, ctx);
   });
 }
 
 /** Handles a heartbeat response. A new process holds none of the messages that were sent before it started. */
-export function onThere(state: QueueState, { session, value }: ClientReply, ctx: Context): void {
-  const index = placeOf(session, ctx.self, 1);
+export function onHeartbeatReply(state: QueueState, { session, value }: ClientReply, ctx: Context): void {
+  const index = sessionSlot(session, ctx.self, 1);
   const consumer = state.consumers[index]!;
   const startedUs = value as number;
-  const isAnother = consumer.startedUs !== undefined && consumer.startedUs !== startedUs;
+  const hasRestarted = consumer.startedUs !== undefined && consumer.startedUs !== startedUs;
   if (startedUs !== consumer.startedUs)
-    orphanDeliveries(state, index, isAnother && consumer.isSuspended ? Infinity : startedUs, ctx);
+    orphanDeliveries(state, index, hasRestarted && consumer.isSuspended ? Infinity : startedUs, ctx);
   consumer.startedUs = startedUs;
   consumer.pendingHeartbeats = 0;
-  if (consumer.isSuspended) trust(state, index, ctx);
+  if (consumer.isSuspended) clearSuspicion(state, index, ctx);
 }
 
 /** Resumes deliveries to a consumer that has responded to a heartbeat. */
-export function trust(state: QueueState, index: number, ctx: Context): void {
+export function clearSuspicion(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   ctx.cancelTimer("check", index);
   if (consumer.isSilent && ctx.traced) ctx.note("consumer", `hears from ${ctx.nameOf(consumer.node)} again`);
@@ -139,10 +139,10 @@ export function resume(state: QueueState, index: number): void {
 }
 
 /** Expires all deliveries to a consumer and frees their slots. */
-export function endAll(state: QueueState, index: number, ctx: Context): void {
-  state.deliveries.at.forEach((delivery, place) => {
+export function expireAllDeliveries(state: QueueState, index: number, ctx: Context): void {
+  state.deliveries.at.forEach((delivery, handle) => {
     if (delivery?.consumer !== index) return;
     expire(state, delivery, ctx);
-    endDelivery(state, place, ctx);
+    endDelivery(state, handle, ctx);
   });
 }

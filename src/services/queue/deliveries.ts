@@ -1,19 +1,19 @@
-import { createRequest, placeOf, sessionAt } from "../../rpc/index.ts";
+import { createRequest, sessionSlot, sessionAt } from "../../rpc/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../runtime/index.ts";
-import { isFinalAnswer } from "../answer.ts";
-import { putIn, sizeOf } from "../slab.ts";
-import { CHECK_US, doubt, endAll } from "./consumers.ts";
-import { doubtStore, findLeader } from "./failover.ts";
-import { endDelivery, expire, putBackOrBury } from "./failures.ts";
+import { isFinalResponse } from "../answer.ts";
+import { slabInsert, slabSize } from "../slab.ts";
+import { HEARTBEAT_INTERVAL_US, suspect, expireAllDeliveries } from "./consumers.ts";
+import { suspectStore, findLeader } from "./failover.ts";
+import { endDelivery, expire, requeueOrDeadLetter } from "./failures.ts";
 import { nextConsumer, takeSlot } from "./free-slots.ts";
-import { putBack, remove, removeWaiting, takeReady } from "./messages.ts";
+import { requeueMessage, remove, removeWaiting, takeReady } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
 /**
  * The number of additional visibility timeouts for which an overdue delivery holds its prefetch slot at a live
  * consumer. After that, the response is assumed to be lost.
  */
-const FURTHER_LEASES = 3;
+const OVERDUE_TIMEOUTS = 3;
 
 /**
  * Delivers messages while some are ready and a consumer has capacity. Must be called after any event that may change
@@ -21,31 +21,31 @@ const FURTHER_LEASES = 3;
  */
 export function deliver(state: QueueState, ctx: Context): void {
   while (state.ready.length > 0) {
-    if (sizeOf(state.deliveries) > 0) state.triggered.prefetch = true;
+    if (slabSize(state.deliveries) > 0) state.triggered.prefetch = true;
     const consumer = nextConsumer(state);
     if (consumer === undefined) return;
-    const place = takeReady(state, ctx);
-    if (place === undefined) return;
+    const handle = takeReady(state, ctx);
+    if (handle === undefined) return;
     takeSlot(state);
-    send(state, place, consumer, ctx);
+    send(state, handle, consumer, ctx);
   }
 }
 
-function send(state: QueueState, place: number, consumer: number, ctx: Context): void {
-  const message = state.messages.at[place]!;
+function send(state: QueueState, handle: number, consumer: number, ctx: Context): void {
+  const message = state.messages.at[handle]!;
   const { tenant, priority } = message;
   const { node } = state.consumers[consumer]!;
   const id = ++state.sent;
-  const isForgotten = state.options.delivery === "at-most-once";
+  const isAtMostOnce = state.options.delivery === "at-most-once";
   message.deliveries++;
   if (message.deliveries > 1 || message.isRedriven) state.counts.redelivered++;
   message.sentUs = ctx.monotonicTime();
-  const delivery = putIn<Delivery>(state.deliveries, {
-    message: place,
+  const delivery = slabInsert<Delivery>(state.deliveries, {
+    message: handle,
     consumer,
     node,
     id,
-    hasEnded: isForgotten,
+    hasEnded: isAtMostOnce,
     isOverdue: false,
     sentUs: message.sentUs,
     isOrphaned: false,
@@ -58,33 +58,33 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   if (priority !== 5) request.priority = priority;
   ctx.send<ClientRequest>(node, request);
   ctx.setTimer("lease", state.options.visibilityTimeout, delivery);
-  ctx.setTimer("probe", CHECK_US, delivery);
-  if (!isForgotten) return;
+  ctx.setTimer("probe", HEARTBEAT_INTERVAL_US, delivery);
+  if (!isAtMostOnce) return;
   state.awaited.set(id, message.sentUs);
-  acknowledge(state, place, ctx);
+  acknowledge(state, handle, ctx);
 }
 
-function acknowledge(state: QueueState, place: number, ctx: Context): void {
+function acknowledge(state: QueueState, handle: number, ctx: Context): void {
   state.counts.acknowledged++;
-  remove(state, place, ctx);
+  remove(state, handle, ctx);
 }
 
 /** Handles a consumer's response to a delivery. */
-export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): void {
+export function onDeliveryResponse(state: QueueState, reply: ClientReply, ctx: Context): void {
   const { session, id, outcome, leader } = reply;
-  const place = placeOf(session, ctx.self, 0);
-  const delivery = state.deliveries.at[place]?.id === id ? state.deliveries.at[place] : undefined;
+  const handle = sessionSlot(session, ctx.self, 0);
+  const delivery = state.deliveries.at[handle]?.id === id ? state.deliveries.at[handle] : undefined;
   const lateFor = state.unanswered.get(id);
   if (delivery === undefined && lateFor === undefined) return;
   state.unanswered.delete(id);
   if (outcome === "ok") state.counts.processed++;
   if (state.options.delivery === "at-most-once") {
-    if (!isFinalAnswer(state.failedCopies, reply)) state.unanswered.set(id, lateFor ?? delivery!.message);
+    if (!isFinalResponse(state.failedCopies, reply)) state.unanswered.set(id, lateFor ?? delivery!.message);
     else if (outcome !== "ok") state.counts.lost++;
   }
-  if (outcome === "ok" && lateFor !== undefined) onLateAnswer(state, lateFor, id, ctx);
+  if (outcome === "ok" && lateFor !== undefined) onLateAck(state, lateFor, id, ctx);
   if (delivery === undefined) return;
-  endDelivery(state, place, ctx);
+  endDelivery(state, handle, ctx);
   const consumer = state.consumers[delivery.consumer]!;
   consumer.hasRedirected ||= outcome === "redirect";
   if (outcome !== "redirect") consumer.misses = 0;
@@ -96,11 +96,11 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
   } else if (outcome === "redirect") {
     // The store did not accept the message, so this does not count as a delivery.
     message.deliveries--;
-    putBack(state, delivery.message, "original", ctx);
+    requeueMessage(state, delivery.message, "original", ctx);
   } else {
     state.counts.rejected++;
     message.rejections++;
-    putBackOrBury(state, delivery.message, "rejected", ctx);
+    requeueOrDeadLetter(state, delivery.message, "rejected", ctx);
   }
 }
 
@@ -108,18 +108,18 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
  * Handles a delivery that succeeded after its visibility timeout. With `lateAck: accepted`, this acknowledges the
  * message even if it has been redelivered.
  */
-function onLateAnswer(state: QueueState, place: number, deliveryId: number, ctx: Context): void {
-  const message = state.messages.at[place];
+function onLateAck(state: QueueState, handle: number, deliveryId: number, ctx: Context): void {
+  const message = state.messages.at[handle];
   // A message with a greater id has reused the handle.
   if (message === undefined || message.id > deliveryId || message.where === "done") return;
   state.triggered.late = true;
   if (state.options.lateAck === "rejected") return;
   if (message.where === "out") {
     state.deliveries.at[message.delivery]!.hasEnded = true;
-    acknowledge(state, place, ctx);
+    acknowledge(state, handle, ctx);
   } else {
     state.counts.acknowledged++;
-    removeWaiting(state, place, ctx);
+    removeWaiting(state, handle, ctx);
   }
 }
 
@@ -127,24 +127,24 @@ function onLateAnswer(state: QueueState, place: number, deliveryId: number, ctx:
  * Handles an expired visibility timeout by releasing the message for redelivery. The consumer may still be processing
  * it.
  */
-export function onLeaseOver(state: QueueState, place: number, ctx: Context): void {
-  const delivery = state.deliveries.at[place]!;
+export function onVisibilityTimeout(state: QueueState, handle: number, ctx: Context): void {
+  const delivery = state.deliveries.at[handle]!;
   const { consumer } = delivery;
   if (delivery.isOrphaned) expire(state, delivery, ctx);
   if (delivery.isOrphaned || (delivery.isOverdue && !state.consumers[consumer]!.isSuspended)) {
-    endDelivery(state, place, ctx);
+    endDelivery(state, handle, ctx);
     return;
   }
   if (!delivery.isOverdue) state.overdue++;
   delivery.isOverdue = true;
   state.awaited.delete(delivery.id);
-  state.consumers[consumer]!.slowDeliveries.delete(place);
-  ctx.setTimer("lease", FURTHER_LEASES * state.options.visibilityTimeout, place);
+  state.consumers[consumer]!.slowDeliveries.delete(handle);
+  ctx.setTimer("lease", OVERDUE_TIMEOUTS * state.options.visibilityTimeout, handle);
   expire(state, delivery, ctx);
   if (ctx.hasRoles(state.options.consumer)) {
-    doubtStore(state, ctx);
-    endDelivery(state, place, ctx);
-  } else doubt(state, consumer, ctx);
+    suspectStore(state, ctx);
+    endDelivery(state, handle, ctx);
+  } else suspect(state, consumer, ctx);
 }
 
 /** Returns the at-most-once deliveries that are waiting for a response and count as neither lost nor unconfirmed. */
@@ -157,19 +157,19 @@ export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueS
 export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
   const isStalled = 2 * overdue > deliveries.at.length - deliveries.free.length;
   return isStalled
-    ? [{ name: "wait for overdue deliveries", durationUs: FURTHER_LEASES * options.visibilityTimeout }]
+    ? [{ name: "wait for overdue deliveries", durationUs: OVERDUE_TIMEOUTS * options.visibilityTimeout }]
     : [];
 }
 
 /** Handles a lost connection to a consumer by expiring its deliveries immediately. */
-export function onLost(state: QueueState, node: NodeId, ctx: Context): void {
+export function onConsumerDisconnect(state: QueueState, node: NodeId, ctx: Context): void {
   const index = state.consumers.findIndex((consumer) => consumer.node === node);
   if (index < 0) return;
   if (ctx.hasRoles(state.options.consumer)) {
-    endAll(state, index, ctx);
-    doubtStore(state, ctx);
+    expireAllDeliveries(state, index, ctx);
+    suspectStore(state, ctx);
     return;
   }
   for (const delivery of state.deliveries.at) if (delivery?.consumer === index) expire(state, delivery, ctx);
-  doubt(state, index, ctx);
+  suspect(state, index, ctx);
 }

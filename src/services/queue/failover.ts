@@ -1,7 +1,7 @@
 // A store with roles counts as one consumer. The queue uses redirects and heartbeats to find the node that accepts
 // writes.
 import type { Context, HeartbeatReply, NodeId } from "../../runtime/index.ts";
-import { doubt, orphan, trust } from "./consumers.ts";
+import { suspect, orphan, clearSuspicion } from "./consumers.ts";
 import type { Consumer, Delivery, QueueState } from "./state.ts";
 
 /** The backoff while a store has no leader. It matches a client's defaults. */
@@ -26,11 +26,11 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
 }
 
 /** Suspends deliveries until a node that accepts writes responds to a heartbeat. */
-export function doubtStore(state: QueueState, ctx: Context): void {
+export function suspectStore(state: QueueState, ctx: Context): void {
   const consumer = state.consumers[0]!;
   // The current node may respond to heartbeats even though it is partitioned from its peers.
   if (!consumer.isDoubted && isLeaderless(consumer)) consumer.node = nodeAfter(state, consumer.node, ctx);
-  doubt(state, 0, ctx);
+  suspect(state, 0, ctx);
 }
 
 /** Handles a heartbeat response from any node of the store, which may reveal a restart or a failover. */
@@ -60,7 +60,7 @@ export function onStoreHeartbeat(
     consumer.leader = { node: from, term };
     consumer.isLeaderReplaced = false;
   }
-  if (consumer.isDoubted && from === consumer.node) trust(state, 0, ctx);
+  if (consumer.isDoubted && from === consumer.node) clearSuspicion(state, 0, ctx);
 }
 
 /** Whether the store appears to be leaderless, so that every node accepts writes and may forward them to any other. */
@@ -82,7 +82,7 @@ function switchTo(state: QueueState, node: NodeId): void {
 
 /** Orphans the matching deliveries. The store may still apply their messages, so they do not count as lost. */
 function orphanWhere(state: QueueState, matches: (delivery: Delivery) => boolean): void {
-  state.deliveries.at.forEach((delivery, place) => {
-    if (delivery?.isOrphaned === false && matches(delivery)) orphan(state, delivery, place);
+  state.deliveries.at.forEach((delivery, handle) => {
+    if (delivery?.isOrphaned === false && matches(delivery)) orphan(state, delivery, handle);
   });
 }

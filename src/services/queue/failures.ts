@@ -1,18 +1,18 @@
 import type { Context } from "../../runtime/index.ts";
-import { sizeOf, takeOut } from "../slab.ts";
-import { bury } from "./dead-letters.ts";
+import { slabSize, slabRemove } from "../slab.ts";
+import { deadLetter } from "./dead-letters.ts";
 import { releaseSlots } from "./free-slots.ts";
-import { putBack } from "./messages.ts";
+import { requeueMessage } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
 /** Removes a delivery and frees its prefetch slot. */
-export function endDelivery(state: QueueState, place: number, ctx: Context): void {
-  if (state.deliveries.at[place]!.isOverdue) state.overdue--;
-  ctx.cancelTimer("lease", place);
-  ctx.cancelTimer("probe", place);
-  const { id, consumer, isOrphaned } = takeOut(state.deliveries, place);
+export function endDelivery(state: QueueState, handle: number, ctx: Context): void {
+  if (state.deliveries.at[handle]!.isOverdue) state.overdue--;
+  ctx.cancelTimer("lease", handle);
+  ctx.cancelTimer("probe", handle);
+  const { id, consumer, isOrphaned } = slabRemove(state.deliveries, handle);
   state.awaited.delete(id);
-  state.consumers[consumer]!.slowDeliveries.delete(place);
+  state.consumers[consumer]!.slowDeliveries.delete(handle);
   if (!isOrphaned) releaseSlots(state, consumer, 1);
 }
 
@@ -23,34 +23,34 @@ export function expire(state: QueueState, delivery: Delivery, ctx: Context): voi
   delivery.hasEnded = true;
   state.counts.expired++;
   state.messages.at[delivery.message]!.expiries++;
-  putBackOrBury(state, delivery.message, "expired", ctx);
+  requeueOrDeadLetter(state, delivery.message, "expired", ctx);
 }
 
 /** Requeues a message after a failed delivery, or dead-letters it if it has reached a delivery limit. */
-export function putBackOrBury(
+export function requeueOrDeadLetter(
   state: QueueState,
-  place: number,
-  why: "rejected" | "expired",
+  handle: number,
+  reason: "rejected" | "expired",
   ctx: Context,
 ): void {
-  const { requeue, maxDeliveries, maxStalledCount: mostExpiries } = state.options;
-  const { rejections, expiries } = state.messages.at[place]!;
-  const failures = mostExpiries === Infinity ? rejections + expiries : rejections;
+  const { requeue, maxDeliveries, maxStalledCount: maxExpiries } = state.options;
+  const { rejections, expiries } = state.messages.at[handle]!;
+  const failures = maxExpiries === Infinity ? rejections + expiries : rejections;
   state.triggered.deliveries ||= failures >= maxDeliveries;
   // Without `maxStalledCount`, expired deliveries count toward `maxDeliveries`.
   state.triggered.expiries ||=
-    expiries >= mostExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
-  if (failures >= maxDeliveries || expiries >= mostExpiries) {
-    bury(state, place, ctx);
+    expiries >= maxExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
+  if (failures >= maxDeliveries || expiries >= maxExpiries) {
+    deadLetter(state, handle, ctx);
     return;
   }
-  state.triggered[`requeue.${why}`] ||=
-    sizeOf(state.messages) > 1 && (requeue[why] !== "head" || !isFirst(state, place));
-  putBack(state, place, requeue[why], ctx);
+  state.triggered[`requeue.${reason}`] ||=
+    slabSize(state.messages) > 1 && (requeue[reason] !== "head" || !isFirst(state, handle));
+  requeueMessage(state, handle, requeue[reason], ctx);
 }
 
 /** Whether a message is the oldest one in a queue that no redelivery has reordered. */
-function isFirst({ held, messages, triggered }: QueueState, place: number): boolean {
+function isFirst({ held, messages, triggered }: QueueState, handle: number): boolean {
   const mayBeReordered = triggered["requeue.rejected"] === true || triggered["requeue.expired"] === true;
-  return !mayBeReordered && held.keys().next().value === messages.at[place]!.id;
+  return !mayBeReordered && held.keys().next().value === messages.at[handle]!.id;
 }

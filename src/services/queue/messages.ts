@@ -1,28 +1,29 @@
 import { createFifo, dequeue, enqueue, popFromHeap, pushOnHeap, type Fifo } from "../../base/index.ts";
 import { recordArrival } from "../../rpc/index.ts";
 import type { Context, Durable, Operation } from "../../runtime/index.ts";
-import { putIn, sizeOf, takeOut } from "../slab.ts";
-import type { BackTo } from "./knobs.ts";
+import { slabInsert, slabSize, slabRemove } from "../slab.ts";
+import type { RequeuePosition } from "./knobs.ts";
 import type { Message, QueueState } from "./state.ts";
 
 /**
  * The name prefix of the disk cells that hold messages. There is one cell per handle, and it is null if the handle is
  * free.
  */
-const CELL = "message ";
-const LEAST_PAUSE_US = 1_000;
+const CELL_PREFIX = "message ";
+const MIN_REDELIVERY_DELAY_US = 1_000;
 /**
  * The maximum time before an acknowledgment is synced, in microseconds. The next message's sync may include it earlier.
  */
-const FLUSH_US = 1_000_000;
+const FLUSH_INTERVAL_US = 1_000_000;
 
 /** The persistent fields of a message. */
-export type Stored = Operation & Pick<Message, "tenant" | "priority"> & { readonly isRedriven?: boolean };
+export type StoredMessage = Operation &
+  Pick<Message, "tenant" | "priority"> & { readonly isRedriven?: boolean };
 
 /** Stores a message at the tail of the queue. A restored message keeps its id, age and delivery count. */
 export function store(
   state: QueueState,
-  stored: Stored,
+  stored: StoredMessage,
   ctx: Context,
   restored?: Pick<Message, "id" | "storedUs" | "deliveries" | "wasRemoved">,
 ): void {
@@ -50,23 +51,23 @@ export function store(
     delivery: 0,
     sentUs: 0,
   };
-  const place = putIn(state.messages, message);
+  const handle = slabInsert(state.messages, message);
   state.held.set(message.id, storedUs);
-  if (durable) ctx.disk.write(CELL + place, { ...message });
-  startWaiting(state, place, ctx);
+  if (durable) ctx.disk.write(CELL_PREFIX + handle, { ...message });
+  startWaiting(state, handle, ctx);
   if (message.isDelayed) {
     state.delayed++;
-    ctx.setTimer("due", delayUs, place);
+    ctx.setTimer("due", delayUs, handle);
   }
   const behind = orderByKey ? state.behind.get(message.key) : undefined;
   if (behind !== undefined) {
     state.triggered.perKey = true;
     message.where = "behind";
-    enqueue(behind, place);
+    enqueue(behind, handle);
     return;
   }
   if (orderByKey) state.behind.set(message.key, createFifo());
-  makeReady(state, place);
+  makeReady(state, handle);
 }
 
 /** Counts a message as waiting and starts its TTL timer. */
@@ -78,11 +79,11 @@ function startWaiting(state: QueueState, place: number, ctx: Context): void {
   if (ttl !== Infinity) ctx.setTimer("ttl", Math.max(0, storedUs + ttl + 1 - ctx.monotonicTime()), place);
 }
 
-function stopWaiting(state: QueueState, place: number, where: "out" | "done", ctx: Context): void {
+function stopWaiting(state: QueueState, handle: number, where: "out" | "done", ctx: Context): void {
   const { byAge, messages, options } = state;
-  messages.at[place]!.where = where;
+  messages.at[handle]!.where = where;
   state.waiting--;
-  if (options.ttl !== Infinity) ctx.cancelTimer("ttl", place);
+  if (options.ttl !== Infinity) ctx.cancelTimer("ttl", handle);
   while (byAge.length > 0) {
     const oldest = messages.at[byAge[0]!.place];
     if (oldest?.id === byAge[0]!.id && oldest.where !== "out" && oldest.where !== "done") return;
@@ -95,43 +96,43 @@ function isOlder(one: Pick<Message, "id">, other: Pick<Message, "id">): boolean 
 }
 
 /** Drops a waiting message because its TTL expired or the queue is full. */
-export function drop(state: QueueState, place: number, cause: "ttl" | "room", ctx: Context): void {
+export function drop(state: QueueState, handle: number, cause: "ttl" | "room", ctx: Context): void {
   state.triggered[cause] = true;
-  if (state.messages.at[place]!.wasRemoved !== true) state.counts.dropped++;
-  removeWaiting(state, place, ctx);
+  if (state.messages.at[handle]!.wasRemoved !== true) state.counts.dropped++;
+  removeWaiting(state, handle, ctx);
 }
 
 /** Makes a message deliverable. If it is still delayed, `onDue` does so later. */
-function makeReady(state: QueueState, place: number): void {
-  const message = state.messages.at[place]!;
+function makeReady(state: QueueState, handle: number): void {
+  const message = state.messages.at[handle]!;
   message.where = message.isDelayed ? "later" : "ready";
   if (message.isDelayed) return;
   // With no delivery in flight, messages are waiting for a consumer to recover, not for `prefetch`.
-  recordArrival(state.saturation, sizeOf(state.deliveries) > 0 ? state.ready.length : 0);
-  pushOnHeap(state.ready, place, orderOf(state));
+  recordArrival(state.saturation, slabSize(state.deliveries) > 0 ? state.ready.length : 0);
+  pushOnHeap(state.ready, handle, deliveryOrder(state));
 }
 
 /** Handles the end of a message's `deliveryDelay` or `redeliveryDelay`. */
-export function onDue(state: QueueState, place: number): void {
-  const message = state.messages.at[place]!;
+export function onDue(state: QueueState, handle: number): void {
+  const message = state.messages.at[handle]!;
   if (message.isDelayed) state.delayed--;
   message.isDelayed = false;
-  if (message.where === "later") makeReady(state, place);
+  if (message.where === "later") makeReady(state, handle);
 }
 
 /** Takes the next message for delivery. Returns undefined if none is ready. */
 export function takeReady(state: QueueState, ctx: Context): number | undefined {
   const { ready, messages, options } = state;
   while (ready.length > 0) {
-    const place = ready[0]!;
-    const { where, storedUs } = messages.at[place]!;
+    const handle = ready[0]!;
+    const { where, storedUs } = messages.at[handle]!;
     if (where === "done") discardDone(state);
-    else if (ctx.monotonicTime() - storedUs > options.ttl) drop(state, place, "ttl", ctx);
+    else if (ctx.monotonicTime() - storedUs > options.ttl) drop(state, handle, "ttl", ctx);
     else {
       state.triggered.order ||= ready.length > 1;
-      popFromHeap(ready, orderOf(state));
-      stopWaiting(state, place, "out", ctx);
-      return place;
+      popFromHeap(ready, deliveryOrder(state));
+      stopWaiting(state, handle, "out", ctx);
+      return handle;
     }
   }
   return undefined;
@@ -141,94 +142,94 @@ export function takeReady(state: QueueState, ctx: Context): number | undefined {
 function discardDone(state: QueueState): void {
   const { ready, messages } = state;
   while (ready.length > 0 && messages.at[ready[0]!]!.where === "done")
-    takeOut(messages, popFromHeap(ready, orderOf(state))!);
+    slabRemove(messages, popFromHeap(ready, deliveryOrder(state))!);
 }
 
 /** Returns a comparator that reports whether one message is delivered before another. */
-function orderOf({
+function deliveryOrder({
   messages: { at },
   options: { order },
 }: QueueState): (one: number, other: number) => boolean {
-  const isUrgent = order === "priority";
+  const byPriority = order === "priority";
   return (one, other) => {
     const [a, b] = [at[one]!, at[other]!];
-    return isUrgent && a.priority !== b.priority ? a.priority < b.priority : a.position < b.position;
+    return byPriority && a.priority !== b.priority ? a.priority < b.priority : a.position < b.position;
   };
 }
 
 /** Permanently removes a message that is in flight. */
-export function remove(state: QueueState, place: number, ctx: Context): void {
-  const { id, key } = takeOut(state.messages, place);
+export function remove(state: QueueState, handle: number, ctx: Context): void {
+  const { id, key } = slabRemove(state.messages, handle);
   state.held.delete(id);
-  erase(state, place, ctx);
-  followUp(state, key);
+  erase(state, handle, ctx);
+  releaseNextForKey(state, key);
 }
 
 /** Permanently removes a waiting message. */
-export function removeWaiting(state: QueueState, place: number, ctx: Context): void {
-  const { id, where, key, isDelayed } = state.messages.at[place]!;
+export function removeWaiting(state: QueueState, handle: number, ctx: Context): void {
+  const { id, where, key, isDelayed } = state.messages.at[handle]!;
   state.held.delete(id);
-  stopWaiting(state, place, "done", ctx);
-  erase(state, place, ctx);
+  stopWaiting(state, handle, "done", ctx);
+  erase(state, handle, ctx);
   if (isDelayed) state.delayed--;
-  if (isDelayed || where === "later") ctx.cancelTimer("due", place);
-  if (where === "later") takeOut(state.messages, place);
+  if (isDelayed || where === "later") ctx.cancelTimer("due", handle);
+  if (where === "later") slabRemove(state.messages, handle);
   // Without consumers, nothing else would remove it from the heap.
   discardDone(state);
-  if (where !== "behind") followUp(state, key);
+  if (where !== "behind") releaseNextForKey(state, key);
 }
 
-function erase(state: QueueState, place: number, ctx: Context): void {
+function erase(state: QueueState, handle: number, ctx: Context): void {
   if (!state.options.durable) return;
-  ctx.disk.write(CELL + place, null);
+  ctx.disk.write(CELL_PREFIX + handle, null);
   scheduleFlush(state, ctx);
 }
 
-/** Schedules a sync within `FLUSH_US` for writes that no producer is waiting for. */
+/** Schedules a sync within `FLUSH_INTERVAL_US` for writes that no producer is waiting for. */
 export function scheduleFlush(state: QueueState, ctx: Context): void {
   if (!state.options.durable || state.isFlushing) return;
   state.isFlushing = true;
-  ctx.setTimer("flush", FLUSH_US);
+  ctx.setTimer("flush", FLUSH_INTERVAL_US);
 }
 
 /** With `orderByKey`, releases the next message for a key after its predecessor is removed. */
-function followUp(state: QueueState, key: string): void {
+function releaseNextForKey(state: QueueState, key: string): void {
   const behind = state.behind.get(key);
   if (behind === undefined) return;
-  const place = nextBehind(state, behind);
-  if (place === undefined) state.behind.delete(key);
-  else makeReady(state, place);
+  const handle = nextBehind(state, behind);
+  if (handle === undefined) state.behind.delete(key);
+  else makeReady(state, handle);
 }
 
 function nextBehind({ messages }: QueueState, behind: Fifo<number>): number | undefined {
   for (;;) {
-    const place = dequeue(behind);
-    if (place === undefined || messages.at[place]!.where !== "done") return place;
-    takeOut(messages, place);
+    const handle = dequeue(behind);
+    if (handle === undefined || messages.at[handle]!.where !== "done") return handle;
+    slabRemove(messages, handle);
   }
 }
 
 /** Returns a message to the queue. With `orderByKey`, it remains the first for its key. */
-export function putBack(state: QueueState, place: number, to: BackTo, ctx: Context): void {
-  const message = state.messages.at[place]!;
+export function requeueMessage(state: QueueState, handle: number, to: RequeuePosition, ctx: Context): void {
+  const message = state.messages.at[handle]!;
   // A message that has outlived its TTL is dropped immediately.
   state.triggered.redelivery ||= ctx.monotonicTime() - message.storedUs <= state.options.ttl;
-  startWaiting(state, place, ctx);
+  startWaiting(state, handle, ctx);
   if (to === "head") message.position = --state.first;
   else if (to === "tail") message.position = ++state.last;
   // With zero network latency, a message that is rejected immediately would be redelivered forever without time
   // advancing.
-  const least = message.sentUs === ctx.monotonicTime() ? LEAST_PAUSE_US : 0;
-  const pauseUs = Math.max(state.options.redeliveryDelay, least);
+  const minDelayUs = message.sentUs === ctx.monotonicTime() ? MIN_REDELIVERY_DELAY_US : 0;
+  const pauseUs = Math.max(state.options.redeliveryDelay, minDelayUs);
   message.where = "later";
-  if (pauseUs > 0) ctx.setTimer("due", pauseUs, place);
-  else makeReady(state, place);
+  if (pauseUs > 0) ctx.setTimer("due", pauseUs, handle);
+  else makeReady(state, handle);
 }
 
 /** Returns the messages on disk in queue order. */
 export function messagesOnDisk({ cells }: Durable): Message[] {
   return Object.keys(cells)
-    .flatMap((cell) => (cell.startsWith(CELL) ? ((cells[cell] as Message | null) ?? []) : []))
+    .flatMap((cell) => (cell.startsWith(CELL_PREFIX) ? ((cells[cell] as Message | null) ?? []) : []))
     .sort((one, other) => one.position - other.position);
 }
 
@@ -243,7 +244,7 @@ export function restore(
   removed: ReadonlySet<number>,
   ctx: Context,
 ): void {
-  for (const cell of Object.keys(durable.cells)) if (cell.startsWith(CELL)) ctx.disk.write(cell, null);
+  for (const cell of Object.keys(durable.cells)) if (cell.startsWith(CELL_PREFIX)) ctx.disk.write(cell, null);
   const messages = messagesOnDisk(durable).filter(
     ({ id }) => state.options.delivery !== "at-most-once" || !removed.has(id),
   );

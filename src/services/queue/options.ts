@@ -8,15 +8,15 @@ import {
   type OptionProblem,
   type SystemCall,
 } from "../../runtime/index.ts";
-import { like } from "./presets.ts";
-import { queueKnobs, type Back, type BackTo } from "./knobs.ts";
+import { queuePresetSchema } from "./presets.ts";
+import { queuePresetFields, type RequeueByCause, type RequeuePosition } from "./knobs.ts";
 
 /** Queue options with presets and defaults resolved. Times are in microseconds. */
 export interface QueueOptions {
   readonly consumer: string;
   readonly prefetch: number;
   readonly visibilityTimeout: number;
-  readonly requeue: Readonly<Record<keyof Back, BackTo>>;
+  readonly requeue: Readonly<Record<keyof RequeueByCause, RequeuePosition>>;
   readonly maxDeliveries: number;
   readonly maxStalledCount: number;
   readonly lateAck: "accepted" | "rejected";
@@ -40,12 +40,12 @@ export const queueOptions = z.strictObject({
     .describe(
       "System whose nodes consume the messages. Each message is delivered as a call, and a successful response acknowledges it.",
     ),
-  preset: like
+  preset: queuePresetSchema
     .optional()
     .describe(
       "Message broker whose default behavior to use: `rabbitmq`, `beanstalkd`, `bullmq` or `jetstream`. All other keys override the preset.",
     ),
-  ...queueKnobs,
+  ...queuePresetFields,
   redeliveryDelay: duration
     .optional()
     .describe(
@@ -66,15 +66,13 @@ export const queueOptions = z.strictObject({
   order: z
     .enum(["fifo", "priority"])
     .optional()
-    .describe("Delivery order: `fifo`, or `priority` to deliver by the client's priority, from 0 (first) to 9 (last). Default: fifo."),
-  deliveryDelay: duration
-    .optional()
-    .describe("Delay before a new message can be delivered. Default: none."),
+    .describe(
+      "Delivery order: `fifo`, or `priority` to deliver by the client's priority, from 0 (first) to 9 (last). Default: fifo.",
+    ),
+  deliveryDelay: duration.optional().describe("Delay before a new message can be delivered. Default: none."),
   ttl: positiveDuration
     .optional()
-    .describe(
-      "Age at which a waiting message is dropped. By default, messages do not expire.",
-    ),
+    .describe("Age at which a waiting message is dropped. By default, messages do not expire."),
   maxLength: wholeNumber(1)
     .optional()
     .describe(
@@ -94,46 +92,48 @@ export const queueOptions = z.strictObject({
   durable: z
     .boolean()
     .optional()
-    .describe("Whether messages are synced to disk before they are acknowledged to the producer, so that they survive a crash. Default: true."),
+    .describe(
+      "Whether messages are synced to disk before they are acknowledged to the producer, so that they survive a crash. Default: true.",
+    ),
 });
 
-export type WrittenQueue = z.output<typeof queueOptions>;
+export type QueueConfig = z.output<typeof queueOptions>;
 
-export function completeQueue({ preset: preset = {}, ...own }: WrittenQueue): QueueOptions {
-  const given = override<Partial<WrittenQueue>>(preset, own);
+export function resolveQueueOptions({ preset: preset = {}, ...own }: QueueConfig): QueueOptions {
+  const merged = override<Partial<QueueConfig>>(preset, own);
   return {
     consumer: own.consumer,
-    prefetch: given.prefetch ?? 1,
-    visibilityTimeout: given.visibilityTimeout ?? 30_000_000,
-    requeue: completeBack(given.requeue),
-    maxDeliveries: given.maxDeliveries ?? Infinity,
-    maxStalledCount: given.maxStalledCount ?? Infinity,
-    lateAck: given.lateAck ?? "accepted",
-    redeliveryDelay: given.redeliveryDelay ?? 0,
-    delivery: given.delivery ?? "at-least-once",
-    orderByKey: given.orderByKey ?? false,
-    order: given.order ?? "fifo",
-    deliveryDelay: given.deliveryDelay ?? 0,
-    ttl: given.ttl ?? Infinity,
-    maxLength: given.maxLength ?? Infinity,
-    overflow: given.overflow ?? "reject",
-    deduplicationWindow: given.deduplicationWindow ?? 0,
-    durable: given.durable ?? true,
+    prefetch: merged.prefetch ?? 1,
+    visibilityTimeout: merged.visibilityTimeout ?? 30_000_000,
+    requeue: resolveRequeue(merged.requeue),
+    maxDeliveries: merged.maxDeliveries ?? Infinity,
+    maxStalledCount: merged.maxStalledCount ?? Infinity,
+    lateAck: merged.lateAck ?? "accepted",
+    redeliveryDelay: merged.redeliveryDelay ?? 0,
+    delivery: merged.delivery ?? "at-least-once",
+    orderByKey: merged.orderByKey ?? false,
+    order: merged.order ?? "fifo",
+    deliveryDelay: merged.deliveryDelay ?? 0,
+    ttl: merged.ttl ?? Infinity,
+    maxLength: merged.maxLength ?? Infinity,
+    overflow: merged.overflow ?? "reject",
+    deduplicationWindow: merged.deduplicationWindow ?? 0,
+    durable: merged.durable ?? true,
   };
 }
 
-function completeBack(written: BackTo | Back = "original"): QueueOptions["requeue"] {
-  if (typeof written === "string") return { rejected: written, expired: written };
-  return { rejected: written.rejected ?? "original", expired: written.expired ?? "original" };
+function resolveRequeue(config: RequeuePosition | RequeueByCause = "original"): QueueOptions["requeue"] {
+  if (typeof config === "string") return { rejected: config, expired: config };
+  return { rejected: config.rejected ?? "original", expired: config.expired ?? "original" };
 }
 
-export function queueCalls(written: WrittenQueue): readonly SystemCall[] {
-  const { consumer, visibilityTimeout, delivery, prefetch, maxDeliveries } = completeQueue(written);
-  const warnings = (_: readonly string[], answerUs: number): string[] =>
-    visibilityTimeout >= answerUs || delivery === "at-most-once"
+export function queueCalls(config: QueueConfig): readonly SystemCall[] {
+  const { consumer, visibilityTimeout, delivery, prefetch, maxDeliveries } = resolveQueueOptions(config);
+  const warnings = (_: readonly string[], minLatencyUs: number): string[] =>
+    visibilityTimeout >= minLatencyUs || delivery === "at-most-once"
       ? []
       : [
-          `A lease of ${formatDuration(visibilityTimeout)} is over before "${consumer}" can answer (${formatDuration(answerUs)}): every message goes back to the queue while it is being processed. \`visibilityTimeout: ${formatDuration(10 * answerUs)}\` leaves time for it.`,
+          `A lease of ${formatDuration(visibilityTimeout)} is over before "${consumer}" can answer (${formatDuration(minLatencyUs)}): every message goes back to the queue while it is being processed. \`visibilityTimeout: ${formatDuration(10 * minLatencyUs)}\` leaves time for it.`,
         ];
   const bound = delivery === "at-least-once" ? { limit: prefetch, timeoutUs: visibilityTimeout } : undefined;
   return [
@@ -149,11 +149,17 @@ export function queueCalls(written: WrittenQueue): readonly SystemCall[] {
 }
 
 /** Options that apply only after a failed delivery. */
-const AFTER_FAILURES = ["maxDeliveries", "maxStalledCount", "requeue", "lateAck", "redeliveryDelay"] as const;
+const REDELIVERY_OPTIONS = [
+  "maxDeliveries",
+  "maxStalledCount",
+  "requeue",
+  "lateAck",
+  "redeliveryDelay",
+] as const;
 
 /** Validates combinations of options. */
-export function queueProblems(written: WrittenQueue): readonly OptionProblem[] {
-  const { maxLength, overflow, delivery, orderByKey, order, deliveryDelay = 0, ttl = Infinity } = written;
+export function queueProblems(config: QueueConfig): readonly OptionProblem[] {
+  const { maxLength, overflow, delivery, orderByKey, order, deliveryDelay = 0, ttl = Infinity } = config;
   const problems: OptionProblem[] = [];
   if (overflow !== undefined && maxLength === undefined)
     problems.push({
@@ -169,8 +175,8 @@ export function queueProblems(written: WrittenQueue): readonly OptionProblem[] {
       found: formatDuration(ttl),
       accepted: [`ttl: ${formatDuration(10 * deliveryDelay)}`],
     });
-  for (const option of AFTER_FAILURES)
-    if (delivery === "at-most-once" && written[option] !== undefined)
+  for (const option of REDELIVERY_OPTIONS)
+    if (delivery === "at-most-once" && config[option] !== undefined)
       problems.push({
         option,
         problem: `${option} has no effect: a message that is forgotten when it is sent is delivered once at most`,

@@ -1,11 +1,11 @@
 import * as z from "zod";
 import { findPreset, type Versioned } from "../../rpc/index.ts";
-import { queueKnobs, type QueueKnobs } from "./knobs.ts";
+import { queuePresetFields, type QueuePresetOptions } from "./knobs.ts";
 
 /** The default behavior of a real message broker, expressed as scenario options. */
 export interface QueuePreset extends Versioned {
   readonly server: string;
-  readonly options: QueueKnobs;
+  readonly options: QueuePresetOptions;
 }
 
 export const QUEUE_PRESETS: Readonly<Record<string, QueuePreset>> = {
@@ -43,12 +43,12 @@ export const QUEUE_PRESETS: Readonly<Record<string, QueuePreset>> = {
   },
 };
 
-const knobs = z.strictObject(queueKnobs);
+const presetOptions = z.strictObject(queuePresetFields);
 
 /** Resolves a preset name such as `rabbitmq` or `rabbitmq@3.10` to its settings. */
-export const like = z.string().transform((wanted, context) => {
+export const queuePresetSchema = z.string().transform((wanted, context) => {
   const preset = findPreset(QUEUE_PRESETS, wanted);
-  if ("options" in preset) return knobs.parse(preset.options);
+  if ("options" in preset) return presetOptions.parse(preset.options);
   const { problem, found, accepted } = preset;
   context.addIssue({ code: "custom", message: problem, params: { found, accepted, names: accepted } });
   return z.NEVER;

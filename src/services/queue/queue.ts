@@ -2,7 +2,7 @@ import { fifoLength } from "../../base/index.ts";
 import {
   CLIENT_MESSAGES,
   takeSynced,
-  valueText,
+  toCanonicalJson,
   type ClientReply,
   type ClientRequest,
   type Context,
@@ -12,41 +12,49 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { measureDownQueue, saveAccounting, type QueueAccounting } from "./accounting.ts";
-import { admit, onSend, tell } from "./arrivals.ts";
-import { check, checkAll, isAboutConsumer, onThere, onSlowDelivery, probe, resume } from "./consumers.ts";
+import { admit, onSend, sendAck } from "./arrivals.ts";
+import {
+  onHeartbeatTimeout,
+  sendInitialHeartbeats,
+  isHeartbeatReply,
+  onHeartbeatReply,
+  onSlowDelivery,
+  probe,
+  resume,
+} from "./consumers.ts";
 import { deadLettersOnDisk, redrive } from "./dead-letters.ts";
 import {
   atMostOnceDeliveries,
   deliver,
-  onAnswer,
-  onLeaseOver,
-  onLost,
+  onDeliveryResponse,
+  onVisibilityTimeout,
+  onConsumerDisconnect,
   overdueCooldowns,
 } from "./deliveries.ts";
 import { onStoreHeartbeat } from "./failover.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
 import { drop, onDue, restore } from "./messages.ts";
-import { queueOptions, type WrittenQueue } from "./options.ts";
+import { queueOptions, type QueueConfig } from "./options.ts";
 import { createQueueState, type QueueState } from "./state.ts";
 
 /**
  * A message queue. Each write request is a message, which the queue acknowledges once it is stored and delivers to one
  * consumer as a call. A successful response removes the message. After an error or a timeout, it is redelivered.
  */
-export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueue> = {
+export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig> = {
   name: "queue",
   messages: CLIENT_MESSAGES,
   timers: ["lease", "due", "check", "flush", "backoff", "probe", "ttl", "heartbeat"],
   ignoresWallClock: true,
   init(options, ctx) {
     const state = createQueueState(options, ctx);
-    checkAll(state, ctx);
+    sendInitialHeartbeats(state, ctx);
     return state;
   },
   onRestart(durable, ctx, options, saved) {
     const accounting = saved as QueueAccounting | undefined;
     const state = createQueueState(options, ctx, durable);
-    checkAll(state, ctx);
+    sendInitialHeartbeats(state, ctx);
     state.counts.lost = accounting?.lost ?? 0;
     state.counts.unconfirmed = accounting?.unconfirmed ?? 0;
     state.counts.interrupted = accounting?.interrupted ?? 0;
@@ -58,29 +66,29 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   saveAccounting,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onSend(state, { client: from, request: message }, ctx);
-    else if (!isAboutConsumer(message)) onAnswer(state, message, ctx);
+    else if (!isHeartbeatReply(message)) onDeliveryResponse(state, message, ctx);
     else if (ctx.hasRoles(state.options.consumer)) onStoreHeartbeat(state, from, message, ctx);
-    else onThere(state, message, ctx);
-    goOn(state, ctx);
+    else onHeartbeatReply(state, message, ctx);
+    dispatch(state, ctx);
   },
   onTimer(state, name, ctx, key) {
     if (name === "due") onDue(state, key);
     else if (name === "ttl") drop(state, key, "ttl", ctx);
-    else if (name === "check") check(state, key, ctx);
+    else if (name === "check") onHeartbeatTimeout(state, key, ctx);
     else if (name === "probe") onSlowDelivery(state, key, ctx);
     else if (name === "heartbeat") probe(state, key, ctx);
     else if (name === "backoff") resume(state, key);
     else if (name === "flush") flush(state, ctx);
-    else onLeaseOver(state, key, ctx);
-    goOn(state, ctx);
+    else onVisibilityTimeout(state, key, ctx);
+    dispatch(state, ctx);
   },
   onDisk(state, token, ctx) {
-    if (token === FLUSH) return;
-    for (const sender of takeSynced(state, ctx, () => 1)) tell(sender, ctx);
+    if (token === FLUSH_TOKEN) return;
+    for (const sender of takeSynced(state, ctx, () => 1)) sendAck(sender, ctx);
   },
   onDisconnect(state, peer, _reason, ctx) {
-    onLost(state, peer, ctx);
-    goOn(state, ctx);
+    onConsumerDisconnect(state, peer, ctx);
+    dispatch(state, ctx);
   },
   refuses: ["read"],
   requests: ["redrive"],
@@ -91,7 +99,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     return undefined;
   },
   answersFirst: true,
-  owes,
+  owes: pendingOperations,
   atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
   undelivered(state, _nowUs, missing) {
     const dueUs = [
@@ -171,15 +179,15 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
 };
 
 /** The token of the sync for consumer acknowledgments, distinct from the syncs that producers wait for. */
-const FLUSH = 2;
+const FLUSH_TOKEN = 2;
 
 function flush(state: QueueState, ctx: Context): void {
   state.isFlushing = false;
-  ctx.disk.sync(FLUSH);
+  ctx.disk.sync(FLUSH_TOKEN);
 }
 
 /** Delivers ready messages and admits blocked producers until neither can make progress. */
-function goOn(state: QueueState, ctx: Context): void {
+function dispatch(state: QueueState, ctx: Context): void {
   deliver(state, ctx);
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {
     admit(state, ctx);
@@ -187,7 +195,7 @@ function goOn(state: QueueState, ctx: Context): void {
   }
 }
 
-function owes({ messages, dead, blocked }: QueueState): readonly Operation[] {
+function pendingOperations({ messages, dead, blocked }: QueueState): readonly Operation[] {
   return [
     ...messages.at.filter((message) => message !== undefined && message.where !== "done"),
     ...dead,
@@ -199,7 +207,7 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
   const { waiting, consumers, deliveries, messages, dead, counts, blocked } = state;
   const out = deliveries.at.length - deliveries.free.length;
   const next = state.ready
-    .map((place) => messages.at[place]!)
+    .map((handle) => messages.at[handle]!)
     .filter(({ where }) => where === "ready")
     .sort((one, other) => one.position - other.position);
   const more = [
@@ -217,7 +225,7 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
         "next",
         next
           .slice(0, 6)
-          .map(({ key, value }) => `${key} ${valueText(value)}`)
+          .map(({ key, value }) => `${key} ${toCanonicalJson(value)}`)
           .join(", ") || "–",
       ],
       ["in the hands of consumers", String(out)],

@@ -8,11 +8,11 @@ import type {
   SyncedSteps,
   Saturation,
 } from "../../runtime/index.ts";
-import { callsBefore, createWindow, type DeduplicationWindow } from "../../rpc/index.ts";
-import { createPlaces, type Places } from "../slab.ts";
+import { initialCallId, createWindow, type DeduplicationWindow } from "../../rpc/index.ts";
+import { createSlab, type Slab } from "../slab.ts";
 import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
-import type { Stored } from "./messages.ts";
-import { completeQueue, type QueueOptions, type WrittenQueue } from "./options.ts";
+import type { StoredMessage } from "./messages.ts";
+import { resolveQueueOptions, type QueueOptions, type QueueConfig } from "./options.ts";
 
 /**
  * The state of a queue. Times are in microseconds on the node's clock. Messages and deliveries are identified by slab
@@ -20,7 +20,7 @@ import { completeQueue, type QueueOptions, type WrittenQueue } from "./options.t
  */
 export interface QueueState extends SyncedSteps<Sender> {
   readonly options: QueueOptions;
-  readonly messages: Places<Message>;
+  readonly messages: Slab<Message>;
   /** A heap of deliverable messages. Finished messages are removed lazily. */
   readonly ready: number[];
   /** With `orderByKey`: the messages waiting behind the first unfinished message of each key. */
@@ -38,7 +38,7 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly awaited: Map<number, number>;
   /** The number of waiting messages whose first delivery is not due yet. */
   delayed: number;
-  readonly deliveries: Places<Delivery>;
+  readonly deliveries: Slab<Delivery>;
   /** The number of deliveries with `isOverdue`. */
   overdue: number;
   /**
@@ -46,7 +46,7 @@ export interface QueueState extends SyncedSteps<Sender> {
    * acknowledge the message.
    */
   readonly unanswered: Map<number, number>;
-  /** See `isFinalAnswer`. */
+  /** See `isFinalResponse`. */
   readonly failedCopies: Map<number, number>;
   readonly consumers: readonly Consumer[];
   readonly free: FreeSlots;
@@ -59,7 +59,7 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly blockedCopies: Map<number | undefined, { count: number; isStored: boolean }>;
   /** Undefined without `deduplicationWindow`. */
   readonly window: DeduplicationWindow | undefined;
-  readonly dead: Stored[];
+  readonly dead: StoredMessage[];
   /** Whether a sync of recent acknowledgments is scheduled. */
   isFlushing: boolean;
   /** The last positions assigned at the head and at the tail. */
@@ -177,7 +177,7 @@ export interface Consumer {
    */
   isDoubted: boolean;
   /**
-   * Whether the consumer has been suspected for a full heartbeat interval (`CHECK_US`) or started as a stopped spare.
+   * Whether the consumer has been suspected for a full heartbeat interval (`HEARTBEAT_INTERVAL_US`) or started as a stopped spare.
    * The queue then switches to any node of a store that accepts writes, even a leader with an older term. Implies
    * `isDoubted` and is cleared with it.
    */
@@ -202,15 +202,15 @@ export interface Consumer {
   pendingHeartbeats: number;
 }
 
-export function createQueueState(written: WrittenQueue, ctx: Context, durable?: Durable): QueueState {
-  const options = completeQueue(written);
+export function createQueueState(config: QueueConfig, ctx: Context, durable?: Durable): QueueState {
+  const options = resolveQueueOptions(config);
   const nodes = ctx.resolve(options.consumer);
   const consumers = (ctx.hasRoles(options.consumer) ? nodes.slice(0, 1) : nodes).map(createConsumer);
   return {
     options,
     unsynced: [],
     syncing: [],
-    messages: createPlaces(),
+    messages: createSlab(),
     ready: [],
     behind: new Map(),
     waiting: 0,
@@ -218,7 +218,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context, durable?: 
     held: new Map(),
     awaited: new Map(),
     delayed: 0,
-    deliveries: createPlaces(),
+    deliveries: createSlab(),
     overdue: 0,
     unanswered: new Map(),
     failedCopies: new Map(),
@@ -232,7 +232,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context, durable?: 
     isFlushing: false,
     first: 0,
     last: 0,
-    sent: callsBefore(ctx.monotonicTime()),
+    sent: initialCallId(ctx.monotonicTime()),
     saturation: { requests: 0, heldBack: 0 },
     triggered: {},
     counts: {

@@ -10,7 +10,7 @@ import { positiveDuration, wholeNumber } from "../../runtime/index.ts";
  * Source: Netflix, concurrency-limits, `AIMDLimit` and `Gradient2Limit` with their defaults; background in "Performance
  * Under Load" (2018).
  */
-export interface AdaptiveRoom {
+export interface AdaptiveLimitPolicy {
   readonly algorithm: "aimd" | "gradient";
   readonly initialLimit: number;
   readonly minLimit: number;
@@ -18,7 +18,7 @@ export interface AdaptiveRoom {
   readonly latencyThresholdUs: number;
 }
 
-export interface RoomNow {
+export interface AdaptiveLimit {
   /** The current limit, which may be fractional. */
   size: number;
   /**
@@ -31,10 +31,10 @@ export interface RoomNow {
   readonly triggered: Partial<Record<"least" | "most" | "timeout", true>>;
 }
 
-const rule = z.enum(["aimd", "gradient"]);
+const algorithmName = z.enum(["aimd", "gradient"]);
 
 const fields = z.strictObject({
-  algorithm: rule.describe(
+  algorithm: algorithmName.describe(
     "Limit algorithm. `aimd` increases the limit by 1 after each timely request and decreases it by 10% after one that is slow or has a failed call. `gradient` decreases the limit when latency exceeds its recent average. Both increase it only while at least half of it is in use, and ignore requests dropped from the queue.",
   ),
   initialLimit: wholeNumber(1).prefault(20).describe("Initial limit on requests in flight."),
@@ -46,9 +46,9 @@ const fields = z.strictObject({
 });
 
 /** An algorithm name, or the full set of options. */
-export const adaptiveRoom = z
-  .union([rule.transform((algorithm) => fields.parse({ algorithm })), fields])
-  .transform(({ latencyThreshold, ...room }, context): AdaptiveRoom => {
+export const adaptiveLimitSchema = z
+  .union([algorithmName.transform((algorithm) => fields.parse({ algorithm })), fields])
+  .transform(({ latencyThreshold, ...room }, context): AdaptiveLimitPolicy => {
     if (room.initialLimit < room.minLimit || room.initialLimit > room.maxLimit)
       context.addIssue({
         code: "custom",
@@ -61,55 +61,55 @@ export const adaptiveRoom = z
 /**
  * The number of initial samples that use a plain mean, and the window of the exponential moving average that follows.
  */
-const FIRST = 10;
-const LAST = 600;
+const WARM_UP_SAMPLES = 10;
+const AVERAGE_WINDOW = 600;
 
-export function createRoom({ initialLimit }: AdaptiveRoom): RoomNow {
+export function createAdaptiveLimit({ initialLimit }: AdaptiveLimitPolicy): AdaptiveLimit {
   return { size: initialLimit, usualUs: 0, seen: 0, triggered: {} };
 }
 
 /** Updates the limit when a request completes, given its latency and the number of requests in flight. */
-export function adaptRoom(
-  room: RoomNow,
-  policy: AdaptiveRoom,
-  spentUs: number,
-  inside: number,
+export function updateAdaptiveLimit(
+  limit: AdaptiveLimit,
+  policy: AdaptiveLimitPolicy,
+  latencyUs: number,
+  inFlight: number,
   hasFailed: boolean,
 ): void {
   const size =
     policy.algorithm === "aimd"
-      ? sizeByTimeout(room, policy, spentUs, inside, hasFailed)
-      : sizeByGradient(room, Math.max(1, spentUs), inside);
-  if (size < policy.minLimit) room.triggered.least = true;
-  if (size > policy.maxLimit) room.triggered.most = true;
-  if (spentUs > policy.latencyThresholdUs) room.triggered.timeout = true;
-  room.size = Math.max(policy.minLimit, Math.min(policy.maxLimit, size));
+      ? aimdLimit(limit, policy, latencyUs, inFlight, hasFailed)
+      : gradientLimit(limit, Math.max(1, latencyUs), inFlight);
+  if (size < policy.minLimit) limit.triggered.least = true;
+  if (size > policy.maxLimit) limit.triggered.most = true;
+  if (latencyUs > policy.latencyThresholdUs) limit.triggered.timeout = true;
+  limit.size = Math.max(policy.minLimit, Math.min(policy.maxLimit, size));
 }
 
-function sizeByTimeout(
-  { size }: RoomNow,
-  { latencyThresholdUs }: AdaptiveRoom,
-  spentUs: number,
-  inside: number,
+function aimdLimit(
+  { size }: AdaptiveLimit,
+  { latencyThresholdUs }: AdaptiveLimitPolicy,
+  latencyUs: number,
+  inFlight: number,
   hasFailed: boolean,
 ): number {
-  if (hasFailed || spentUs > latencyThresholdUs) return Math.floor(size * 0.9);
-  return inside * 2 >= size ? size + 1 : size;
+  if (hasFailed || latencyUs > latencyThresholdUs) return Math.floor(size * 0.9);
+  return inFlight * 2 >= size ? size + 1 : size;
 }
 
-function sizeByGradient(room: RoomNow, spentUs: number, inside: number): number {
-  const usualUs = usualWith(room, spentUs);
+function gradientLimit(limit: AdaptiveLimit, latencyUs: number, inFlight: number): number {
+  const usualUs = updateAverageLatency(limit, latencyUs);
   // Speed up the average's decay, which would otherwise be slow after an overload.
-  if (usualUs > 2 * spentUs) room.usualUs *= 0.95;
-  if (inside < room.size / 2) return room.size;
-  const gradient = Math.max(0.5, Math.min(1, (1.5 * usualUs) / spentUs));
+  if (usualUs > 2 * latencyUs) limit.usualUs *= 0.95;
+  if (inFlight < limit.size / 2) return limit.size;
+  const gradient = Math.max(0.5, Math.min(1, (1.5 * usualUs) / latencyUs));
   const QUEUE = 4;
-  return room.size * 0.8 + (room.size * gradient + QUEUE) * 0.2;
+  return limit.size * 0.8 + (limit.size * gradient + QUEUE) * 0.2;
 }
 
-function usualWith(room: RoomNow, spentUs: number): number {
-  if (room.seen <= FIRST) room.seen++;
-  const share = room.seen <= FIRST ? 1 / room.seen : 2 / (LAST + 1);
-  room.usualUs += (spentUs - room.usualUs) * share;
-  return room.usualUs;
+function updateAverageLatency(limit: AdaptiveLimit, latencyUs: number): number {
+  if (limit.seen <= WARM_UP_SAMPLES) limit.seen++;
+  const alpha = limit.seen <= WARM_UP_SAMPLES ? 1 / limit.seen : 2 / (AVERAGE_WINDOW + 1);
+  limit.usualUs += (latencyUs - limit.usualUs) * alpha;
+  return limit.usualUs;
 }

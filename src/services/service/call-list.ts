@@ -1,9 +1,9 @@
 import * as z from "zod";
-import { callPolicy, MOST_SYSTEMS, type CallPolicy } from "../../rpc/index.ts";
+import { callPolicy, MAX_DOWNSTREAM_SYSTEMS, type CallPolicy } from "../../rpc/index.ts";
 import { probability } from "../../runtime/index.ts";
 
 /** A call to a downstream system. */
-export interface CallTo {
+export interface DownstreamCall {
   /** The system's key under `services`. */
   readonly to: string;
   /** The call's own policy. Default: the service's `policy`. */
@@ -19,10 +19,10 @@ export interface CallTo {
 }
 
 /** Calls made in parallel. The next step starts when all have completed. */
-export type CallStep = readonly CallTo[];
+export type CallStep = readonly DownstreamCall[];
 
 const system = z.string().min(1);
-const one = z.union([
+const callSchema = z.union([
   system.transform((to) => ({
     to,
     isShort: true,
@@ -33,13 +33,13 @@ const one = z.union([
   z
     .strictObject({
       to: system.describe("System to call, by its key under `services`."),
-      probability: probability.optional().describe("Probability that a request makes this call, such as `10%`. Default: 100%."),
+      probability: probability
+        .optional()
+        .describe("Probability that a request makes this call, such as `10%`. Default: 100%."),
       only: z
         .enum(["reads", "writes"])
         .optional()
-        .describe(
-          "Kind of request that makes this call: `reads` or `writes`. Default: both.",
-        ),
+        .describe("Kind of request that makes this call: `reads` or `writes`. Default: both."),
       policy: callPolicy
         .optional()
         .describe(
@@ -48,17 +48,20 @@ const one = z.union([
     })
     .transform((call) => ({ ...call, isShort: false })),
 ]);
-type One = z.output<typeof one>;
+type CallConfig = z.output<typeof callSchema>;
 
 /**
  * The schema of `calls`: `store`, `[cache, store]` or `[[users, stock], store]`. Any name can be replaced by an object
  * such as `{ to: store, probability: 10% }`.
  */
 export const callList = z
-  .union([one, z.array(z.union([one, z.array(one).min(1)]))])
-  .transform((written): readonly CallStep[] => {
+  .union([callSchema, z.array(z.union([callSchema, z.array(callSchema).min(1)]))])
+  .transform((config): readonly CallStep[] => {
     let index = 0;
-    const placed = ({ to, probability, only, policy, isShort }: One, ...at: number[]): CallTo => ({
+    const toCall = (
+      { to, probability, only, policy, isShort }: CallConfig,
+      ...at: number[]
+    ): DownstreamCall => ({
       to,
       ...(policy === undefined ? {} : { policy }),
       ...(probability === undefined ? {} : { probability }),
@@ -66,9 +69,14 @@ export const callList = z
       index: index++,
       at: isShort ? at : [...at, "to"],
     });
-    if (!Array.isArray(written)) return [[placed(written)]];
-    return written.map((step, place) =>
-      Array.isArray(step) ? step.map((call, side) => placed(call, place, side)) : [placed(step, place)],
+    if (!Array.isArray(config)) return [[toCall(config)]];
+    return config.map((step, stepIndex) =>
+      Array.isArray(step)
+        ? step.map((call, callIndex) => toCall(call, stepIndex, callIndex))
+        : [toCall(step, stepIndex)],
     );
   })
-  .refine((steps) => steps.flat().length <= MOST_SYSTEMS, `a service makes at most ${MOST_SYSTEMS} calls`);
+  .refine(
+    (steps) => steps.flat().length <= MAX_DOWNSTREAM_SYSTEMS,
+    `a service makes at most ${MAX_DOWNSTREAM_SYSTEMS} calls`,
+  );

@@ -34,7 +34,7 @@ export function createCodel(): Codel {
  * Returns whether to shed the request being dequeued. It has waited for `waitedUs`, and `behind` others are still
  * queued.
  */
-export function isShed(
+export function shouldShed(
   codel: Codel,
   policy: CodelPolicy,
   waitedUs: number,
@@ -47,10 +47,10 @@ export function isShed(
     return false;
   }
   if (!codel.isShedding) {
-    begin(codel, policy, nowUs);
+    startShedding(codel, policy, nowUs);
     return true;
   }
-  if (codel.isUndecided) codel.nextUs += gapUs(codel, policy);
+  if (codel.isUndecided) codel.nextUs += dropIntervalUs(codel, policy);
   codel.isUndecided = nowUs >= codel.nextUs;
   if (codel.isUndecided) codel.count++;
   return codel.isUndecided;
@@ -78,18 +78,18 @@ function isTooLong(
 }
 
 /** Enters the dropping state. If it was left recently, resumes at nearly the previous drop rate (§5.5, `dequeue`). */
-function begin(codel: Codel, policy: CodelPolicy, nowUs: number): void {
+function startShedding(codel: Codel, policy: CodelPolicy, nowUs: number): void {
   const shed = codel.count - codel.firstCount;
   const isRecent = nowUs - codel.nextUs < 16 * policy.intervalUs;
   codel.isShedding = true;
   codel.count = shed > 1 && isRecent ? shed : 1;
   codel.firstCount = codel.count;
-  codel.nextUs = nowUs + gapUs(codel, policy);
+  codel.nextUs = nowUs + dropIntervalUs(codel, policy);
 }
 
 /**
  * Returns the interval between drops by the control law (§5.6). The drop rate increases until the queue stops growing.
  */
-function gapUs({ count }: Codel, { intervalUs }: CodelPolicy): number {
+function dropIntervalUs({ count }: Codel, { intervalUs }: CodelPolicy): number {
   return intervalUs / Math.sqrt(count);
 }

@@ -1,18 +1,18 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { answer, type Answer } from "../answer.ts";
+import { respond, type ServiceResponse } from "../answer.ts";
 import type { ServiceState } from "./state.ts";
 
 /** The latest request of a session that was addressed to this specific process, and its response. */
-export interface Taken {
+export interface LastRequest {
   readonly id: number;
-  answer: Answer | undefined;
+  answer: ServiceResponse | undefined;
 }
 
 /**
  * Returns true if a request must not be executed, because it targets an earlier process or is a duplicate. Resends the
  * stored response, if there is one.
  */
-export function isRepeat(
+export function handleDuplicate(
   { taken, occupancy }: ServiceState,
   client: NodeId,
   request: ClientRequest,
@@ -26,7 +26,7 @@ export function isRepeat(
     taken.set(session, { id, answer: undefined });
     return false;
   }
-  if (id === last.id && last.answer !== undefined) answer(client, request, last.answer, ctx);
+  if (id === last.id && last.answer !== undefined) respond(client, request, last.answer, ctx);
   return true;
 }
 
@@ -35,7 +35,7 @@ export function reply(
   { taken }: ServiceState,
   client: NodeId,
   request: ClientRequest,
-  result: Answer,
+  result: ServiceResponse,
   ctx: Context,
   spent?: readonly number[],
 ): void {
@@ -43,5 +43,5 @@ export function reply(
     const last = taken.get(request.session);
     if (last?.id === request.id) last.answer = result;
   }
-  answer(client, request, result, ctx, spent);
+  respond(client, request, result, ctx, spent);
 }

@@ -11,7 +11,7 @@ export function describeService(state: ServiceState): NodeDescription {
     rows: [
       ["slots in use", `${busy} of ${options.concurrency}`],
       ["waiting", String(waiting)],
-      ["inside", inside(state)],
+      ["inside", formatInFlight(state)],
       ...(state.checks.inside > 0 ? [["health checks inside", String(state.checks.inside)] as const] : []),
       ["arrived", repeated > 0 ? `${arrived}, ${repeated} of them repeated` : String(arrived)],
       ["refused", String(refused)],
@@ -19,18 +19,18 @@ export function describeService(state: ServiceState): NodeDescription {
       ...(shed > 0 ? [["shed", String(shed)] as const] : []),
       ...(expired > 0 ? [["left the queue", String(expired)] as const] : []),
       ...(failed > 0 ? [["failed for a call", String(failed)] as const] : []),
-      ["mean time inside", inMs(meanValue(sojourn))],
-      ["p99 time inside", inMs(quantileValue(sojourn, 0.99))],
+      ["mean time inside", formatMs(meanValue(sojourn))],
+      ["p99 time inside", formatMs(quantileValue(sojourn, 0.99))],
       ...state.downstream.map(({ to, caller }) => [`calls to ${to}`, String(caller.calls.size)] as const),
     ],
   };
 }
 
-function inMs(us: number): string {
+function formatMs(us: number): string {
   return Number.isNaN(us) ? "–" : `${(us / 1000).toFixed(1)} ms`;
 }
 
-function inside({ occupancy, adaptiveLimit }: ServiceState): string {
+function formatInFlight({ occupancy, adaptiveLimit }: ServiceState): string {
   return adaptiveLimit === undefined
     ? String(occupancy.present)
     : `${occupancy.present} of ${Math.floor(adaptiveLimit.size)}`;

@@ -1,6 +1,6 @@
-import type { TimeParts } from "../../rpc/index.ts";
+import type { LatencyBreakdown } from "../../rpc/index.ts";
 import type { ClientRequest, NodeId, Value } from "../../runtime/index.ts";
-import type { Places } from "../slab.ts";
+import type { Slab } from "../slab.ts";
 
 /** A request in a service, and its progress. */
 export interface Job {
@@ -21,7 +21,7 @@ export interface Job {
    */
   hasLeft: boolean;
   /** The latency breakdown. Undefined until service starts. */
-  time: TimeParts | undefined;
+  time: LatencyBreakdown | undefined;
   /** The longest wait that `queueTimeout` allows, in microseconds, or Infinity. */
   queueTimeoutUs: number;
   /** The longest wait that load shedding allows, in microseconds, or Infinity. */
@@ -49,7 +49,7 @@ export interface CallResults {
 }
 
 /** Requests by handle. Queues, timers and calls refer to requests by their handles. */
-export type Jobs = Places<Job>;
+export type Jobs = Slab<Job>;
 
 /** Returns a queued request's total wait for the CPU, for a pause to end and for a slot, in microseconds. */
 export function waitOf({ request, arrivedUs }: Job, nowUs: number): number {

@@ -2,7 +2,7 @@ import { callerBurst } from "../../rpc/index.ts";
 import type { Measure } from "../../runtime/index.ts";
 import { areaUntil } from "../occupancy.ts";
 import { burstInUse } from "../rate-limit.ts";
-import { roomOf, type ServiceState } from "./state.ts";
+import { inFlightLimit, type ServiceState } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: ServiceState, nowUs: number): number };
 
@@ -90,7 +90,7 @@ export const serviceMeasures = {
   },
   active: gauge("slots in use", ({ inUse }) => inUse.present),
   slots: gauge("slots", ({ capacity }) => capacity.present),
-  room: gauge("requests that may be inside, 0 where there is no bound", (state) => roomOf(state) ?? 0),
+  room: gauge("requests that may be inside, 0 where there is no bound", (state) => inFlightLimit(state) ?? 0),
   "time inside": {
     ...counter("time that requests have spent inside, µs", ({ occupancy }, nowUs) =>
       areaUntil(occupancy, nowUs),

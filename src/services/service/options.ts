@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { counted } from "../../base/index.ts";
+import { pluralize } from "../../base/index.ts";
 import {
   distribution,
   NEVER_APPLIES,
@@ -16,13 +16,13 @@ import {
 } from "../../runtime/index.ts";
 import { callPolicy, rateLimit, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
 import type { Weights } from "../tenant.ts";
-import { adaptiveRoom, type AdaptiveRoom } from "./adaptive-limit.ts";
+import { adaptiveLimitSchema, type AdaptiveLimitPolicy } from "./adaptive-limit.ts";
 import { callList, type CallStep } from "./call-list.ts";
 import { shedding, type Shedding } from "./shedding.ts";
 
 /** Queue disciplines. `fair` is round robin across tenants, and `priority` serves 0 first and 9 last. */
-export const QUEUE_ORDERS = ["fifo", "lifo", "priority", "fair"] as const;
-export type QueueOrder = (typeof QUEUE_ORDERS)[number];
+export const QUEUE_DISCIPLINES = ["fifo", "lifo", "priority", "fair"] as const;
+export type QueueDiscipline = (typeof QUEUE_DISCIPLINES)[number];
 
 /**
  * The options of a service. It serves up to `concurrency` requests concurrently (M/M/c, M/G/c) and queues or rejects
@@ -32,11 +32,11 @@ export interface ServiceOptions {
   readonly concurrency: number;
   /** The service time of a request, excluding its downstream calls. */
   readonly serviceTime: Distribution;
-  readonly queueDiscipline: QueueOrder;
+  readonly queueDiscipline: QueueDiscipline;
   /** Tenant weights for fair queueing and CPU sharing. Default: 1. */
   readonly tenantWeights: Weights;
   /** The limit on running plus queued requests, above which requests are rejected. Default: unlimited. */
-  readonly maxInFlight?: number | AdaptiveRoom | undefined;
+  readonly maxInFlight?: number | AdaptiveLimitPolicy | undefined;
   readonly loadShedding?: Shedding | undefined;
   readonly rateLimit?: RateLimit | undefined;
   /** The maximum wait in the queue before a request is rejected, sampled for each request that waits. */
@@ -59,12 +59,14 @@ export interface ServiceOptions {
 export const serviceOptions = z.strictObject({
   concurrency: wholeNumber(1, 100_000)
     .prefault(1)
-    .describe("Number of slots, each of which serves one request at a time (c in M/M/c). Other requests wait in the queue."),
+    .describe(
+      "Number of slots, each of which serves one request at a time (c in M/M/c). Other requests wait in the queue.",
+    ),
   serviceTime: distribution
     .prefault("exponential(10ms)")
     .describe("Service time of a request, excluding its downstream calls."),
   queueDiscipline: z
-    .enum(QUEUE_ORDERS)
+    .enum(QUEUE_DISCIPLINES)
     .default("fifo")
     .describe(
       "Order in which queued requests are served: `fifo` (oldest first), `lifo` (newest first), `priority` (0 first, 9 last) or `fair` (round robin across tenants).",
@@ -76,7 +78,7 @@ export const serviceOptions = z.strictObject({
       "Weights of tenants, by name. With `queueDiscipline: fair`, waiting tenants are served in this proportion. With `cores`, each running request gets CPU time in proportion to its tenant's weight. Default: 1.",
     ),
   maxInFlight: z
-    .union([wholeNumber(1), adaptiveRoom])
+    .union([wholeNumber(1), adaptiveLimitSchema])
     .optional()
     .describe(
       "Maximum number of running plus queued requests (K in M/M/c/K). Further requests are rejected. `aimd` or `gradient` selects an adaptive limit driven by latency. Default: unlimited.",
@@ -86,9 +88,7 @@ export const serviceOptions = z.strictObject({
     .describe("Load shedding, which rejects queued requests to keep the queueing delay low for the rest."),
   rateLimit: rateLimit
     .optional()
-    .describe(
-      "Rate limit, such as `100/s`. Excess requests get a `throttled` response with Retry-After.",
-    ),
+    .describe("Rate limit, such as `100/s`. Excess requests get a `throttled` response with Retry-After."),
   queueTimeout: distribution
     .optional()
     .describe(
@@ -107,7 +107,9 @@ export const serviceOptions = z.strictObject({
   blocking: z
     .boolean()
     .default(true)
-    .describe("Whether a request holds its slot while it waits for downstream calls, as a thread does. If false, the slot is released to the next request."),
+    .describe(
+      "Whether a request holds its slot while it waits for downstream calls, as a thread does. If false, the slot is released to the next request.",
+    ),
   cancellable: z
     .boolean()
     .default(false)
@@ -116,10 +118,15 @@ export const serviceOptions = z.strictObject({
     ),
   cores: wholeNumber(1, 100_000)
     .optional()
-    .describe("Number of CPU cores that running requests share, equally or by `tenantWeights`. Default: one per slot."),
+    .describe(
+      "Number of CPU cores that running requests share, equally or by `tenantWeights`. Default: one per slot.",
+    ),
   contention: z
     .strictObject({
-      halfSpeedAt: z.number().positive().describe("Number of running requests at which each runs at half speed."),
+      halfSpeedAt: z
+        .number()
+        .positive()
+        .describe("Number of running requests at which each runs at half speed."),
       exponent: wholeNumber(1, 8).prefault(2).describe("Steepness of the slowdown."),
     })
     .optional()
@@ -137,7 +144,9 @@ export const serviceOptions = z.strictObject({
     ),
   coldStart: distribution
     .optional()
-    .describe("Startup time with scale to zero. A node with no requests in flight shuts down and takes this long to start again."),
+    .describe(
+      "Startup time with scale to zero. A node with no requests in flight shuts down and takes this long to start again.",
+    ),
   warmUp: z
     .strictObject({
       duration: positiveDuration.describe("Time from process start until full speed."),
@@ -195,7 +204,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     pauses,
   } = options;
   const calls = options.calls.flat();
-  const bounded = `its callers keep at most ${counted(usage.maxInFlight, "request")} in flight per node unless one times out`;
+  const bounded = `its callers keep at most ${pluralize(usage.maxInFlight, "request")} in flight per node unless one times out`;
   const neverQueues =
     typeof maxInFlight === "number" &&
     maxInFlight <= concurrency &&

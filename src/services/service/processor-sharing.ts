@@ -1,4 +1,4 @@
-import { countBetween, popFromHeap, pushOnHeap, waitFor, type RateCurve } from "../../base/index.ts";
+import { countBetween, popFromHeap, pushOnHeap, timeUntilCount, type RateCurve } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
 import type { ServiceOptions } from "./options.ts";
 
@@ -9,9 +9,9 @@ import type { ServiceOptions } from "./options.ts";
  * received. A request completes when that counter has advanced by its service time, and a heap yields the next to
  * complete. Times are on the work clock.
  */
-export interface Progress {
+export interface ProcessorSharing {
   /** Weight classes, heaviest first. */
-  readonly shares: readonly Share[];
+  readonly shares: readonly WeightClass[];
   sinceUs: number;
   /** The end of the current pause or cold start. No work is done before this time. */
   stalledUntilUs: number;
@@ -24,17 +24,17 @@ export interface Progress {
 }
 
 /** The requests that have the same weight. */
-interface Share {
+interface WeightClass {
   readonly weight: number;
   /** The cumulative work per request up to `sinceUs`, in microseconds of a dedicated CPU. */
   given: number;
   /** The number of requests in service. */
   count: number;
   /** A min-heap by `doneAt`. Canceled requests are removed when they reach the top. */
-  readonly inWork: InWork[];
+  readonly inWork: RunningJob[];
 }
 
-interface InWork {
+interface RunningJob {
   readonly place: number;
   /** The sequence number, in order of addition. */
   readonly number: number;
@@ -43,7 +43,7 @@ interface InWork {
 }
 
 /** Whether the service needs processor sharing from the start. Pauses require it only once the first one begins. */
-export function hasSharedWork({
+export function needsProcessorSharing({
   concurrency,
   cores = concurrency,
   contention,
@@ -52,7 +52,7 @@ export function hasSharedWork({
   return cores < concurrency || contention !== undefined || coldStart !== undefined;
 }
 
-export function createProgress({ tenantWeights }: ServiceOptions, ctx: Context): Progress {
+export function createProcessorSharing({ tenantWeights }: ServiceOptions, ctx: Context): ProcessorSharing {
   const all = new Set([1, ...Object.values(tenantWeights)]);
   return {
     shares: [...all].sort((a, b) => b - a).map((weight) => ({ weight, given: 0, count: 0, inWork: [] })),
@@ -66,90 +66,104 @@ export function createProgress({ tenantWeights }: ServiceOptions, ctx: Context):
 
 /** Adds a request that has the given tenant weight and needs `workUs` on a dedicated CPU. */
 export function addWork(
-  progress: Progress,
+  sharing: ProcessorSharing,
   options: ServiceOptions,
   place: number,
   weight: number,
   workUs: number,
   ctx: Context,
 ): void {
-  const nowUs = advance(progress, options, ctx);
-  const index = progress.shares.findIndex((share) => share.weight === weight);
-  const share = progress.shares[index]!;
-  const number = ++progress.added;
-  progress.active[place] = { number, share: index };
+  const nowUs = advance(sharing, options, ctx);
+  const index = sharing.shares.findIndex((weightClass) => weightClass.weight === weight);
+  const share = sharing.shares[index]!;
+  const number = ++sharing.added;
+  sharing.active[place] = { number, share: index };
   share.count++;
   pushOnHeap(share.inWork, { place, number, doneAt: share.given + workUs }, isSooner);
-  arm(progress, options, nowUs, ctx);
+  armTimer(sharing, options, nowUs, ctx);
 }
 
 /** Removes a request in service and redistributes its CPU time. */
-export function cancelWork(progress: Progress, options: ServiceOptions, place: number, ctx: Context): void {
-  const nowUs = advance(progress, options, ctx);
-  remove(progress, place);
-  arm(progress, options, nowUs, ctx);
+export function cancelWork(
+  sharing: ProcessorSharing,
+  options: ServiceOptions,
+  handle: number,
+  ctx: Context,
+): void {
+  const nowUs = advance(sharing, options, ctx);
+  remove(sharing, handle);
+  armTimer(sharing, options, nowUs, ctx);
 }
 
 /** Stops all work until at least `untilUs` on the work clock. */
-export function stallUntil(progress: Progress, options: ServiceOptions, untilUs: number, ctx: Context): void {
-  const nowUs = advance(progress, options, ctx);
-  progress.stalledUntilUs = Math.max(progress.stalledUntilUs, untilUs);
-  arm(progress, options, nowUs, ctx);
+export function stallUntil(
+  sharing: ProcessorSharing,
+  options: ServiceOptions,
+  untilUs: number,
+  ctx: Context,
+): void {
+  const nowUs = advance(sharing, options, ctx);
+  sharing.stalledUntilUs = Math.max(sharing.stalledUntilUs, untilUs);
+  armTimer(sharing, options, nowUs, ctx);
 }
 
 /** Removes and returns the next completed request. If there is none, resets the timer and returns undefined. */
-export function takeDone(progress: Progress, options: ServiceOptions, ctx: Context): number | undefined {
-  const nowUs = advance(progress, options, ctx);
-  for (const { inWork, given } of progress.shares) {
+export function takeCompleted(
+  sharing: ProcessorSharing,
+  options: ServiceOptions,
+  ctx: Context,
+): number | undefined {
+  const nowUs = advance(sharing, options, ctx);
+  for (const { inWork, given } of sharing.shares) {
     const [first] = inWork;
-    if (first === undefined || first.doneAt > given + ROUNDING) continue;
-    remove(progress, first.place);
+    if (first === undefined || first.doneAt > given + TOLERANCE_US) continue;
+    remove(sharing, first.place);
     return first.place;
   }
-  arm(progress, options, nowUs, ctx);
+  armTimer(sharing, options, nowUs, ctx);
   return undefined;
 }
 
 /** The tolerance for accumulated floating-point error, in microseconds. */
-const ROUNDING = 1e-3;
+const TOLERANCE_US = 1e-3;
 
-function remove({ shares, active }: Progress, place: number): void {
-  const share = shares[active[place]!.share]!;
-  const { inWork } = share;
-  active[place] = undefined;
-  share.count--;
+function remove({ shares, active }: ProcessorSharing, handle: number): void {
+  const weightClass = shares[active[handle]!.share]!;
+  const { inWork } = weightClass;
+  active[handle] = undefined;
+  weightClass.count--;
   while (inWork.length > 0 && active[inWork[0]!.place]?.number !== inWork[0]!.number)
     popFromHeap(inWork, isSooner);
   // Reset the counter to preserve precision in long runs.
-  if (share.count === 0) share.given = 0;
+  if (weightClass.count === 0) weightClass.given = 0;
 }
 
-function advance(progress: Progress, options: ServiceOptions, ctx: Context): number {
+function advance(sharing: ProcessorSharing, options: ServiceOptions, ctx: Context): number {
   const nowUs = ctx.workTime();
-  const fromUs = Math.max(progress.sinceUs, Math.min(progress.stalledUntilUs, nowUs));
-  progress.sinceUs = nowUs;
+  const fromUs = Math.max(sharing.sinceUs, Math.min(sharing.stalledUntilUs, nowUs));
+  sharing.sinceUs = nowUs;
   if (nowUs <= fromUs) return nowUs;
-  const warmUs =
-    progress.warmUp === undefined ? nowUs - fromUs : countBetween(progress.warmUp, fromUs, nowUs);
-  forEachSpeed(progress, options, (share, speed) => {
-    share.given += warmUs * speed;
+  const warmUs = sharing.warmUp === undefined ? nowUs - fromUs : countBetween(sharing.warmUp, fromUs, nowUs);
+  forEachSpeed(sharing, options, (weightClass, speed) => {
+    weightClass.given += warmUs * speed;
   });
   return nowUs;
 }
 
-function arm(progress: Progress, options: ServiceOptions, nowUs: number, ctx: Context): void {
-  let leftUs = Infinity;
-  forEachSpeed(progress, options, ({ inWork, given }, speed) => {
-    leftUs = Math.min(leftUs, (inWork[0]!.doneAt - given) / speed);
+function armTimer(sharing: ProcessorSharing, options: ServiceOptions, nowUs: number, ctx: Context): void {
+  let remainingUs = Infinity;
+  forEachSpeed(sharing, options, ({ inWork, given }, speed) => {
+    remainingUs = Math.min(remainingUs, (inWork[0]!.doneAt - given) / speed);
   });
-  if (leftUs === Infinity) {
+  if (remainingUs === Infinity) {
     ctx.cancelTimer("progress");
     return;
   }
-  const stalledUs = Math.max(0, progress.stalledUntilUs - nowUs);
-  if (leftUs <= ROUNDING) leftUs = 0;
-  else if (progress.warmUp !== undefined) leftUs = waitFor(progress.warmUp, nowUs + stalledUs, leftUs)!;
-  ctx.setTimer("progress", stalledUs + leftUs);
+  const stalledUs = Math.max(0, sharing.stalledUntilUs - nowUs);
+  if (remainingUs <= TOLERANCE_US) remainingUs = 0;
+  else if (sharing.warmUp !== undefined)
+    remainingUs = timeUntilCount(sharing.warmUp, nowUs + stalledUs, remainingUs)!;
+  ctx.setTimer("progress", stalledUs + remainingUs);
 }
 
 /**
@@ -157,17 +171,17 @@ function arm(progress: Progress, options: ServiceOptions, nowUs: number, ctx: Co
  * in proportion to weight, up to one per request, and any excess is redistributed to lighter requests.
  */
 function forEachSpeed(
-  { shares }: Progress,
+  { shares }: ProcessorSharing,
   { cores = Infinity, contention }: ServiceOptions,
-  visit: (share: Share, speed: number) => void,
+  visit: (share: WeightClass, speed: number) => void,
 ): void {
   let count = 0;
   let weights = 0;
-  for (const share of shares) {
-    count += share.count;
-    weights += share.weight * share.count;
+  for (const weightClass of shares) {
+    count += weightClass.count;
+    weights += weightClass.weight * weightClass.count;
   }
-  const slowness =
+  const slowdown =
     contention === undefined ? 1 : 1 + power(count / contention.halfSpeedAt, contention.exponent);
   let left = cores;
   for (const share of shares) {
@@ -176,7 +190,7 @@ function forEachSpeed(
     const speed = Math.min(1, (left * weight) / weights);
     left -= speed * share.count;
     weights -= weight * share.count;
-    visit(share, speed / slowness);
+    visit(share, speed / slowdown);
   }
 }
 
@@ -186,6 +200,6 @@ function power(base: number, exponent: number): number {
   return product;
 }
 
-function isSooner(one: InWork, other: InWork): boolean {
+function isSooner(one: RunningJob, other: RunningJob): boolean {
   return one.doneAt === other.doneAt ? one.number < other.number : one.doneAt < other.doneAt;
 }

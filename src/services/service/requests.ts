@@ -1,12 +1,12 @@
 import { recordValue } from "../../base/index.ts";
 import {
-  addCall,
-  callFor,
-  createTimeParts,
-  MOST_SYSTEMS,
-  TIME_PART,
-  type Answered,
-  type Origin,
+  addCallLatency,
+  callDownstream,
+  createLatencyBreakdown,
+  MAX_DOWNSTREAM_SYSTEMS,
+  LATENCY_COMPONENT,
+  type DownstreamResult,
+  type RequestContext,
 } from "../../rpc/index.ts";
 import {
   isProbe,
@@ -16,27 +16,27 @@ import {
   type Context,
   type NodeId,
 } from "../../runtime/index.ts";
-import { attemptNumber } from "../attempt-number.ts";
-import type { Answer } from "../answer.ts";
+import { attemptKey } from "../attempt-number.ts";
+import type { ServiceResponse } from "../answer.ts";
 import { deadlineOf } from "../deadline.ts";
 import { changeOccupancy } from "../occupancy.ts";
-import { putIn, takeOut } from "../slab.ts";
+import { slabInsert, slabRemove } from "../slab.ts";
 import { checkRate } from "../rate-limit.ts";
-import { adaptRoom } from "./adaptive-limit.ts";
-import { isShed, onEmptyQueue } from "./codel.ts";
-import type { CallStep, CallTo } from "./call-list.ts";
+import { updateAdaptiveLimit } from "./adaptive-limit.ts";
+import { shouldShed, onEmptyQueue } from "./codel.ts";
+import type { CallStep, DownstreamCall } from "./call-list.ts";
 import { remainingWaitUs, waitOf, type Job } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
-import { isRepeat, reply } from "./deduplication.ts";
+import { handleDuplicate, reply } from "./deduplication.ts";
 import { trackCpuBacklog, type Shedding } from "./shedding.ts";
-import { countsOf, roomInUse, roomOf, type ServiceState } from "./state.ts";
+import { countsOf, inFlightCount, inFlightLimit, type ServiceState } from "./state.ts";
 import { joinQueue, leaveQueue, takeNext } from "./waiting-queue.ts";
 import { beginWork, stopWork } from "./work.ts";
 
-const DONE: Answer = { outcome: "ok", isStateless: true };
-const REFUSED: Answer = { outcome: "fail", error: "refused" };
+const DONE: ServiceResponse = { outcome: "ok", isStateless: true };
+const REJECTED: ServiceResponse = { outcome: "fail", error: "refused" };
 /** Deadline exceeded. Sent so that intermediaries can release the request. */
-const TOO_LATE: Answer = { outcome: "fail", error: "too-late" };
+const DEADLINE_EXCEEDED: ServiceResponse = { outcome: "fail", error: "too-late" };
 
 /** The reason for dropping a request before service: its deadline, `queueTimeout` or `loadShedding`. */
 type DropReason = "too-late" | "expired" | "shed";
@@ -44,7 +44,7 @@ type DropReason = "too-late" | "expired" | "shed";
 /** Starts, queues or rejects a request. It may already have waited for the CPU or for a pause to end. */
 export function onRequest(state: ServiceState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { options, occupancy } = state;
-  if (isRepeat(state, client, request, ctx)) return;
+  if (handleDuplicate(state, client, request, ctx)) return;
   const counts = countsOf(state, request);
   counts.arrived++;
   if (isRetry(request)) counts.repeated++;
@@ -60,7 +60,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   }
   if (isFull(state)) {
     counts.refused++;
-    reply(state, client, request, REFUSED, ctx);
+    reply(state, client, request, REJECTED, ctx);
     return;
   }
   const job: Job = {
@@ -84,9 +84,9 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     drop(state, job, reason, ctx);
     return;
   }
-  const place = putIn(state.jobs, job);
-  if (options.cancellable) state.places.set(attemptNumber(request), place);
-  const inside = roomInUse(state);
+  const handle = slabInsert(state.jobs, job);
+  if (options.cancellable) state.places.set(attemptKey(request), handle);
+  const inside = inFlightCount(state);
   if (inside > 0) state.hadOverlap = true;
   if (inside >= options.concurrency) state.hadExcess = true;
   if (isProbe(request)) {
@@ -96,25 +96,27 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     state.arrivalsInsideUs = (state.arrivalsInsideUs + nowUs) | 0;
   }
   if (hasSlot) {
-    begin(state, place, job, nowUs, ctx);
+    startService(state, handle, job, nowUs, ctx);
     return;
   }
   counts.waited++;
   if (state.queue.length > 0) state.hadBacklog = true;
-  joinQueue(state.queue, options.queueDiscipline, state.jobs, place);
-  if (hasPatience(options)) ctx.setTimer("patience", remainingWaitUs(job, nowUs), place);
+  joinQueue(state.queue, options.queueDiscipline, state.jobs, handle);
+  if (hasQueueTimeout(options)) ctx.setTimer("patience", remainingWaitUs(job, nowUs), handle);
 }
 
 function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): void {
   const { queueTimeout, loadShedding } = state.options;
   if (queueTimeout !== undefined) job.queueTimeoutUs = ctx.drawUs(queueTimeout);
   if (loadShedding?.algorithm !== "timeout") return;
-  job.maxWaitUs = isStanding(state, loadShedding, nowUs) ? loadShedding.targetUs : loadShedding.intervalUs;
+  job.maxWaitUs = hasStandingQueue(state, loadShedding, nowUs)
+    ? loadShedding.targetUs
+    : loadShedding.intervalUs;
   state.hadShortWait ||= job.maxWaitUs === loadShedding.targetUs;
 }
 
 /** Whether requests have been waiting continuously for a slot or the CPU for more than an interval. */
-function isStanding(state: ServiceState, { intervalUs }: Shedding, nowUs: number): boolean {
+function hasStandingQueue(state: ServiceState, { intervalUs }: Shedding, nowUs: number): boolean {
   const { queue, cpuBacklog } = state;
   return (
     (queue.length > 0 && nowUs - queue.emptyUs > intervalUs) ||
@@ -128,7 +130,7 @@ function hasCpuBacklog({ cpuBacklog }: ServiceState, nowUs: number): boolean {
 
 /** Returns the limit that a waiting request has exceeded, if any. */
 function overdueReason(job: Job, nowUs: number): DropReason | undefined {
-  if (isTooLate(job, nowUs)) return "too-late";
+  if (isPastDeadline(job, nowUs)) return "too-late";
   return remainingWaitUs(job, nowUs) < 0 ? timeoutReason(job) : undefined;
 }
 
@@ -145,78 +147,82 @@ function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropRea
   const reason = overdueReason(job, nowUs);
   if (reason !== undefined || codel === undefined) return reason;
   const behind = hasCpuBacklog(state, nowUs) ? Infinity : queue.length;
-  return isShed(codel, options.loadShedding!, waitOf(job, nowUs), behind, nowUs) ? "shed" : undefined;
+  return shouldShed(codel, options.loadShedding!, waitOf(job, nowUs), behind, nowUs) ? "shed" : undefined;
 }
 
 function drop(state: ServiceState, { client, request }: Job, reason: DropReason, ctx: Context): void {
   countsOf(state, request)[reason === "shed" ? "shed" : "expired"]++;
-  reply(state, client, request, reason === "too-late" ? TOO_LATE : REFUSED, ctx);
+  reply(state, client, request, reason === "too-late" ? DEADLINE_EXCEEDED : REJECTED, ctx);
 }
 
 function isFull(state: ServiceState): boolean {
-  return roomInUse(state) >= (roomOf(state) ?? Infinity);
+  return inFlightCount(state) >= (inFlightLimit(state) ?? Infinity);
 }
 
 /** Whether each queued request needs a timeout timer. */
-function hasPatience({ queueTimeout, loadShedding }: ServiceOptions): boolean {
+function hasQueueTimeout({ queueTimeout, loadShedding }: ServiceOptions): boolean {
   return queueTimeout !== undefined || loadShedding?.algorithm === "timeout";
 }
 
 /** Drops a request whose queue timeout has expired. */
-export function onPatience(state: ServiceState, place: number, ctx: Context): void {
-  const job = state.jobs.at[place]!;
-  leaveQueue(state.queue, state.jobs, place);
+export function onQueueTimeout(state: ServiceState, handle: number, ctx: Context): void {
+  const job = state.jobs.at[handle]!;
+  leaveQueue(state.queue, state.jobs, handle);
   depart(state, job, ctx.monotonicTime());
   drop(state, job, timeoutReason(job), ctx);
 }
 
 /** Drops a canceled request that is queued or in service. One that has started its calls runs to completion. */
 export function onCancel(state: ServiceState, message: Cancel, ctx: Context): void {
-  const place = state.places.get(attemptNumber(message));
-  if (place === undefined) return;
-  const job = state.jobs.at[place]!;
+  const handle = state.places.get(attemptKey(message));
+  if (handle === undefined) return;
+  const job = state.jobs.at[handle]!;
   if (job.request.id !== message.id || job.step >= 0) return;
   countsOf(state, job.request).expired++;
   const nowUs = ctx.monotonicTime();
   depart(state, job, nowUs);
   if (job.time === undefined) {
-    leaveQueue(state.queue, state.jobs, place);
-    if (hasPatience(state.options)) ctx.cancelTimer("patience", place);
+    leaveQueue(state.queue, state.jobs, handle);
+    if (hasQueueTimeout(state.options)) ctx.cancelTimer("patience", handle);
   } else {
-    stopWork(state, place, ctx);
+    stopWork(state, handle, ctx);
     changeRunning(state, -1, nowUs);
-    takeOut(state.jobs, place);
+    slabRemove(state.jobs, handle);
     freeSlot(state, nowUs, ctx);
   }
 }
 
 /** Starts a request's downstream calls after its service time ends. */
-export function onWorkDone(state: ServiceState, place: number, ctx: Context): void {
-  const job = state.jobs.at[place]!;
+export function onWorkDone(state: ServiceState, handle: number, ctx: Context): void {
+  const job = state.jobs.at[handle]!;
   const { arrivedUs } = job;
   const time = job.time!;
   const nowUs = ctx.monotonicTime();
   changeRunning(state, -1, nowUs);
-  time[TIME_PART.service] = nowUs - arrivedUs - time[TIME_PART.queue]!;
+  time[LATENCY_COMPONENT.service] = nowUs - arrivedUs - time[LATENCY_COMPONENT.queue]!;
   if (!state.options.blocking && state.options.calls.length > 0) freeSlot(state, nowUs, ctx);
-  nextStep(state, place, job, nowUs, ctx);
+  nextStep(state, handle, job, nowUs, ctx);
 }
 
 /** Handles the result of a downstream call. */
-export function onCallEnded(state: ServiceState, { place: tag, call: ended }: Answered, ctx: Context): void {
+export function onCallEnded(
+  state: ServiceState,
+  { place: tag, call: ended }: DownstreamResult,
+  ctx: Context,
+): void {
   // The tag encodes the request's handle and the call's index. See `nextStep`.
-  const index = tag % MOST_SYSTEMS;
-  const place = (tag - index) / MOST_SYSTEMS;
-  const job = state.jobs.at[place]!;
+  const index = tag % MAX_DOWNSTREAM_SYSTEMS;
+  const handle = (tag - index) / MAX_DOWNSTREAM_SYSTEMS;
+  const job = state.jobs.at[handle]!;
   const nowUs = ctx.monotonicTime();
   job.unanswered--;
   if (job.hasLeft) {
-    if (job.unanswered === 0) takeOut(state.jobs, place);
+    if (job.unanswered === 0) slabRemove(state.jobs, handle);
     return;
   }
   const { type, value, error, call } = ended;
   if (type !== "ok" && error !== undefined) {
-    finish(state, place, job, { outcome: mayHaveEffect(job) ? "info" : type, value, error }, nowUs, ctx);
+    finish(state, handle, job, { outcome: mayHaveEffect(job) ? "info" : type, value, error }, nowUs, ctx);
     return;
   }
   const results = (job.results ??= { hasSuccess: false, hasMismatch: false, valueIndex: -1, value: null });
@@ -227,19 +233,19 @@ export function onCallEnded(state: ServiceState, { place: tag, call: ended }: An
     results.value = value;
   }
   if (job.unanswered > 0) return;
-  addCall(job.time!, call, nowUs);
-  nextStep(state, place, job, nowUs, ctx);
+  addCallLatency(job.time!, call, nowUs);
+  nextStep(state, handle, job, nowUs, ctx);
 }
 
-function begin(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {
+function startService(state: ServiceState, handle: number, job: Job, nowUs: number, ctx: Context): void {
   const waitedUs = nowUs - job.arrivedUs;
   changeOccupancy(state.inUse, 1, nowUs);
   if (state.inUse.present >= state.options.concurrency) state.hadAllSlotsInUse = true;
   if (isProbe(job.request)) changeOccupancy(state.checks.inUse, 1, nowUs);
   else recordValue(state.wait, waitedUs);
-  job.time = createTimeParts(waitedUs);
+  job.time = createLatencyBreakdown(waitedUs);
   changeRunning(state, 1, nowUs);
-  beginWork(state, place, job, ctx);
+  beginWork(state, handle, job, ctx);
 }
 
 function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {
@@ -252,32 +258,39 @@ function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {
   );
 }
 
-function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {
+function nextStep(state: ServiceState, handle: number, job: Job, nowUs: number, ctx: Context): void {
   // A health check makes no downstream calls.
   const step = isProbe(job.request) ? undefined : state.options.calls[++job.step];
   if (step === undefined || job.results?.hasMismatch === true) {
     if (step !== undefined)
       for (const { to, only } of state.options.calls.slice(job.step).flat())
         if (only !== "reads") ctx.note("skipped-call", to, job.request.operationId);
-    finish(state, place, job, resultOf(job), nowUs, ctx);
+    finish(state, handle, job, resultOf(job), nowUs, ctx);
     return;
   }
   const needed = step.some(isConditional) ? drawCalls(step, job.request, ctx) : step;
   if (needed.length === 0) {
-    nextStep(state, place, job, nowUs, ctx);
+    nextStep(state, handle, job, nowUs, ctx);
     return;
   }
-  if (isTooLate(job, nowUs)) {
-    finish(state, place, job, mayHaveEffect(job) ? { ...TOO_LATE, outcome: "info" } : TOO_LATE, nowUs, ctx);
+  if (isPastDeadline(job, nowUs)) {
+    finish(
+      state,
+      handle,
+      job,
+      mayHaveEffect(job) ? { ...DEADLINE_EXCEEDED, outcome: "info" } : DEADLINE_EXCEEDED,
+      nowUs,
+      ctx,
+    );
     return;
   }
   job.unanswered = needed.length;
-  const origin = originOf(job);
+  const origin = requestContextOf(job);
   for (const { index } of needed)
-    callFor(
+    callDownstream(
       state.downstream,
       { index: state.callerOf[index]! },
-      place * MOST_SYSTEMS + index,
+      handle * MAX_DOWNSTREAM_SYSTEMS + index,
       job.request,
       origin,
       ctx,
@@ -290,7 +303,7 @@ function mayHaveEffect({ request, unanswered, results }: Job): boolean {
 }
 
 /** Returns the response to a request whose calls have all ended without an error. */
-function resultOf({ results }: Job): Answer {
+function resultOf({ results }: Job): ServiceResponse {
   if (results === undefined) return DONE;
   const { hasMismatch, valueIndex, value } = results;
   if (!hasMismatch) return valueIndex < 0 ? DONE : { outcome: "ok", value };
@@ -298,7 +311,7 @@ function resultOf({ results }: Job): Answer {
   return valueIndex < 0 ? { outcome: "fail" } : { outcome: "info", error: "partial" };
 }
 
-function isConditional({ probability, only }: CallTo): boolean {
+function isConditional({ probability, only }: DownstreamCall): boolean {
   return probability !== undefined || only !== undefined;
 }
 
@@ -309,7 +322,7 @@ function drawCalls(step: CallStep, { f }: ClientRequest, ctx: Context): CallStep
 }
 
 /** Returns the context to propagate to downstream calls, or undefined if there is none. */
-function originOf({ request, arrivedUs }: Job): Origin | undefined {
+function requestContextOf({ request, arrivedUs }: Job): RequestContext | undefined {
   const { tenant, priority, deadlineUs } = request;
   if (tenant === undefined && priority === undefined && deadlineUs === undefined) return undefined;
   return { tenant, priority, untilUs: deadlineOf(request, arrivedUs) };
@@ -318,28 +331,28 @@ function originOf({ request, arrivedUs }: Job): Origin | undefined {
 /** Responds to a request that has been in service and releases its resources. */
 function finish(
   state: ServiceState,
-  place: number,
+  handle: number,
   job: Job,
-  result: Answer,
+  result: ServiceResponse,
   nowUs: number,
   ctx: Context,
 ): void {
   const { maxInFlight } = state.options;
   if (typeof maxInFlight === "object")
-    adaptRoom(
+    updateAdaptiveLimit(
       state.adaptiveLimit!,
       maxInFlight,
       nowUs - job.arrivedUs,
-      roomInUse(state),
+      inFlightCount(state),
       result.error !== undefined,
     );
   depart(state, job, nowUs);
   reply(state, job.client, job.request, result, ctx, result.error === undefined ? job.time : undefined);
   if (result.error === undefined) countsOf(state, job.request).served++;
-  else if (result.error === "too-late" && isTooLate(job, nowUs)) countsOf(state, job.request).expired++;
+  else if (result.error === "too-late" && isPastDeadline(job, nowUs)) countsOf(state, job.request).expired++;
   else countsOf(state, job.request).failed++;
   const hadSlot = state.options.blocking || state.options.calls.length === 0;
-  if (job.unanswered === 0) takeOut(state.jobs, place);
+  if (job.unanswered === 0) slabRemove(state.jobs, handle);
   else job.hasLeft = true;
   if (hadSlot) freeSlot(state, nowUs, ctx);
 }
@@ -348,46 +361,50 @@ function finish(
 function freeSlot(state: ServiceState, nowUs: number, ctx: Context): void {
   changeOccupancy(state.inUse, -1, nowUs);
   if (state.capacity.present > state.options.concurrency) changeOccupancy(state.capacity, -1, nowUs);
-  if (state.inUse.present < state.options.concurrency) takeOne(state, nowUs, ctx);
+  if (state.inUse.present < state.options.concurrency) startNext(state, nowUs, ctx);
 }
 
 /** Fills all free slots from the queue, for example after `concurrency` increases. */
-export function startWaiting(state: ServiceState, ctx: Context): void {
+export function fillFreeSlots(state: ServiceState, ctx: Context): void {
   while (state.queue.length > 0 && state.inUse.present < state.options.concurrency)
-    takeOne(state, ctx.monotonicTime(), ctx);
+    startNext(state, ctx.monotonicTime(), ctx);
 }
 
-function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {
+function startNext(state: ServiceState, nowUs: number, ctx: Context): void {
   const { queue, jobs, options, codel } = state;
   const { loadShedding } = options;
   const isNewestNext =
     loadShedding?.adaptiveLifo === true &&
     options.queueDiscipline === "fifo" &&
-    isStanding(state, loadShedding, nowUs);
+    hasStandingQueue(state, loadShedding, nowUs);
   state.hadNewestFirst ||= isNewestNext && queue.length > 1;
   const order = isNewestNext ? "lifo" : options.queueDiscipline;
-  for (let place = takeNext(queue, order, jobs); place !== undefined; place = takeNext(queue, order, jobs)) {
-    const job = jobs.at[place]!;
-    if (hasPatience(options)) ctx.cancelTimer("patience", place);
+  for (
+    let handle = takeNext(queue, order, jobs);
+    handle !== undefined;
+    handle = takeNext(queue, order, jobs)
+  ) {
+    const job = jobs.at[handle]!;
+    if (hasQueueTimeout(options)) ctx.cancelTimer("patience", handle);
     const reason = dropReasonAtSlot(state, job, nowUs);
     if (reason === undefined) {
-      begin(state, place, job, nowUs, ctx);
+      startService(state, handle, job, nowUs, ctx);
       return;
     }
     depart(state, job, nowUs);
-    takeOut(jobs, place);
+    slabRemove(jobs, handle);
     drop(state, job, reason, ctx);
   }
   if (codel !== undefined && !hasCpuBacklog(state, nowUs)) onEmptyQueue(codel);
 }
 
 /** Whether the request's propagated deadline has passed. */
-function isTooLate({ request, arrivedUs }: Job, nowUs: number): boolean {
+function isPastDeadline({ request, arrivedUs }: Job, nowUs: number): boolean {
   return nowUs >= deadlineOf(request, arrivedUs);
 }
 
 function depart(state: ServiceState, { arrivedUs, request, time }: Job, nowUs: number): void {
-  if (state.options.cancellable) state.places.delete(attemptNumber(request));
+  if (state.options.cancellable) state.places.delete(attemptKey(request));
   if (isProbe(request)) {
     state.checks.inside--;
     if (time !== undefined) changeOccupancy(state.checks.inUse, -1, nowUs);
@@ -398,5 +415,5 @@ function depart(state: ServiceState, { arrivedUs, request, time }: Job, nowUs: n
     changeOccupancy(state.occupancy, -1, nowUs);
     state.arrivalsInsideUs = (state.arrivalsInsideUs - arrivedUs) | 0;
   }
-  if (state.options.coldStart !== undefined && roomInUse(state) === 0) state.isOff = true;
+  if (state.options.coldStart !== undefined && inFlightCount(state) === 0) state.isOff = true;
 }

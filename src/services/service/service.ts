@@ -1,5 +1,5 @@
 import {
-  CALLER_TIMERS,
+  RPC_TIMERS,
   callsInProgress,
   cooldownsOf,
   countdownsOf,
@@ -7,7 +7,7 @@ import {
   isAdaptiveCaller,
   limitCooldowns,
   limitReactions,
-  onDownstreamAnswer,
+  onDownstreamResponse,
   onDownstreamDisconnect,
   onDownstreamTimer,
   outstandingOf,
@@ -30,11 +30,11 @@ import type { Job } from "./jobs.ts";
 import { littlesLaw } from "./littles-law.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import { ineffectiveServiceOptions, serviceHonors, type ServiceOptions } from "./options.ts";
-import { takeDone } from "./processor-sharing.ts";
-import { onServiceChange, SERVICE_CHANGES } from "./change.ts";
-import { onCallEnded, onCancel, onPatience, onRequest, onWorkDone } from "./requests.ts";
+import { takeCompleted } from "./processor-sharing.ts";
+import { reconfigureService, RECONFIGURABLE_OPTIONS } from "./change.ts";
+import { onCallEnded, onCancel, onQueueTimeout, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";
-import { onPause, redrawWork, startProcess } from "./work.ts";
+import { onPause, resampleServiceTimes, startProcess } from "./work.ts";
 
 /**
  * A stateless service. A request takes a slot or queues for one, runs for its service time, and may then call other
@@ -46,7 +46,7 @@ import { onPause, redrawWork, startProcess } from "./work.ts";
 export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel, ServiceOptions> = {
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
-  timers: ["work", "progress", "pause", "patience", ...CALLER_TIMERS],
+  timers: ["work", "progress", "pause", "patience", ...RPC_TIMERS],
   workTimers: ["work", "progress", "pause"],
   ignoresWallClock: true,
   init: (options, ctx) => createService(options, ctx),
@@ -65,32 +65,31 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       onCancel(state, message, ctx);
       return;
     }
-    const answered = onDownstreamAnswer(state.downstream, from, message, ctx);
-    if (answered !== undefined) onCallEnded(state, answered, ctx);
+    const result = onDownstreamResponse(state.downstream, from, message, ctx);
+    if (result !== undefined) onCallEnded(state, result, ctx);
   },
 
   onTimer(state, name, ctx, key) {
     if (name === "work") onWorkDone(state, key, ctx);
-    else if (name === "patience") onPatience(state, key, ctx);
+    else if (name === "patience") onQueueTimeout(state, key, ctx);
     else if (name === "progress") onProgress(state, ctx);
     else if (name === "pause") onPause(state, ctx);
     else {
-      const answered = onDownstreamTimer(state.downstream, name, key, ctx);
-      if (answered !== undefined) onCallEnded(state, answered, ctx);
+      const result = onDownstreamTimer(state.downstream, name, key, ctx);
+      if (result !== undefined) onCallEnded(state, result, ctx);
     }
   },
 
   onDisconnect(state, peer, _reason, ctx) {
-    for (const answered of onDownstreamDisconnect(state.downstream, peer, ctx))
-      onCallEnded(state, answered, ctx);
+    for (const result of onDownstreamDisconnect(state.downstream, peer, ctx)) onCallEnded(state, result, ctx);
   },
 
   owes: pendingCalls,
   notes: ["skipped-call"],
   cancels: true,
-  changes: SERVICE_CHANGES,
-  onChange: onServiceChange,
-  onReseed: redrawWork,
+  changes: RECONFIGURABLE_OPTIONS,
+  onChange: reconfigureService,
+  onReseed: resampleServiceTimes,
   describe: describeService,
   cooldowns: ({ downstream, limiter, options, startedUs, coldStartUs }, nowUs, workUs) => [
     ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
@@ -185,11 +184,11 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
 function onProgress(state: ServiceState, ctx: Context): void {
   const { progress, options } = state;
   for (
-    let place = takeDone(progress!, options, ctx);
-    place !== undefined;
-    place = takeDone(progress!, options, ctx)
+    let handle = takeCompleted(progress!, options, ctx);
+    handle !== undefined;
+    handle = takeCompleted(progress!, options, ctx)
   )
-    onWorkDone(state, place, ctx);
+    onWorkDone(state, handle, ctx);
 }
 
 /**

@@ -16,14 +16,16 @@ export interface Shedding extends CodelPolicy {
   readonly adaptiveLifo: boolean;
 }
 
-const rule = z.enum(["codel", "timeout"]);
+const algorithmName = z.enum(["codel", "timeout"]);
 
 const fields = z.strictObject({
-  algorithm: rule.describe(
+  algorithm: algorithmName.describe(
     "Shedding algorithm. `codel` follows RFC 8289, based on the queueing delay of each dequeued request. With `timeout`, a request may wait for `interval`, or only for `target` if it arrives when the queue has not been empty for an interval.",
   ),
   target: positiveDuration.prefault("5ms").describe("Target queueing delay."),
-  interval: positiveDuration.prefault("100ms").describe("Time for which the queueing delay may exceed `target`."),
+  interval: positiveDuration
+    .prefault("100ms")
+    .describe("Time for which the queueing delay may exceed `target`."),
   adaptiveLifo: z
     .boolean()
     .default(false)
@@ -34,13 +36,13 @@ const fields = z.strictObject({
 
 /** An algorithm name, or the full set of options. */
 export const shedding = z
-  .union([rule.transform((algorithm) => fields.parse({ algorithm })), fields])
+  .union([algorithmName.transform((algorithm) => fields.parse({ algorithm })), fields])
   .transform(({ algorithm, target, interval, adaptiveLifo }, context): Shedding => {
-    const refuse = (key: string, message: string): void =>
+    const reportIssue = (key: string, message: string): void =>
       context.addIssue({ code: "custom", message, path: [key] });
-    if (target > interval) refuse("target", "`target` must not exceed `interval`");
+    if (target > interval) reportIssue("target", "`target` must not exceed `interval`");
     if (adaptiveLifo && algorithm === "codel")
-      refuse(
+      reportIssue(
         "adaptiveLifo",
         "the newest have hardly waited, so CoDel would shed nobody: use `algorithm: timeout`",
       );

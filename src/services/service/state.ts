@@ -2,14 +2,14 @@ import { createHistogram, type Histogram } from "../../base/index.ts";
 import { createDownstream, type Downstream } from "../../rpc/index.ts";
 import { isProbe, type ClientRequest, type Context } from "../../runtime/index.ts";
 import { createOccupancy, type Occupancy } from "../occupancy.ts";
-import { createPlaces } from "../slab.ts";
+import { createSlab } from "../slab.ts";
 import type { RateLimiter } from "../rate-limit.ts";
-import { createRoom, type RoomNow } from "./adaptive-limit.ts";
+import { createAdaptiveLimit, type AdaptiveLimit } from "./adaptive-limit.ts";
 import { createCodel, type Codel } from "./codel.ts";
 import type { Jobs } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
-import { createProgress, hasSharedWork, type Progress } from "./processor-sharing.ts";
-import type { Taken } from "./deduplication.ts";
+import { createProcessorSharing, needsProcessorSharing, type ProcessorSharing } from "./processor-sharing.ts";
+import type { LastRequest } from "./deduplication.ts";
 import type { CpuBacklog } from "./shedding.ts";
 import { createQueue, type WaitingQueue } from "./waiting-queue.ts";
 
@@ -20,7 +20,7 @@ export interface ServiceState {
   /** With `cancellable`: the handle of each request, by attempt key. */
   readonly places: Map<number, number>;
   /** The latest deduplicated request, by session. */
-  readonly taken: Map<number, Taken>;
+  readonly taken: Map<number, LastRequest>;
   queue: WaitingQueue;
   /** The number of slots in use over time, in [0, `capacity`]. */
   readonly inUse: Occupancy;
@@ -31,7 +31,7 @@ export interface ServiceState {
   /** The number of cores in use over time: one per running request, up to `cores`. */
   readonly busyCores: Occupancy;
   /** Set once requests in service can affect each other's speed. Until then, each has its own `work` timer. */
-  progress: Progress | undefined;
+  progress: ProcessorSharing | undefined;
   /**
    * The start time of the process on the work clock, in microseconds, or -Infinity if it was warm from the beginning.
    */
@@ -47,7 +47,7 @@ export interface ServiceState {
   readonly codel: Codel | undefined;
   /** The CPU backlog, which load shedding treats as part of the queue. Updated only with `loadShedding`. */
   readonly cpuBacklog: CpuBacklog;
-  adaptiveLimit: RoomNow | undefined;
+  adaptiveLimit: AdaptiveLimit | undefined;
   /** One for each combination of system and policy. */
   readonly downstream: readonly Downstream[];
   /** Maps the `index` of a call to its index in `downstream`. */
@@ -130,7 +130,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
   const distinct = Array.from(new Set(names));
   return {
     options,
-    jobs: createPlaces(),
+    jobs: createSlab(),
     places: new Map(),
     taken: new Map(),
     queue: createQueue(options.tenantWeights),
@@ -138,7 +138,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     capacity: { ...createOccupancy(ctx.monotonicTime()), present: options.concurrency },
     running: 0,
     busyCores: createOccupancy(ctx.monotonicTime()),
-    progress: hasSharedWork(options) ? createProgress(options, ctx) : undefined,
+    progress: needsProcessorSharing(options) ? createProcessorSharing(options, ctx) : undefined,
     startedUs: -Infinity,
     coldStartUs: 0,
     coldStarts: 0,
@@ -146,7 +146,8 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     limiter: new Map(),
     codel: options.loadShedding?.algorithm === "codel" ? createCodel() : undefined,
     cpuBacklog: { sinceUs: 0, untilUs: -Infinity },
-    adaptiveLimit: typeof options.maxInFlight === "object" ? createRoom(options.maxInFlight) : undefined,
+    adaptiveLimit:
+      typeof options.maxInFlight === "object" ? createAdaptiveLimit(options.maxInFlight) : undefined,
     downstream: distinct.map((name, index) =>
       createDownstream({ ...calls[names.indexOf(name)]!, index }, options.policy, ctx),
     ),
@@ -176,12 +177,12 @@ export function countsOf(state: ServiceState, request: ClientRequest): Counts {
 }
 
 /** Returns the number of requests that count toward `maxInFlight`, including health checks. */
-export function roomInUse({ occupancy, checks }: ServiceState): number {
+export function inFlightCount({ occupancy, checks }: ServiceState): number {
   return occupancy.present + checks.inside;
 }
 
 /** Returns the current limit on requests in flight, or undefined if there is none. */
-export function roomOf({
+export function inFlightLimit({
   options: { maxInFlight },
   adaptiveLimit: adapted,
 }: ServiceState): number | undefined {

@@ -1,9 +1,9 @@
 import { createFifo, dequeue, enqueue, type Fifo } from "../../base/index.ts";
 import { isProbe } from "../../runtime/index.ts";
 import { tenantOf, weightOf, type Weights } from "../tenant.ts";
-import { takeOut } from "../slab.ts";
+import { slabRemove } from "../slab.ts";
 import type { Job, Jobs } from "./jobs.ts";
-import type { QueueOrder } from "./options.ts";
+import type { QueueDiscipline } from "./options.ts";
 
 /**
  * The requests waiting for a slot, in lanes: a single lane, one per priority or one per tenant. Enqueue, dequeue and
@@ -56,42 +56,42 @@ export function createQueue(weights: Weights): WaitingQueue {
   };
 }
 
-export function joinQueue(queue: WaitingQueue, order: QueueOrder, jobs: Jobs, place: number): void {
-  const job = jobs.at[place]!;
+export function joinQueue(queue: WaitingQueue, order: QueueDiscipline, jobs: Jobs, handle: number): void {
+  const job = jobs.at[handle]!;
   job.lane = laneFor(queue, order, job);
   const lane = queue.lanes[job.lane]!;
-  lane.places.push(place);
-  if (order === "fair") takeTurn(queue, job.lane);
+  lane.places.push(handle);
+  if (order === "fair") activateLane(queue, job.lane);
   if (queue.length === 0) queue.emptyUs = job.arrivedUs;
   changeLength(queue, job, 1);
 }
 
 /** Dequeues the next request. Returns undefined if the queue is empty. */
-export function takeNext(queue: WaitingQueue, order: QueueOrder, jobs: Jobs): number | undefined {
+export function takeNext(queue: WaitingQueue, order: QueueDiscipline, jobs: Jobs): number | undefined {
   while (queue.length > 0) {
-    const index = laneInTurn(queue, order);
+    const index = nextLane(queue, order);
     const lane = queue.lanes[index]!;
     if (lane.places.length === lane.head) {
       endTurn(queue, index);
       continue;
     }
-    const place = order === "lifo" ? lane.places.pop()! : lane.places[lane.head++]!;
+    const handle = order === "lifo" ? lane.places.pop()! : lane.places[lane.head++]!;
     trim(lane);
-    if (jobs.at[place]!.hasLeft) {
+    if (jobs.at[handle]!.hasLeft) {
       lane.gone--;
-      takeOut(jobs, place);
+      slabRemove(jobs, handle);
       continue;
     }
-    changeLength(queue, jobs.at[place]!, -1);
-    if (order === "fair") pay(queue, index);
-    return place;
+    changeLength(queue, jobs.at[handle]!, -1);
+    if (order === "fair") chargeLane(queue, index);
+    return handle;
   }
   return undefined;
 }
 
 /** Marks a queued request as removed. Its handle is freed when the queue discards the entry. */
-export function leaveQueue(queue: WaitingQueue, jobs: Jobs, place: number): void {
-  const job = jobs.at[place]!;
+export function leaveQueue(queue: WaitingQueue, jobs: Jobs, handle: number): void {
+  const job = jobs.at[handle]!;
   const lane = queue.lanes[job.lane]!;
   job.hasLeft = true;
   changeLength(queue, job, -1);
@@ -100,23 +100,25 @@ export function leaveQueue(queue: WaitingQueue, jobs: Jobs, place: number): void
   // Compact the lane, because LIFO might never reach the oldest entries.
   const left = lane.places.slice(lane.head);
   lane.places = left.filter((one) => !jobs.at[one]!.hasLeft);
-  for (const one of left) if (jobs.at[one]!.hasLeft) takeOut(jobs, one);
+  for (const one of left) if (jobs.at[one]!.hasLeft) slabRemove(jobs, one);
   lane.head = 0;
   lane.gone = 0;
 }
 
 /** Returns the handles of all waiting requests, in no particular order. */
-export function waitingPlaces({ lanes }: WaitingQueue, jobs: Jobs): readonly number[] {
-  return lanes.flatMap(({ places, head }) => places.slice(head)).filter((place) => !jobs.at[place]!.hasLeft);
+export function waitingHandles({ lanes }: WaitingQueue, jobs: Jobs): readonly number[] {
+  return lanes
+    .flatMap(({ places, head }) => places.slice(head))
+    .filter((handle) => !jobs.at[handle]!.hasLeft);
 }
 
 /** Returns a queue with the same requests, arranged for another discipline. */
-export function reorderQueue(queue: WaitingQueue, order: QueueOrder, jobs: Jobs): WaitingQueue {
+export function reorderQueue(queue: WaitingQueue, order: QueueDiscipline, jobs: Jobs): WaitingQueue {
   const reordered = createQueue(queue.weights);
   const all = queue.lanes.flatMap(({ places, head }) => places.slice(head));
-  for (const place of all.sort((a, b) => jobs.at[a]!.arrivedUs - jobs.at[b]!.arrivedUs)) {
-    if (jobs.at[place]!.hasLeft) takeOut(jobs, place);
-    else joinQueue(reordered, order, jobs, place);
+  for (const handle of all.sort((a, b) => jobs.at[a]!.arrivedUs - jobs.at[b]!.arrivedUs)) {
+    if (jobs.at[handle]!.hasLeft) slabRemove(jobs, handle);
+    else joinQueue(reordered, order, jobs, handle);
   }
   reordered.emptyUs = queue.emptyUs;
   return reordered;
@@ -127,14 +129,14 @@ function changeLength(queue: WaitingQueue, { request }: Job, by: 1 | -1): void {
   if (isProbe(request)) queue.checks += by;
 }
 
-function takeTurn(queue: WaitingQueue, index: number): void {
+function activateLane(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
   if (!lane.hasTurn) enqueue(queue.turns, index);
   lane.hasTurn = true;
 }
 
 /** Charges a lane for one request. The lane keeps its turn while it has credit. */
-function pay(queue: WaitingQueue, index: number): void {
+function chargeLane(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
   if (lane.credit < 1) lane.credit += lane.weight / queue.minWeight;
   lane.credit--;
@@ -146,11 +148,11 @@ function endTurn(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
   dequeue(queue.turns);
   lane.hasTurn = false;
-  if (lane.places.length > lane.head) takeTurn(queue, index);
+  if (lane.places.length > lane.head) activateLane(queue, index);
   else lane.credit = 0;
 }
 
-function laneFor(queue: WaitingQueue, order: QueueOrder, { request, client }: Job): number {
+function laneFor(queue: WaitingQueue, order: QueueDiscipline, { request, client }: Job): number {
   let index = 0;
   let weight = 1;
   if (order === "priority") {
@@ -168,7 +170,7 @@ function laneFor(queue: WaitingQueue, order: QueueOrder, { request, client }: Jo
 }
 
 /** Returns the lane to serve next. With fair queueing, it may be empty. */
-function laneInTurn({ lanes, turns }: WaitingQueue, order: QueueOrder): number {
+function nextLane({ lanes, turns }: WaitingQueue, order: QueueDiscipline): number {
   if (order === "fair") return turns.items[turns.head]!;
   if (order !== "priority") return 0;
   return lanes.findIndex(({ places, head }) => places.length > head);

@@ -1,34 +1,34 @@
 import type { ClientReply, Context } from "../../runtime/index.ts";
-import { MOST_SYSTEMS, placeOf } from "../../rpc/index.ts";
-import { isFinalAnswer } from "../answer.ts";
-import { commit, commitLater, keepPosition } from "./commits.ts";
+import { MAX_DOWNSTREAM_SYSTEMS, sessionSlot } from "../../rpc/index.ts";
+import { isFinalResponse } from "../answer.ts";
+import { commit, scheduleCommit, persistPosition } from "./commits.ts";
 import {
   addUnconfirmed,
   confirm,
   countUnsettled,
-  goTo,
+  seek,
   settle,
   type ConsumerGroup,
 } from "./consumer-group.ts";
-import { deliver, endDelivery, send, sendAgain, timerKey, withdraw } from "./deliveries.ts";
-import { abandon, comeBack, onHeartbeat, sendHeartbeat } from "./members.ts";
+import { deliver, endDelivery, send, retransmit, timerKey, withdraw } from "./deliveries.ts";
+import { abandon, rejoin, onHeartbeat, sendHeartbeat } from "./members.ts";
 import type { StreamState } from "./state.ts";
 
 /** Handles a consumer's response to a delivery or to a heartbeat, which has id 0. */
 export function onReply(state: StreamState, reply: ClientReply, ctx: Context): void {
-  const group = state.groups[(-1 - reply.session) % MOST_SYSTEMS]!;
-  const place = placeOf(reply.session, ctx.self, group.index);
+  const group = state.groups[(-1 - reply.session) % MAX_DOWNSTREAM_SYSTEMS]!;
+  const handle = sessionSlot(reply.session, ctx.self, group.index);
   if (reply.id === 0) {
-    onHeartbeat(state, group, place, reply.value as number, ctx);
+    onHeartbeat(state, group, handle, reply.value as number, ctx);
     return;
   }
   if (group.unconfirmed.has(reply.id)) onLateReply(group, reply);
-  const delivery = group.deliveries.at[place];
+  const delivery = group.deliveries.at[handle];
   // Ignore responses to abandoned deliveries.
   if (delivery?.request?.id !== reply.id) return;
-  if (delivery.isLate) comeBack(state, group, endDelivery(group, place, ctx).member, ctx);
-  else if (reply.outcome === "ok") onProcessed(state, group, place, ctx);
-  else onError(state, group, place, reply, ctx);
+  if (delivery.isLate) rejoin(state, group, endDelivery(group, handle, ctx).member, ctx);
+  else if (reply.outcome === "ok") onProcessed(state, group, handle, ctx);
+  else onError(state, group, handle, reply, ctx);
 }
 
 /**
@@ -37,7 +37,7 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
  */
 function onLateReply(group: ConsumerGroup, reply: ClientReply): void {
   const isAtMostOnce = group.options.commit === "before";
-  if (!(isAtMostOnce ? isFinalAnswer(group.failedCopies, reply) : reply.outcome === "ok")) return;
+  if (!(isAtMostOnce ? isFinalResponse(group.failedCopies, reply) : reply.outcome === "ok")) return;
   const { member } = group.unconfirmed.get(reply.id)!;
   group.unconfirmed.delete(reply.id);
   if (reply.outcome !== "ok") group.lost++;
@@ -47,47 +47,47 @@ function onLateReply(group: ConsumerGroup, reply: ClientReply): void {
   }
 }
 
-function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
+function onProcessed(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
   group.processed++;
-  const delivery = group.deliveries.at[place]!;
+  const delivery = group.deliveries.at[handle]!;
   if (settle(group, delivery) || confirm(group, delivery)) group.finished++;
-  const { partition } = endDelivery(group, place, ctx);
-  if (group.options.commit === "after") commitLater(state, group, partition, ctx);
+  const { partition } = endDelivery(group, handle, ctx);
+  if (group.options.commit === "after") scheduleCommit(state, group, partition, ctx);
   deliver(state, group, partition, ctx);
 }
 
 function onError(
   state: StreamState,
   group: ConsumerGroup,
-  place: number,
+  handle: number,
   reply: ClientReply,
   ctx: Context,
 ): void {
   if (group.options.commit === "after") {
-    ctx.cancelTimer("poll", timerKey(group, place));
+    ctx.cancelTimer("poll", timerKey(group, handle));
     group.retried++;
-    ctx.setTimer("retry", group.options.retryBackoff, timerKey(group, place));
+    ctx.setTimer("retry", group.options.retryBackoff, timerKey(group, handle));
     return;
   }
-  const delivery = group.deliveries.at[place]!;
+  const delivery = group.deliveries.at[handle]!;
   if (settle(group, delivery)) {
-    if (isFinalAnswer(group.failedCopies, reply)) group.lost++;
+    if (isFinalResponse(group.failedCopies, reply)) group.lost++;
     else addUnconfirmed(group, reply.id, delivery);
   }
-  const { partition } = endDelivery(group, place, ctx);
+  const { partition } = endDelivery(group, handle, ctx);
   deliver(state, group, partition, ctx);
 }
 
 /** Redelivers a failed message to the partition's current owner. */
-export function onRetry(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
-  const { partition, offset, member } = group.deliveries.at[place]!;
-  const isKept = offset >= state.logs[partition]!.first;
-  if (isKept && group.owner[partition] === member && group.isStill[partition] === 0) {
-    send(state, group, place, ctx);
+export function onRetry(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
+  const { partition, offset, member } = group.deliveries.at[handle]!;
+  const isRetained = offset >= state.logs[partition]!.first;
+  if (isRetained && group.owner[partition] === member && group.isStill[partition] === 0) {
+    send(state, group, handle, ctx);
     return;
   }
   withdraw(group, partition, false, ctx);
-  goTo(group, partition, group.done[partition]!);
+  seek(group, partition, group.done[partition]!);
   deliver(state, group, partition, ctx);
 }
 
@@ -95,9 +95,9 @@ export function onRetry(state: StreamState, group: ConsumerGroup, place: number,
  * Handles a delivery that has no response yet. Retransmits it until `maxPollInterval` has elapsed, after which its
  * consumer must leave the group.
  */
-export function onPoll(group: ConsumerGroup, place: number, ctx: Context): void {
-  if (sendAgain(group, place, ctx)) return;
-  const { member } = group.deliveries.at[place]!;
+export function onPoll(group: ConsumerGroup, handle: number, ctx: Context): void {
+  if (retransmit(group, handle, ctx)) return;
+  const { member } = group.deliveries.at[handle]!;
   if (group.members[member]!.isOverdue) return;
   group.members[member]!.isOverdue = true;
   sendHeartbeat(group, member, ctx);
@@ -106,13 +106,13 @@ export function onPoll(group: ConsumerGroup, place: number, ctx: Context): void 
 /** Rewinds a group to the oldest retained message, on an operator's command. */
 export function replay(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   state.logs.forEach(({ first }, partition) => {
-    for (const place of group.underWay.get(partition) ?? []) abandon(group, group.deliveries.at[place]!);
+    for (const handle of group.underWay.get(partition) ?? []) abandon(group, group.deliveries.at[handle]!);
     withdraw(group, partition, false, ctx);
     group.lost += countUnsettled(group, partition, 0, first);
-    goTo(group, partition, first);
+    seek(group, partition, first);
     group.uncommitted.delete(partition);
     commit(state, group, partition, first, ctx);
-    keepPosition(state, group, partition, ctx);
+    persistPosition(state, group, partition, ctx);
     deliver(state, group, partition, ctx);
   });
 }

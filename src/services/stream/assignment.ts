@@ -16,19 +16,21 @@ export interface TopicPartition {
 /** Partitions by member. Every member has an entry. */
 export type Assignment<Id> = ReadonlyMap<Id, readonly TopicPartition[]>;
 
-export function inOrder<Id extends string | number>(members: readonly Member<Id>[]): readonly Member<Id>[] {
+export function sortMembers<Id extends string | number>(
+  members: readonly Member<Id>[],
+): readonly Member<Id>[] {
   return members.toSorted((one, other) => compare(one.id, other.id));
 }
 
 /** Returns all partitions, sorted by topic name and then by number. */
-export function layOut(topics: Topics): readonly TopicPartition[] {
-  return inTurn(topics).flatMap(([topic, partitions]) =>
+export function listPartitions(topics: Topics): readonly TopicPartition[] {
+  return sortTopics(topics).flatMap(([topic, partitions]) =>
     Array.from({ length: partitions }, (_, partition) => ({ topic, partition })),
   );
 }
 
 /** Returns the topics sorted by name. */
-export function inTurn(topics: Topics): readonly (readonly [topic: string, partitions: number])[] {
+export function sortTopics(topics: Topics): readonly (readonly [topic: string, partitions: number])[] {
   return [...topics].toSorted(([one], [other]) => compare(one, other));
 }
 

@@ -1,7 +1,7 @@
 import {
-  inOrder,
-  inTurn,
-  layOut,
+  sortMembers,
+  sortTopics,
+  listPartitions,
   type Assignment,
   type Member,
   type TopicPartition,
@@ -34,15 +34,15 @@ function assignRange<Id extends string | number>(
   topics: Topics,
   members: readonly Member<Id>[],
 ): Assignment<Id> {
-  const ordered = inOrder(members);
+  const ordered = sortMembers(members);
   const assignment = new Map<Id, TopicPartition[]>(ordered.map(({ id }) => [id, []]));
-  for (const [topic, partitions] of inTurn(topics)) {
+  for (const [topic, partitions] of sortTopics(topics)) {
     const subscribers = ordered.filter((member) => member.topics.includes(topic));
-    const each = Math.floor(partitions / subscribers.length);
-    const withOneMore = partitions % subscribers.length;
+    const perMember = Math.floor(partitions / subscribers.length);
+    const remainder = partitions % subscribers.length;
     let partition = 0;
     subscribers.forEach(({ id }, index) => {
-      const end = partition + each + (index < withOneMore ? 1 : 0);
+      const end = partition + perMember + (index < remainder ? 1 : 0);
       while (partition < end) assignment.get(id)!.push({ topic, partition: partition++ });
     });
   }
@@ -54,13 +54,13 @@ function assignRoundRobin<Id extends string | number>(
   topics: Topics,
   members: readonly Member<Id>[],
 ): Assignment<Id> {
-  const ordered = inOrder(members);
+  const ordered = sortMembers(members);
   const assignment = new Map<Id, TopicPartition[]>(ordered.map(({ id }) => [id, []]));
   let turn = 0;
-  for (const one of layOut(topics)) {
-    if (!ordered.some((member) => member.topics.includes(one.topic))) continue;
-    while (!ordered[turn % ordered.length]!.topics.includes(one.topic)) turn++;
-    assignment.get(ordered[turn++ % ordered.length]!.id)!.push(one);
+  for (const topicPartition of listPartitions(topics)) {
+    if (!ordered.some((member) => member.topics.includes(topicPartition.topic))) continue;
+    while (!ordered[turn % ordered.length]!.topics.includes(topicPartition.topic)) turn++;
+    assignment.get(ordered[turn++ % ordered.length]!.id)!.push(topicPartition);
   }
   return assignment;
 }

@@ -1,17 +1,22 @@
-import { followSync, type Context } from "../../runtime/index.ts";
+import { queueUntilSynced, type Context } from "../../runtime/index.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";
 import { cells } from "./kept.ts";
 import { syncToken, type StreamState } from "./state.ts";
 
 /** Schedules a partition's offset for the next commit, or commits it now if `commitInterval` is 0. */
-export function commitLater(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): void {
+export function scheduleCommit(
+  state: StreamState,
+  group: ConsumerGroup,
+  partition: number,
+  ctx: Context,
+): void {
   const { commitInterval } = group.options;
   if (commitInterval === 0) {
     commit(state, group, partition, group.done[partition]!, ctx);
     return;
   }
   group.uncommitted.add(partition);
-  keepPosition(state, group, partition, ctx);
+  persistPosition(state, group, partition, ctx);
   setCommitTimer(group, ctx);
 }
 
@@ -23,7 +28,7 @@ export function setCommitTimer(group: ConsumerGroup, ctx: Context): void {
 }
 
 /** Persists a partition's position. Must be called whenever `done` changes without a commit. */
-export function keepPosition(
+export function persistPosition(
   state: StreamState,
   group: ConsumerGroup,
   partition: number,
@@ -32,7 +37,7 @@ export function keepPosition(
   const { commit: when, commitInterval } = group.options;
   if (when === "before" || commitInterval === 0) return;
   ctx.disk.write(cells.position(group.name, partition), group.done[partition]!);
-  followSync(state, undefined, ctx, syncToken);
+  queueUntilSynced(state, undefined, ctx, syncToken);
 }
 
 /** Commits the members' offsets, except for members that have not responded to a commit request and may be dead. */
@@ -42,19 +47,24 @@ export function commitAll(state: StreamState, group: ConsumerGroup, ctx: Context
 }
 
 /** Commits the offsets of a member that is known to be alive. */
-export function commitOf(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
-  group.members[place]!.mustCommit = false;
-  commitWhere(state, group, (partition) => group.owner[partition] === place, ctx);
+export function commitMember(
+  state: StreamState,
+  group: ConsumerGroup,
+  memberIndex: number,
+  ctx: Context,
+): void {
+  group.members[memberIndex]!.mustCommit = false;
+  commitWhere(state, group, (partition) => group.owner[partition] === memberIndex, ctx);
 }
 
 function commitWhere(
   state: StreamState,
   group: ConsumerGroup,
-  isWanted: (partition: number) => boolean,
+  shouldCommit: (partition: number) => boolean,
   ctx: Context,
 ): void {
   for (const partition of group.uncommitted) {
-    if (!isWanted(partition)) continue;
+    if (!shouldCommit(partition)) continue;
     commit(state, group, partition, group.done[partition]!, ctx);
     group.uncommitted.delete(partition);
   }
@@ -69,5 +79,5 @@ export function commit(
 ): void {
   group.committed[partition] = offset;
   ctx.disk.write(cells.committed(group.name, partition), offset);
-  followSync(state, undefined, ctx, syncToken);
+  queueUntilSynced(state, undefined, ctx, syncToken);
 }

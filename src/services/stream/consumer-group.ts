@@ -1,7 +1,7 @@
 import { DenseMap } from "../../base/index.ts";
 import type { ClientRequest, Context, NodeId, Saturation } from "../../runtime/index.ts";
-import { createPlaces, type Places } from "../slab.ts";
-import type { Kept } from "./kept.ts";
+import { createSlab, type Slab } from "../slab.ts";
+import type { PersistedGroup } from "./kept.ts";
 import type { GroupOptions } from "./options.ts";
 
 /**
@@ -37,7 +37,7 @@ export interface ConsumerGroup {
   readonly owner: Int32Array;
   /** 1 for each partition that is paused for a rebalance. */
   readonly isStill: Uint8Array;
-  readonly deliveries: Places<Delivery>;
+  readonly deliveries: Slab<Delivery>;
   /** Deliveries in flight by partition, in offset order. Partitions without any have no entry. */
   readonly underWay: DenseMap<number[]>;
   /** Partitions whose position is ahead of their committed offset. */
@@ -65,7 +65,7 @@ export interface ConsumerGroup {
    * removed since.
    */
   readonly unconfirmedIds: Map<string, number>;
-  /** See `isFinalAnswer`. */
+  /** See `isFinalResponse`. */
   readonly failedCopies: Map<number, number>;
   rebalances: number;
   /** Counts of deliveries that exceeded `maxPollInterval`, and of those that failed and were retried. */
@@ -111,7 +111,7 @@ export function createGroup(
   name: string,
   index: number,
   options: GroupOptions,
-  { committed, done, startOf }: Kept,
+  { committed, done, startOf }: PersistedGroup,
   ctx: Context,
 ): ConsumerGroup {
   return {
@@ -127,7 +127,7 @@ export function createGroup(
     reached: done.slice(),
     owner: new Int32Array(committed.length).fill(-1),
     isStill: new Uint8Array(committed.length),
-    deliveries: createPlaces(),
+    deliveries: createSlab(),
     underWay: new DenseMap(),
     uncommitted: new Set(
       Array.from(done.keys()).filter((partition) => done[partition]! > committed[partition]!),
@@ -165,7 +165,7 @@ function createMember(node: NodeId, startedUs: number | null | undefined, ctx: C
 }
 
 /** Returns the number of deliveries in flight to current members. */
-export function busyIn({ deliveries, members }: ConsumerGroup): number {
+export function deliveriesInFlight({ deliveries, members }: ConsumerGroup): number {
   return deliveries.at.length - deliveries.free.length - members.reduce((sum, { late }) => sum + late, 0);
 }
 
@@ -216,7 +216,7 @@ export function countUnsettled(group: ConsumerGroup, partition: number, from: nu
 }
 
 /** Sets a partition's position to `offset`. The partition must have no deliveries in flight. */
-export function goTo(group: ConsumerGroup, partition: number, offset: number): void {
+export function seek(group: ConsumerGroup, partition: number, offset: number): void {
   group.next[partition] = offset;
   setDone(group, partition, offset);
 }

@@ -1,10 +1,10 @@
 import { valueAt } from "../../base/index.ts";
-import { createRequest, MOST_SYSTEMS, sessionAt } from "../../rpc/index.ts";
+import { createRequest, MAX_DOWNSTREAM_SYSTEMS, sessionAt } from "../../rpc/index.ts";
 import type { ClientRequest, Context } from "../../runtime/index.ts";
-import { putIn, takeOut } from "../slab.ts";
+import { slabInsert, slabRemove } from "../slab.ts";
 import { commit } from "./commits.ts";
-import { countUnsettled, goTo, setDone, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
-import { dropOld } from "./partition-log.ts";
+import { countUnsettled, seek, setDone, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
+import { applyRetention } from "./partition-log.ts";
 import type { StreamState } from "./state.ts";
 
 export function deliverAll(state: StreamState, group: ConsumerGroup, ctx: Context): void {
@@ -23,12 +23,12 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
   const isFree = underWay.length === 0 || deliveries.at[underWay[0]!]!.member === member;
   if (member < 0 || isStill[partition] === 1 || !isFree) return;
   if (group.members[member]!.startedUs === undefined) return;
-  if (!passOverDropped(state, group, partition, ctx)) return;
+  if (!skipDeleted(state, group, partition, ctx)) return;
   const { length } = state.logs[partition]!.messages;
   while (underWay.length < group.options.maxPollRecords && next[partition]! < length) {
     const offset = next[partition]!;
     next[partition] = offset + 1;
-    const place = putIn(deliveries, {
+    const handle = slabInsert(deliveries, {
       request: undefined,
       sentUs: ctx.monotonicTime(),
       waitUs: 0,
@@ -37,82 +37,86 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
       member,
       isLate: false,
     });
-    underWay.push(place);
+    underWay.push(handle);
     if (underWay.length > 1) group.hadOverlap = true;
     if (group.options.commit === "before") commit(state, group, partition, offset + 1, ctx);
-    send(state, group, place, ctx);
+    send(state, group, handle, ctx);
   }
   if (underWay.length > 0) group.underWay.set(partition, underWay);
 }
 
 /** Skips messages that retention has deleted. Returns false if deliveries in flight prevent this for now. */
-function passOverDropped(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): boolean {
+function skipDeleted(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): boolean {
   const { retention } = state.options;
   if (retention === undefined) return true;
   const log = state.logs[partition]!;
-  dropOld(log, partition, retention, ctx);
+  applyRetention(log, partition, retention, ctx);
   if (log.first <= group.next[partition]!) return true;
   if (group.underWay.has(partition)) return false;
   group.lost += countUnsettled(group, partition, 0, log.first);
-  goTo(group, partition, log.first);
+  seek(group, partition, log.first);
   return true;
 }
 
 /** Delivers or redelivers a message to its member. */
-export function send(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
-  const delivery = group.deliveries.at[place]!;
+export function send(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
+  const delivery = group.deliveries.at[handle]!;
   const { partition, offset, member } = delivery;
-  const isRepeated = offset < group.reached[partition]!;
+  const isRedelivery = offset < group.reached[partition]!;
   group.delivered++;
-  if (isRepeated) group.redelivered++;
+  if (isRedelivery) group.redelivered++;
   else group.reached[partition] = offset + 1;
   const message = valueAt(state.logs[partition]!.messages, offset)!;
-  const session = sessionAt(ctx.self, group.index, place);
-  const request = createRequest(session, ++state.sent, isRepeated ? 2 : 1, message);
+  const session = sessionAt(ctx.self, group.index, handle);
+  const request = createRequest(session, ++state.sent, isRedelivery ? 2 : 1, message);
   request.process = group.members[member]!.startedUs!;
   delivery.request = request;
   ctx.send<ClientRequest>(group.members[member]!.node, request);
-  waitFor(group, place, ctx);
+  setPollTimer(group, handle, ctx);
 }
 
 /** The initial retransmission timeout, which doubles on each retransmission (RFC 6298, §2.1 and §5.5). */
-const RESEND_AFTER_US = 1_000_000;
+const RETRANSMIT_TIMEOUT_US = 1_000_000;
 
 /**
  * Retransmits a message, because it or its response may have been lost. The consumer processes it only once. Returns
  * false once `maxPollInterval` has elapsed. A consumer that has already left the group is polled until it responds, it
  * restarts or its session expires.
  */
-export function sendAgain(group: ConsumerGroup, place: number, ctx: Context): boolean {
-  const { request, member, waitUs, isLate } = group.deliveries.at[place]!;
+export function retransmit(group: ConsumerGroup, handle: number, ctx: Context): boolean {
+  const { request, member, waitUs, isLate } = group.deliveries.at[handle]!;
   const isOverdue = waitUs >= group.options.maxPollInterval;
   if (isOverdue) group.overdue++;
   if (isOverdue && !isLate) return false;
   ctx.send<ClientRequest>(group.members[member]!.node, { ...request!, isRetransmission: true });
   if (isOverdue)
-    ctx.setTimer("poll", Math.max(group.options.maxPollInterval, RESEND_AFTER_US), timerKey(group, place));
-  else waitFor(group, place, ctx, waitUs);
+    ctx.setTimer(
+      "poll",
+      Math.max(group.options.maxPollInterval, RETRANSMIT_TIMEOUT_US),
+      timerKey(group, handle),
+    );
+  else setPollTimer(group, handle, ctx, waitUs);
   return true;
 }
 
 /** Sets the next `poll` timer of a delivery that has been in flight for `sinceUs`. */
-function waitFor(group: ConsumerGroup, place: number, ctx: Context, sinceUs = 0): void {
-  const delivery = group.deliveries.at[place]!;
-  delivery.waitUs = Math.min(group.options.maxPollInterval, 2 * sinceUs + RESEND_AFTER_US);
-  ctx.setTimer("poll", delivery.waitUs - sinceUs, timerKey(group, place));
+function setPollTimer(group: ConsumerGroup, handle: number, ctx: Context, sinceUs = 0): void {
+  const delivery = group.deliveries.at[handle]!;
+  delivery.waitUs = Math.min(group.options.maxPollInterval, 2 * sinceUs + RETRANSMIT_TIMEOUT_US);
+  ctx.setTimer("poll", delivery.waitUs - sinceUs, timerKey(group, handle));
 }
 
 /** Removes a completed or abandoned delivery and advances its partition's position. */
-export function endDelivery(group: ConsumerGroup, place: number, ctx: Context): Delivery {
-  const delivery = group.deliveries.at[place]!;
+export function endDelivery(group: ConsumerGroup, handle: number, ctx: Context): Delivery {
+  const delivery = group.deliveries.at[handle]!;
   const { partition, member, isLate } = delivery;
-  forget(group, place, ctx);
+  removeDelivery(group, handle, ctx);
   if (isLate) {
     group.members[member]!.late--;
     return delivery;
   }
   const underWay = group.underWay.get(partition)!;
-  underWay.splice(underWay.indexOf(place), 1);
+  underWay.splice(underWay.indexOf(handle), 1);
   if (underWay.length === 0) group.underWay.delete(partition);
   const [oldest] = underWay;
   setDone(
@@ -127,25 +131,25 @@ export function endDelivery(group: ConsumerGroup, place: number, ctx: Context): 
 export function withdraw(group: ConsumerGroup, partition: number, isWorking: boolean, ctx: Context): void {
   const underWay = group.underWay.get(partition) ?? [];
   group.underWay.delete(partition);
-  for (const place of underWay) {
-    const delivery = group.deliveries.at[place]!;
-    if (isWorking && !ctx.cancelTimer("retry", timerKey(group, place))) {
+  for (const handle of underWay) {
+    const delivery = group.deliveries.at[handle]!;
+    if (isWorking && !ctx.cancelTimer("retry", timerKey(group, handle))) {
       delivery.isLate = true;
       group.members[delivery.member]!.late++;
-      waitFor(group, place, ctx);
+      setPollTimer(group, handle, ctx);
     } else {
-      forget(group, place, ctx);
+      removeDelivery(group, handle, ctx);
     }
   }
 }
 
-function forget(group: ConsumerGroup, place: number, ctx: Context): void {
-  takeOut(group.deliveries, place);
-  ctx.cancelTimer("poll", timerKey(group, place));
-  ctx.cancelTimer("retry", timerKey(group, place));
+function removeDelivery(group: ConsumerGroup, handle: number, ctx: Context): void {
+  slabRemove(group.deliveries, handle);
+  ctx.cancelTimer("poll", timerKey(group, handle));
+  ctx.cancelTimer("retry", timerKey(group, handle));
 }
 
 /** Returns the timer key for one of a group's deliveries or members. */
-export function timerKey({ index }: ConsumerGroup, place: number): number {
-  return place * MOST_SYSTEMS + index;
+export function timerKey({ index }: ConsumerGroup, handle: number): number {
+  return handle * MAX_DOWNSTREAM_SYSTEMS + index;
 }

@@ -2,7 +2,7 @@ import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";
 import { countFrom, countLost, type StreamState } from "./state.ts";
 
-const MOST_PARTITIONS = 16;
+const MAX_LISTED_PARTITIONS = 16;
 
 export function describeStream(state: StreamState, names: NodeNames): NodeDescription {
   const { groups, logs, appended } = state;
@@ -11,14 +11,15 @@ export function describeStream(state: StreamState, names: NodeNames): NodeDescri
     brief: groups.map((group) => `${group.name} ${countFrom(state, group.done, firsts)} behind`).join(", "),
     rows: [
       ["messages", String(appended)],
-      ...groups.map((group): [string, string] => [group.name, progressOf(state, group, firsts)]),
+      ...groups.map((group): [string, string] => [group.name, formatProgress(state, group, firsts)]),
       ...logs
-        .slice(0, MOST_PARTITIONS)
+        .slice(0, MAX_LISTED_PARTITIONS)
         .map(({ messages }, partition): [string, string] => [
           `partition ${partition}`,
-          [`${messages.length} messages`, ...groups.map((group) => offsetIn(group, partition, names))].join(
-            ", ",
-          ),
+          [
+            `${messages.length} messages`,
+            ...groups.map((group) => formatOffset(group, partition, names)),
+          ].join(", "),
         ]),
     ],
     partitions: logs.map(({ messages }, partition) => ({
@@ -32,7 +33,7 @@ export function describeStream(state: StreamState, names: NodeNames): NodeDescri
   };
 }
 
-function progressOf(state: StreamState, group: ConsumerGroup, firsts: readonly number[]): string {
+function formatProgress(state: StreamState, group: ConsumerGroup, firsts: readonly number[]): string {
   const { members, redelivered } = group;
   const lost = countLost(group, firsts);
   const present = members.filter(({ isIn }) => isIn).length;
@@ -44,7 +45,7 @@ function progressOf(state: StreamState, group: ConsumerGroup, firsts: readonly n
   ].join(", ");
 }
 
-function offsetIn(
+function formatOffset(
   { name, done, owner, members }: ConsumerGroup,
   partition: number,
   names: NodeNames,

@@ -12,13 +12,17 @@ export const cells = {
   member: (group: string, node: NodeId): string => `${group} ${node} member`,
 };
 
-export interface Kept {
+export interface PersistedGroup {
   readonly committed: Float64Array;
   readonly done: Float64Array;
   startOf(node: NodeId): number | null | undefined;
 }
 
-export function keptOf(group: string, partitions: readonly number[], disk: Durable["cells"]): Kept {
+export function loadPersistedGroup(
+  group: string,
+  partitions: readonly number[],
+  disk: Durable["cells"],
+): PersistedGroup {
   const committed = Float64Array.from(partitions, (partition) =>
     Number(disk[cells.committed(group, partition)] ?? 0),
   );

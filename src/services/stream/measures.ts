@@ -1,6 +1,6 @@
 import { valueAt } from "../../base/index.ts";
 import type { Measure } from "../../runtime/index.ts";
-import { busyIn, type ConsumerGroup } from "./consumer-group.ts";
+import { deliveriesInFlight, type ConsumerGroup } from "./consumer-group.ts";
 import { countFrom, countLost, countAbandoned, retainedOffsets, type StreamState } from "./state.ts";
 
 /** `firsts` is the oldest retained offset of each partition, if the caller has already computed it. */
@@ -15,7 +15,10 @@ const measured = (kind: Measure["kind"], says: string, compute: Compute): Measur
   of: (state, nowUs, firsts = retainedOffsets(state, nowUs)) => compute(state, firsts, nowUs),
 });
 const gauge = (says: string, compute: Compute): Measured => measured("gauge", says, compute);
-const ofGroups = (says: string, of: (group: ConsumerGroup, firsts: readonly number[]) => number): Measured =>
+const groupCounter = (
+  says: string,
+  of: (group: ConsumerGroup, firsts: readonly number[]) => number,
+): Measured =>
   measured("counter", says, ({ groups }, firsts) =>
     groups.reduce((sum, group) => sum + of(group, firsts), 0),
   );
@@ -34,15 +37,15 @@ export const streamMeasures = {
     whilePaused: "retries",
     of: ({ repeated }) => repeated,
   },
-  delivered: ofGroups("messages sent to consumers, repeated ones too", ({ delivered }) => delivered),
-  redelivered: ofGroups("of these, the ones that were repeated", ({ redelivered }) => redelivered),
-  processed: ofGroups("messages that a consumer has processed", ({ processed }) => processed),
+  delivered: groupCounter("messages sent to consumers, repeated ones too", ({ delivered }) => delivered),
+  redelivered: groupCounter("of these, the ones that were repeated", ({ redelivered }) => redelivered),
+  processed: groupCounter("messages that a consumer has processed", ({ processed }) => processed),
   finished: {
-    ...ofGroups("processed messages, each counted once per group", ({ finished }) => finished),
+    ...groupCounter("processed messages, each counted once per group", ({ finished }) => finished),
     role: "completed",
   },
   lost: {
-    ...ofGroups(
+    ...groupCounter(
       "messages that expired or were lost in a crash before a group received them, or that it skipped",
       countLost,
     ),
@@ -61,14 +64,14 @@ export const streamMeasures = {
     ),
     fate: "unconfirmed",
   },
-  rebalances: ofGroups("times that consumers came or went", ({ rebalances }) => rebalances),
+  rebalances: groupCounter("times that consumers came or went", ({ rebalances }) => rebalances),
   "consumer-lag": gauge(
     "retained messages that a group has not processed, of the group that is furthest behind",
     (state, firsts) => Math.max(0, ...state.groups.map((group) => countFrom(state, group.done, firsts))),
   ),
   age: {
     ...gauge("age of the oldest of these, µs", (state, firsts, nowUs) =>
-      Math.max(0, ...state.groups.map((group) => oldestUs(state, group, firsts, nowUs))),
+      Math.max(0, ...state.groups.map((group) => oldestAgeUs(state, group, firsts, nowUs))),
     ),
     role: "lag",
   },
@@ -81,7 +84,7 @@ export const streamMeasures = {
   },
   active: {
     ...gauge("messages that consumers work on", ({ groups }) =>
-      groups.reduce((sum, group) => sum + busyIn(group), 0),
+      groups.reduce((sum, group) => sum + deliveriesInFlight(group), 0),
     ),
     role: "in-flight",
   },
@@ -102,14 +105,14 @@ export function undeliveredOf(state: StreamState, nowUs: number): { count: numbe
   const firsts = retainedOffsets(state, nowUs);
   return state.groups
     .map((group) => ({
-      count: countFrom(state, group.next, firsts) + busyIn(group),
-      sinceUs: nowUs - oldestUs(state, group, firsts, nowUs),
+      count: countFrom(state, group.next, firsts) + deliveriesInFlight(group),
+      sinceUs: nowUs - oldestAgeUs(state, group, firsts, nowUs),
     }))
     .reduce((worst, one) => (one.sinceUs < worst.sinceUs ? one : worst), { count: 0, sinceUs: Infinity });
 }
 
 /** Returns the age of the oldest message that a group has not processed, or 0 if there is none. */
-function oldestUs(
+function oldestAgeUs(
   { logs }: StreamState,
   { done }: ConsumerGroup,
   firsts: readonly number[],

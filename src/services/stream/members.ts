@@ -1,9 +1,9 @@
 import { createRequest, isSessionOf, sessionAt } from "../../rpc/index.ts";
-import { followSync, HEARTBEAT, type ClientRequest, type Context } from "../../runtime/index.ts";
-import { commit, commitOf, keepPosition } from "./commits.ts";
+import { queueUntilSynced, HEARTBEAT, type ClientRequest, type Context } from "../../runtime/index.ts";
+import { commit, commitMember, persistPosition } from "./commits.ts";
 import {
   addUnconfirmed,
-  goTo,
+  seek,
   settle,
   type ConsumerGroup,
   type Delivery,
@@ -22,33 +22,33 @@ export const HEARTBEAT_US = 3_000_000;
 
 /** Sends a heartbeat to every consumer of a group, including nonmembers, and schedules the next round. */
 export function sendHeartbeats(group: ConsumerGroup, ctx: Context): void {
-  group.members.forEach((_, place) => sendHeartbeat(group, place, ctx));
-  const everyUs = Math.min(HEARTBEAT_US, Math.ceil(group.options.sessionTimeout / 3));
-  ctx.setTimer("heartbeat", everyUs, group.index);
+  group.members.forEach((_, memberIndex) => sendHeartbeat(group, memberIndex, ctx));
+  const intervalUs = Math.min(HEARTBEAT_US, Math.ceil(group.options.sessionTimeout / 3));
+  ctx.setTimer("heartbeat", intervalUs, group.index);
 }
 
-export function sendHeartbeat({ index, members }: ConsumerGroup, place: number, ctx: Context): void {
-  const request = createRequest(sessionAt(ctx.self, index, place), 0, undefined, HEARTBEAT);
-  ctx.send<ClientRequest>(members[place]!.node, request);
+export function sendHeartbeat({ index, members }: ConsumerGroup, memberIndex: number, ctx: Context): void {
+  const request = createRequest(sessionAt(ctx.self, index, memberIndex), 0, undefined, HEARTBEAT);
+  ctx.send<ClientRequest>(members[memberIndex]!.node, request);
 }
 
 /**
  * Starts a periodic commit. Kafka consumers commit their own offsets, so each member must first respond to a heartbeat.
  */
-export function askForCommits(group: ConsumerGroup, ctx: Context): void {
+export function requestCommits(group: ConsumerGroup, ctx: Context): void {
   const { uncommitted, owner, members } = group;
   group.isCommitDue = false;
-  for (const place of new Set(Array.from(uncommitted, (partition) => owner[partition]!))) {
-    if (place < 0) continue;
-    members[place]!.mustCommit = true;
-    sendHeartbeat(group, place, ctx);
+  for (const memberIndex of new Set(Array.from(uncommitted, (partition) => owner[partition]!))) {
+    if (memberIndex < 0) continue;
+    members[memberIndex]!.mustCommit = true;
+    sendHeartbeat(group, memberIndex, ctx);
   }
 }
 
 /** Starts the session timers of all members, and the heartbeats. */
 export function openSessions(group: ConsumerGroup, ctx: Context): void {
-  group.members.forEach((_, place) =>
-    ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, place)),
+  group.members.forEach((_, memberIndex) =>
+    ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, memberIndex)),
   );
   ctx.setTimer("heartbeat", 0, group.index);
 }
@@ -57,37 +57,37 @@ export function openSessions(group: ConsumerGroup, ctx: Context): void {
 export function onHeartbeat(
   state: StreamState,
   group: ConsumerGroup,
-  place: number,
+  memberIndex: number,
   startedUs: number,
   ctx: Context,
 ): void {
-  const member = group.members[place]!;
+  const member = group.members[memberIndex]!;
   // A delayed response from an earlier process is not another restart.
   if (startedUs < (member.startedUs ?? 0)) return;
   const isFirst = member.startedUs === undefined;
-  const isAnother = !isFirst && member.startedUs !== startedUs;
+  const hasRestarted = !isFirst && member.startedUs !== startedUs;
   member.startedUs = startedUs;
-  if (isFirst || isAnother) keepMember(state, group, member, ctx);
-  ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, place));
-  if (isAnother) forgetLate(group, place, ctx);
-  if (isAnother && member.isIn) {
+  if (isFirst || hasRestarted) persistMember(state, group, member, ctx);
+  ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, memberIndex));
+  if (hasRestarted) endLateDeliveries(group, memberIndex, ctx);
+  if (hasRestarted && member.isIn) {
     member.isOverdue = false;
-    takePartitions(state, group, place, false, ctx, startedUs);
+    revokePartitions(state, group, memberIndex, false, ctx, startedUs);
     rebalance(state, group, `${ctx.nameOf(member.node)} has restarted`, ctx);
   }
-  if (isAnother && group.options.commit === "before") confirmLosses(group, place, ctx);
-  if (member.mustCommit) commitOf(state, group, place, ctx);
-  if (member.isOverdue) leave(state, group, place, "slow", ctx);
-  else comeBack(state, group, place, ctx);
+  if (hasRestarted && group.options.commit === "before") confirmLosses(group, memberIndex, ctx);
+  if (member.mustCommit) commitMember(state, group, memberIndex, ctx);
+  if (member.isOverdue) leave(state, group, memberIndex, "slow", ctx);
+  else rejoin(state, group, memberIndex, ctx);
   if (isFirst) deliverAll(state, group, ctx);
 }
 
 /** Adds a consumer to its group, unless it is already a member or is still processing late deliveries. */
-export function comeBack(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
-  const member = group.members[place]!;
+export function rejoin(state: StreamState, group: ConsumerGroup, memberIndex: number, ctx: Context): void {
+  const member = group.members[memberIndex]!;
   if (member.isIn || member.late > 0) return;
   member.isIn = true;
-  keepMember(state, group, member, ctx);
+  persistMember(state, group, member, ctx);
   rebalance(state, group, `${ctx.nameOf(member.node)} joins`, ctx);
 }
 
@@ -95,25 +95,25 @@ export function comeBack(state: StreamState, group: ConsumerGroup, place: number
 export function leave(
   state: StreamState,
   group: ConsumerGroup,
-  place: number,
-  why: "dead" | "slow",
+  memberIndex: number,
+  reason: "dead" | "slow",
   ctx: Context,
 ): void {
-  const member = group.members[place]!;
-  if (why === "dead") forgetLate(group, place, ctx);
+  const member = group.members[memberIndex]!;
+  if (reason === "dead") endLateDeliveries(group, memberIndex, ctx);
   if (!member.isIn) return;
   member.isIn = false;
-  keepMember(state, group, member, ctx);
+  persistMember(state, group, member, ctx);
   member.isOverdue = false;
-  takePartitions(state, group, place, why === "slow", ctx);
+  revokePartitions(state, group, memberIndex, reason === "slow", ctx);
   const name = ctx.nameOf(member.node);
-  rebalance(state, group, why === "dead" ? `${name} is gone` : `${name} is too slow`, ctx);
+  rebalance(state, group, reason === "dead" ? `${name} is gone` : `${name} is too slow`, ctx);
 }
 
-function keepMember(state: StreamState, { name }: ConsumerGroup, member: Member, ctx: Context): void {
+function persistMember(state: StreamState, { name }: ConsumerGroup, member: Member, ctx: Context): void {
   const { node, isIn, startedUs } = member;
   ctx.disk.write(cells.member(name, node), isIn ? startedUs : null);
-  followSync(state, undefined, ctx, syncToken);
+  queueUntilSynced(state, undefined, ctx, syncToken);
 }
 
 /**
@@ -123,10 +123,10 @@ function keepMember(state: StreamState, { name }: ConsumerGroup, member: Member,
  *   are not lost. Comparing this time across nodes models a real consumer's fetch, which reports to the broker what it
  *   has received.
  */
-function takePartitions(
+function revokePartitions(
   state: StreamState,
   group: ConsumerGroup,
-  place: number,
+  memberIndex: number,
   isWorking: boolean,
   ctx: Context,
   restartedUs = Infinity,
@@ -135,7 +135,7 @@ function takePartitions(
   for (let partition = 0; partition < owner.length; partition++) {
     const [first] = underWay.get(partition) ?? [];
     const holder = first === undefined ? owner[partition] : deliveries.at[first]!.member;
-    if (holder !== place) continue;
+    if (holder !== memberIndex) continue;
     const sent = (underWay.get(partition) ?? []).map((at) => deliveries.at[at]!);
     // A restart aborts processing. With `commit: after`, the message is then redelivered, or lost if it expires.
     if (options.commit === "before" || restartedUs === Infinity)
@@ -146,9 +146,9 @@ function takePartitions(
       commit(state, group, partition, ignored.offset, ctx);
     }
     withdraw(group, partition, isWorking, ctx);
-    goTo(group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
+    seek(group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
     uncommitted.delete(partition);
-    keepPosition(state, group, partition, ctx);
+    persistPosition(state, group, partition, ctx);
   }
 }
 
@@ -161,12 +161,12 @@ export function abandon(group: ConsumerGroup, delivery: Delivery): void {
 }
 
 /** Counts a restarted consumer's unconfirmed deliveries as lost, except for those that may still take effect. */
-function confirmLosses(group: ConsumerGroup, place: number, ctx: Context): void {
+function confirmLosses(group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
   for (const [id, { member }] of group.unconfirmed) {
     if (
-      member !== place ||
-      (inDoubt ??= ctx.callsInDoubt(group.members[place]!.node, (session) =>
+      member !== memberIndex ||
+      (inDoubt ??= ctx.callsInDoubt(group.members[memberIndex]!.node, (session) =>
         isSessionOf(ctx.self, session),
       )).has(id)
     )
@@ -177,9 +177,9 @@ function confirmLosses(group: ConsumerGroup, place: number, ctx: Context): void 
 }
 
 /** Stops waiting for the deliveries that a consumer was processing when it left the group. */
-function forgetLate(group: ConsumerGroup, place: number, ctx: Context): void {
-  if (group.members[place]!.late === 0) return;
+function endLateDeliveries(group: ConsumerGroup, memberIndex: number, ctx: Context): void {
+  if (group.members[memberIndex]!.late === 0) return;
   group.deliveries.at.forEach((delivery, at) => {
-    if (delivery?.member === place && delivery.isLate) endDelivery(group, at, ctx);
+    if (delivery?.member === memberIndex && delivery.isLate) endDelivery(group, at, ctx);
   });
 }

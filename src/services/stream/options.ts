@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { counted, formatDuration } from "../../base/index.ts";
+import { pluralize, formatDuration } from "../../base/index.ts";
 import {
   duration,
   positiveDuration,
@@ -7,7 +7,7 @@ import {
   type OptionProblem,
   type SystemCall,
 } from "../../runtime/index.ts";
-import { MOST_SYSTEMS } from "../../rpc/index.ts";
+import { MAX_DOWNSTREAM_SYSTEMS } from "../../rpc/index.ts";
 import { assignors } from "./assignors.ts";
 
 /** The options of a consumer group, whose members are the nodes of one system. */
@@ -41,7 +41,12 @@ export interface StreamOptions {
 }
 
 const fields = z.strictObject({
-  consumer: z.string().min(1).describe("System whose nodes are the group's consumers, by its key under `services`. Its program must be `service`."),
+  consumer: z
+    .string()
+    .min(1)
+    .describe(
+      "System whose nodes are the group's consumers, by its key under `services`. Its program must be `service`.",
+    ),
   assignor: z
     .enum(Object.keys(assignors) as [keyof typeof assignors])
     .default("range")
@@ -64,7 +69,9 @@ const fields = z.strictObject({
     .describe("Time without a heartbeat response after which a consumer is considered dead."),
   maxPollInterval: positiveDuration
     .prefault("5min")
-    .describe("Maximum time to process a message. A consumer that exceeds it leaves the group until it finishes."),
+    .describe(
+      "Maximum time to process a message. A consumer that exceeds it leaves the group until it finishes.",
+    ),
   maxPollRecords: wholeNumber(1, 1_000)
     .prefault(1)
     .describe(
@@ -111,12 +118,14 @@ export const streamOptions = z.strictObject({
       z
         .strictObject({
           duration: positiveDuration.optional().describe("Time for which a message is retained."),
-          messages: wholeNumber(1).optional().describe("Maximum number of messages retained per partition. The oldest are deleted first."),
+          messages: wholeNumber(1)
+            .optional()
+            .describe("Maximum number of messages retained per partition. The oldest are deleted first."),
         })
-        .refine((written) => Object.keys(written).length > 0, "a retention requires `duration` or `messages`")
-        .transform((written): Retention => ({
-          duration: written.duration ?? Infinity,
-          messages: written.messages ?? Infinity,
+        .refine((config) => Object.keys(config).length > 0, "a retention requires `duration` or `messages`")
+        .transform((config): Retention => ({
+          duration: config.duration ?? Infinity,
+          messages: config.messages ?? Infinity,
         })),
     ])
     .optional()
@@ -145,18 +154,18 @@ export function streamCalls({ consumerGroups, partitions }: StreamOptions): read
         bound: { limit: partitions * maxPollRecords, timeoutUs: Math.min(maxPollInterval, sessionTimeout) },
         option: maxPollRecords === 1 ? "partitions" : `groups.${name}.inFlight`,
       },
-      warnings: ({ length }, answerUs) => [
+      warnings: ({ length }, minLatencyUs) => [
         ...(length <= partitions
           ? []
           : [
-              `The group "${name}" has ${counted(length, "consumer")} for ${counted(partitions, "partition")}: ` +
+              `The group "${name}" has ${pluralize(length, "consumer")} for ${pluralize(partitions, "partition")}: ` +
                 `${length - partitions} will have nothing to do. With \`partitions: ${length}\` all have one.`,
             ]),
-        ...(maxPollInterval >= answerUs
+        ...(maxPollInterval >= minLatencyUs
           ? []
           : [
               `Consumers of the group "${name}" leave it with every message: none is processed within ${formatDuration(maxPollInterval)}, the \`maxPollInterval\`, ` +
-                `but after ${formatDuration(answerUs)} at the earliest. \`maxPollInterval: ${formatDuration(10 * answerUs)}\` leaves time for it.`,
+                `but after ${formatDuration(minLatencyUs)} at the earliest. \`maxPollInterval: ${formatDuration(10 * minLatencyUs)}\` leaves time for it.`,
             ]),
       ],
     }),
@@ -176,13 +185,13 @@ export function streamProblems(
       accepted: ["1"],
     });
   const names = Object.keys(consumerGroups);
-  if (names.length > MOST_SYSTEMS)
+  if (names.length > MAX_DOWNSTREAM_SYSTEMS)
     problems.push({
       option: "consumerGroups",
-      key: names[MOST_SYSTEMS]!,
-      problem: `a stream has at most ${MOST_SYSTEMS} groups`,
+      key: names[MAX_DOWNSTREAM_SYSTEMS]!,
+      problem: `a stream has at most ${MAX_DOWNSTREAM_SYSTEMS} groups`,
       found: String(names.length),
-      accepted: [`${MOST_SYSTEMS} or fewer`],
+      accepted: [`${MAX_DOWNSTREAM_SYSTEMS} or fewer`],
     });
   return problems;
 }

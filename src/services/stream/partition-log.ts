@@ -10,7 +10,7 @@ import type { ClientRequest, Context } from "../../runtime/index.ts";
 import type { Retention } from "./options.ts";
 
 /** A message in a partition, with the identity of the request that produced it. */
-export interface StoredMessage extends Pick<
+export interface LogRecord extends Pick<
   ClientRequest,
   "session" | "id" | "f" | "key" | "value" | "operationId"
 > {
@@ -20,38 +20,43 @@ export interface StoredMessage extends Pick<
 
 /** The messages of one partition. The offset of a message is its index. */
 export interface PartitionLog {
-  readonly messages: AppendList<StoredMessage>;
+  readonly messages: AppendList<LogRecord>;
   /** The oldest retained offset, in [0, length]. */
   first: number;
 }
 
 /** Deleted messages are released in batches of this size. */
-const FOLD_EVERY = 1_024;
+const COMPACTION_BATCH = 1_024;
 
-export function openLog(messages: AppendList<StoredMessage> = createAppendList()): PartitionLog {
+export function openLog(messages: AppendList<LogRecord> = createAppendList()): PartitionLog {
   return { messages, first: messages.fold?.count ?? 0 };
 }
 
 export function addMessage(
   log: PartitionLog,
   partition: number,
-  message: StoredMessage,
+  message: LogRecord,
   retention: Retention | undefined,
   ctx: Context,
 ): void {
   pushTo(log.messages, message);
   ctx.disk.append(fileOf(partition), message);
-  if (retention !== undefined) dropOld(log, partition, retention, ctx);
+  if (retention !== undefined) applyRetention(log, partition, retention, ctx);
 }
 
 /** Deletes messages beyond the retention limits, in amortized constant time per message. */
-export function dropOld(log: PartitionLog, partition: number, retention: Retention, ctx: Context): void {
+export function applyRetention(
+  log: PartitionLog,
+  partition: number,
+  retention: Retention,
+  ctx: Context,
+): void {
   const { messages } = log;
   const { length } = messages;
   log.first = Math.max(log.first, length - retention.messages);
   const oldestUs = ctx.monotonicTime() - retention.duration;
   while (log.first < length && valueAt(messages, log.first)!.atUs < oldestUs) log.first++;
-  if (log.first < (messages.fold?.count ?? 0) + FOLD_EVERY) return;
+  if (log.first < (messages.fold?.count ?? 0) + COMPACTION_BATCH) return;
   foldList(messages, log.first, null);
   ctx.disk.fold(fileOf(partition), log.first, null);
 }

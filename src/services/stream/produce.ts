@@ -1,7 +1,7 @@
 import { hashText } from "../../base/index.ts";
 import { recordArrival } from "../../rpc/index.ts";
 import {
-  followSync,
+  queueUntilSynced,
   isLoad,
   isProbe,
   isRetry,
@@ -10,7 +10,7 @@ import {
   type Context,
   type NodeId,
 } from "../../runtime/index.ts";
-import { answer } from "../answer.ts";
+import { respond } from "../answer.ts";
 import { deliver } from "./deliveries.ts";
 import { addMessage } from "./partition-log.ts";
 import { syncToken, type StreamState } from "./state.ts";
@@ -23,13 +23,13 @@ export function onRequest(state: StreamState, client: NodeId, request: ClientReq
   if (isLoad(request)) state.arrived++;
   if (isRetry(request)) state.repeated++;
   if (isProbe(request) || f === "read") {
-    answer(client, request, f === "read" ? UNSUPPORTED : { outcome: "ok" }, ctx);
+    respond(client, request, f === "read" ? UNSUPPORTED : { outcome: "ok" }, ctx);
     return;
   }
   if (id > (state.newest.get(session) ?? 0)) append(state, request, ctx);
   const { durable } = state.options;
-  if (!durable) answer(client, request, { outcome: "ok" }, ctx);
-  followSync(state, durable ? { client, request } : undefined, ctx, syncToken);
+  if (!durable) respond(client, request, { outcome: "ok" }, ctx);
+  queueUntilSynced(state, durable ? { client, request } : undefined, ctx, syncToken);
 }
 
 const UNSUPPORTED = { outcome: "fail", error: "unsupported" } as const;
@@ -56,5 +56,5 @@ function append(
 /** Acknowledges the messages that a completed sync has made durable. */
 export function onSynced(state: StreamState, _token: number, ctx: Context): void {
   for (const waiting of takeSynced(state, ctx, syncToken))
-    if (waiting !== undefined) answer(waiting.client, waiting.request, { outcome: "ok" }, ctx);
+    if (waiting !== undefined) respond(waiting.client, waiting.request, { outcome: "ok" }, ctx);
 }

@@ -10,17 +10,21 @@ import type { StreamState } from "./state.ts";
 const TOPIC = "";
 
 /** Reassigns partitions after a membership change and pauses the affected ones for `rebalanceDuration`. */
-export function rebalance(state: StreamState, group: ConsumerGroup, why: string, ctx: Context): void {
+export function rebalance(state: StreamState, group: ConsumerGroup, reason: string, ctx: Context): void {
   const { options, owner, isStill } = group;
   commitAll(state, group, ctx);
   const before = owner.slice();
-  sharePartitions(group);
+  assignPartitions(group);
   owner.forEach((member, partition) => {
     if (options.rebalance === "eager" || member !== before[partition]) isStill[partition] = 1;
   });
   group.rebalances++;
-  const left = group.members.filter(({ isIn }) => isIn).length;
-  ctx.note("rebalance", `${group.name}: ${why}; ${left} of ${group.members.length} consumers`, left);
+  const memberCount = group.members.filter(({ isIn }) => isIn).length;
+  ctx.note(
+    "rebalance",
+    `${group.name}: ${reason}; ${memberCount} of ${group.members.length} consumers`,
+    memberCount,
+  );
   ctx.setTimer("rebalance", options.rebalanceDuration, group.index);
 }
 
@@ -31,15 +35,15 @@ export function onRebalanced(state: StreamState, group: ConsumerGroup, ctx: Cont
 }
 
 /** Assigns partitions to members with the group's assignor. */
-export function sharePartitions({ members, owner, options }: ConsumerGroup): void {
-  const present = Array.from(members.keys()).filter((place) => members[place]!.isIn);
+export function assignPartitions({ members, owner, options }: ConsumerGroup): void {
+  const present = Array.from(members.keys()).filter((index) => members[index]!.isIn);
   const previous = new Map(present.map((id) => [id, [] as TopicPartition[]]));
   owner.forEach((id, partition) => previous.get(id)?.push({ topic: TOPIC, partition }));
-  const shared = assignors[options.assignor](
+  const assignment = assignors[options.assignor](
     new Map([[TOPIC, owner.length]]),
     present.map((id) => ({ id, topics: [TOPIC] })),
     previous,
   );
   owner.fill(-1);
-  for (const [id, own] of shared) for (const { partition } of own) owner[partition] = id;
+  for (const [id, own] of assignment) for (const { partition } of own) owner[partition] = id;
 }

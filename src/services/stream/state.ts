@@ -1,10 +1,10 @@
 import { PersistentMap, valueAt, valuesOf, type AppendList } from "../../base/index.ts";
-import { callsBefore } from "../../rpc/index.ts";
+import { initialCallId } from "../../rpc/index.ts";
 import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../runtime/index.ts";
 import { addUnconfirmed, countUnsettled, createGroup, settle, type ConsumerGroup } from "./consumer-group.ts";
 import type { StreamOptions } from "./options.ts";
-import { keptOf } from "./kept.ts";
-import { fileOf, firstRetained, openLog, type PartitionLog, type StoredMessage } from "./partition-log.ts";
+import { loadPersistedGroup } from "./kept.ts";
+import { fileOf, firstRetained, openLog, type PartitionLog, type LogRecord } from "./partition-log.ts";
 
 /** A producer waiting for a sync, or undefined for a write that needs no acknowledgment. */
 type Waiting = { readonly client: NodeId; readonly request: ClientRequest } | undefined;
@@ -25,18 +25,18 @@ export interface StreamState extends SyncedSteps<Waiting> {
   sent: number;
 }
 
-const NOTHING: Durable = { cells: {}, files: {} };
+const EMPTY_DISK: Durable = { cells: {}, files: {} };
 
 /** Creates a stream from the logs and committed offsets on disk. `accounting` is from the last crash. */
 export function createStream(
   options: StreamOptions,
   ctx: Context,
-  { cells, files } = NOTHING,
+  { cells, files } = EMPTY_DISK,
   accounting?: readonly GroupAccounting[],
 ): StreamState {
   const partitions = Array.from({ length: options.partitions }, (_, partition) => partition);
   const logs = partitions.map((partition) =>
-    openLog(files[fileOf(partition)] as AppendList<StoredMessage> | undefined),
+    openLog(files[fileOf(partition)] as AppendList<LogRecord> | undefined),
   );
   const newest = new PersistentMap<number, number>();
   for (const { messages, first } of logs) {
@@ -57,7 +57,7 @@ export function createStream(
     unsynced: [],
     syncing: [],
     groups: Object.entries(options.consumerGroups).map(([name, own], index) => {
-      const group = createGroup(name, index, own, keptOf(name, partitions, cells), ctx);
+      const group = createGroup(name, index, own, loadPersistedGroup(name, partitions, cells), ctx);
       group.lost = accounting?.[index]!.lost ?? 0;
       for (const [id, delivery] of accounting?.[index]!.unconfirmed ?? []) {
         const isInLog = delivery.offset < logs[delivery.partition]!.messages.length;
@@ -85,7 +85,7 @@ export function createStream(
     appended: restored,
     arrived: 0,
     repeated: 0,
-    sent: callsBefore(ctx.monotonicTime()),
+    sent: initialCallId(ctx.monotonicTime()),
   };
 }
 

@@ -1,6 +1,6 @@
 import {
-  inOrder,
-  layOut,
+  sortMembers,
+  listPartitions,
   type Assignment,
   type Member,
   type TopicPartition,
@@ -19,69 +19,75 @@ export function assignSticky<Id extends string | number>(
   members: readonly Member<Id>[],
   previous: Assignment<Id> = new Map(),
 ): Assignment<Id> {
-  const holders = inOrder(members).map((member): Holder<Id> => ({
+  const holders = sortMembers(members).map((member): Holder<Id> => ({
     id: member.id,
     held: new Map(member.topics.map((topic) => [topic, []])),
     load: 0,
   }));
-  const pieces = layOut(topics).map((one): Piece<Id> => ({ one, before: undefined, now: undefined }));
-  keep(pieces, holders, previous);
-  handOut(pieces, holders);
+  const ownerships = listPartitions(topics).map((one): Ownership<Id> => ({
+    one,
+    before: undefined,
+    now: undefined,
+  }));
+  retainPrevious(ownerships, holders, previous);
+  assignUnowned(ownerships, holders);
   while (moveOne(holders)) continue;
   const assignment = new Map<Id, TopicPartition[]>(holders.map(({ id }) => [id, []]));
-  for (const { one, before, now } of pieces) if (now && now === before) assignment.get(now.id)!.push(one);
-  for (const { one, before, now } of pieces) if (now && now !== before) assignment.get(now.id)!.push(one);
+  for (const { one, before, now } of ownerships) if (now && now === before) assignment.get(now.id)!.push(one);
+  for (const { one, before, now } of ownerships) if (now && now !== before) assignment.get(now.id)!.push(one);
   return assignment;
 }
 
 interface Holder<Id> {
   readonly id: Id;
   /** Partitions by subscribed topic. Previously owned ones come first and are moved last. */
-  readonly held: Map<string, Piece<Id>[]>;
+  readonly held: Map<string, Ownership<Id>[]>;
   /** The total number of partitions held. */
   load: number;
 }
 
 /** A partition, its previous owner if still eligible, and its current owner. */
-interface Piece<Id> {
+interface Ownership<Id> {
   readonly one: TopicPartition;
   before: Holder<Id> | undefined;
   now: Holder<Id> | undefined;
 }
 
-function keep<Id>(
-  pieces: readonly Piece<Id>[],
+function retainPrevious<Id>(
+  ownerships: readonly Ownership<Id>[],
   holders: readonly Holder<Id>[],
   previous: Assignment<Id>,
 ): void {
   const firstOf = new Map<string, number>();
-  pieces.forEach(({ one: { topic, partition } }, index) => partition === 0 && firstOf.set(topic, index));
+  ownerships.forEach(({ one: { topic, partition } }, index) => partition === 0 && firstOf.set(topic, index));
   for (const holder of holders) {
     for (const { topic, partition } of previous.get(holder.id) ?? []) {
-      const piece = pieces[firstOf.get(topic)! + partition];
-      if (piece?.one.topic === topic && holder.held.has(topic)) piece.before = holder;
+      const ownership = ownerships[firstOf.get(topic)! + partition];
+      if (ownership?.one.topic === topic && holder.held.has(topic)) ownership.before = holder;
     }
   }
-  for (const piece of pieces) if (piece.before !== undefined) give(piece, piece.before);
+  for (const piece of ownerships) if (piece.before !== undefined) assignTo(piece, piece.before);
 }
 
 /**
  * Gives each unassigned partition to the least loaded subscriber, starting with those that have the fewest subscribers.
  */
-function handOut<Id>(pieces: readonly Piece<Id>[], holders: readonly Holder<Id>[]): void {
+function assignUnowned<Id>(ownerships: readonly Ownership<Id>[], holders: readonly Holder<Id>[]): void {
   const subscribers = new Map<string, readonly Holder<Id>[]>();
-  for (const { topic } of pieces.map(({ one }) => one))
+  for (const { topic } of ownerships.map(({ one }) => one))
     if (!subscribers.has(topic))
       subscribers.set(
         topic,
         holders.filter(({ held }) => held.has(topic)),
       );
-  const choiceOf = ({ one }: Piece<Id>): readonly Holder<Id>[] => subscribers.get(one.topic)!;
-  const free = pieces.filter((piece) => piece.now === undefined && choiceOf(piece).length > 0);
-  for (const piece of free.toSorted((one, other) => choiceOf(one).length - choiceOf(other).length))
-    give(
+  const candidatesOf = ({ one }: Ownership<Id>): readonly Holder<Id>[] => subscribers.get(one.topic)!;
+  const free = ownerships.filter(
+    (ownership) => ownership.now === undefined && candidatesOf(ownership).length > 0,
+  );
+  for (const piece of free.toSorted((one, other) => candidatesOf(one).length - candidatesOf(other).length))
+    assignTo(
       piece,
-      choiceOf(piece).reduce((least, holder) => (holder.load < least.load ? holder : least)),
+      candidatesOf(piece).reduce((least, holder) => (holder.load < least.load ? holder : least)),
     );
 }
 
@@ -97,7 +103,7 @@ function moveOne<Id>(holders: readonly Holder<Id>[]): boolean {
       for (const [topic, held] of from.held) {
         if (held.length === 0 || !to.held.has(topic)) continue;
         from.load--;
-        give(held.pop()!, to);
+        assignTo(held.pop()!, to);
         return true;
       }
     }
@@ -105,8 +111,8 @@ function moveOne<Id>(holders: readonly Holder<Id>[]): boolean {
   return false;
 }
 
-function give<Id>(piece: Piece<Id>, to: Holder<Id>): void {
-  piece.now = to;
-  to.held.get(piece.one.topic)!.push(piece);
+function assignTo<Id>(ownership: Ownership<Id>, to: Holder<Id>): void {
+  ownership.now = to;
+  to.held.get(ownership.one.topic)!.push(ownership);
   to.load++;
 }

@@ -7,16 +7,16 @@ import {
   type PendingUpdate,
   type Program,
 } from "../../runtime/index.ts";
-import { MOST_SYSTEMS } from "../../rpc/index.ts";
+import { MAX_DOWNSTREAM_SYSTEMS } from "../../rpc/index.ts";
 import { onPoll, onReply, onRetry, replay } from "./answers.ts";
 import { setCommitTimer } from "./commits.ts";
 import { describeStream } from "./describe.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
-import { askForCommits, HEARTBEAT_US, leave, openSessions, sendHeartbeats } from "./members.ts";
+import { requestCommits, HEARTBEAT_US, leave, openSessions, sendHeartbeats } from "./members.ts";
 import type { StreamOptions } from "./options.ts";
 import { onRequest, onSynced } from "./produce.ts";
 import { valuesOf } from "../../base/index.ts";
-import { onRebalanced, sharePartitions } from "./rebalance.ts";
+import { onRebalanced, assignPartitions } from "./rebalance.ts";
 import {
   createStream,
   retainedOffsets,
@@ -47,14 +47,14 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     else onReply(state, message, ctx);
   },
   onTimer(state, name, ctx, key) {
-    const group = state.groups[key % MOST_SYSTEMS]!;
-    const place = Math.floor(key / MOST_SYSTEMS);
-    if (name === "poll") onPoll(group, place, ctx);
-    else if (name === "retry") onRetry(state, group, place, ctx);
-    else if (name === "session") leave(state, group, place, "dead", ctx);
+    const group = state.groups[key % MAX_DOWNSTREAM_SYSTEMS]!;
+    const index = Math.floor(key / MAX_DOWNSTREAM_SYSTEMS);
+    if (name === "poll") onPoll(group, index, ctx);
+    else if (name === "retry") onRetry(state, group, index, ctx);
+    else if (name === "session") leave(state, group, index, "dead", ctx);
     else if (name === "heartbeat") sendHeartbeats(group, ctx);
     else if (name === "rebalance") onRebalanced(state, group, ctx);
-    else askForCommits(group, ctx);
+    else requestCommits(group, ctx);
   },
   onDisk: onSynced,
   requests: ["replay"],
@@ -150,7 +150,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
  */
 function start(state: StreamState, ctx: Context): StreamState {
   for (const group of state.groups) {
-    sharePartitions(group);
+    assignPartitions(group);
     openSessions(group, ctx);
     setCommitTimer(group, ctx);
     ctx.setTimer("rebalance", 0, group.index);

@@ -1,8 +1,8 @@
 import { csvLine } from "../../base/index.ts";
 import { EventKind } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
-import { eventText, messageText } from "../words.ts";
-import { nodeName, type ExportFacts } from "./facts.ts";
+import { formatTraceEvent, formatMessagePayload } from "../words.ts";
+import { nodeName, type ExportInput } from "./facts.ts";
 import { kindName, pendingKindName } from "./kind-name.ts";
 import { isMessage } from "./record-lists.ts";
 
@@ -13,7 +13,7 @@ export const CSV_HEADER = "event,time_us,kind,node,from,what,cause,text";
  * sender or the peer of a closed connection. `cause` is the event whose handler scheduled this one. Messages still
  * pending at the end follow in rows without an event number.
  */
-export function* csvRows(facts: ExportFacts): Generator<string> {
+export function* csvRows(facts: ExportInput): Generator<string> {
   const { cluster, trace } = facts;
   yield `${CSV_HEADER}\r\n`;
   for (let index = 0; index < trace.length; index++) {
@@ -27,7 +27,7 @@ export function* csvRows(facts: ExportFacts): Generator<string> {
       isMessage(kind) || kind === EventKind.disconnect ? nodeName(facts, trace.peer(index)) : "",
       kind === EventKind.fault ? "" : (cluster.tagNames[trace.tag(index)] ?? ""),
       cause === NO_CAUSE ? "" : String(cause),
-      eventText(cluster, trace, index),
+      formatTraceEvent(cluster, trace, index),
     ];
     yield `${csvLine(fields)}\r\n`;
   }
@@ -41,7 +41,7 @@ export function* csvRows(facts: ExportFacts): Generator<string> {
       nodeName(facts, from),
       cluster.tagNames[tag]!,
       String(cause),
-      messageText(cluster, from, payload),
+      formatMessagePayload(cluster, from, payload),
     ];
     yield `${csvLine(fields)}\r\n`;
   }

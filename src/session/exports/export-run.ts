@@ -1,7 +1,7 @@
 import { standaloneText } from "../../scenario/index.ts";
 import { runName } from "../run-name.ts";
 import { csvRows } from "./csv.ts";
-import { savedRunOf, type ExportFacts } from "./facts.ts";
+import { savedRunOf, type ExportInput } from "./facts.ts";
 import type { ExportedFile, ExportFormat } from "./format.ts";
 import { jepsenLines } from "./jepsen.ts";
 import { otlpPieces } from "./otlp.ts";
@@ -13,7 +13,7 @@ interface Format {
   readonly ending: string;
   readonly mime: string;
   /** Yields the file's contents in pieces of about one line. */
-  readonly write: (facts: ExportFacts) => Iterable<string>;
+  readonly write: (facts: ExportInput) => Iterable<string>;
 }
 
 const FORMATS: Readonly<Record<ExportFormat, Format>> = {
@@ -33,7 +33,7 @@ const PART_CHARACTERS = 1 << 20;
  * Exports a run in the given format. A million events take seconds, so this yields to the event loop between parts.
  * `facts` must be a snapshot if the run may advance in the meantime.
  */
-export async function exportRun(format: ExportFormat, facts: ExportFacts): Promise<ExportedFile> {
+export async function exportRun(format: ExportFormat, facts: ExportInput): Promise<ExportedFile> {
   const blobs: Blob[] = [];
   for (const part of exportParts(format, facts)) {
     blobs.push(new Blob([part]));
@@ -43,12 +43,12 @@ export async function exportRun(format: ExportFormat, facts: ExportFacts): Promi
 }
 
 /** Lazily generates the parts of an exported file. */
-export function exportParts(format: ExportFormat, facts: ExportFacts): Generator<string> {
-  return joinedParts(FORMATS[format].write(facts));
+export function exportParts(format: ExportFormat, facts: ExportInput): Generator<string> {
+  return joinIntoParts(FORMATS[format].write(facts));
 }
 
 /** Joins short pieces of text into parts of about a megabyte, without splitting a piece. */
-export function* joinedParts(pieces: Iterable<string>): Generator<string> {
+export function* joinIntoParts(pieces: Iterable<string>): Generator<string> {
   let part = "";
   for (const piece of pieces) {
     part += piece;
@@ -65,15 +65,15 @@ export function* joinedParts(pieces: Iterable<string>): Generator<string> {
  */
 export function exportedName(
   format: ExportFormat,
-  { scenario, fileName = scenario.file, seed }: ExportFacts,
+  { scenario, fileName = scenario.file, seed }: ExportInput,
 ): string {
   return `${runName(fileName, seed)}.${FORMATS[format].ending}`;
 }
 
-function scenarioFile({ scenario, seed }: ExportFacts): string[] {
+function scenarioFile({ scenario, seed }: ExportInput): string[] {
   return [standaloneText(scenario, seed)];
 }
 
-function runFile(facts: ExportFacts): string[] {
+function runFile(facts: ExportInput): string[] {
   return [`${JSON.stringify(savedRunOf(facts), undefined, 2)}\n`];
 }

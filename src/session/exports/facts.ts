@@ -11,7 +11,7 @@ type ExportedCluster = Pick<
 >;
 
 /** The input to an export: the computed part of one run. */
-export interface ExportFacts {
+export interface ExportInput {
   /** The cluster at the end of the computed part. */
   readonly cluster: ExportedCluster;
   /** The trace, recorded at level `full`. */
@@ -33,7 +33,7 @@ export interface ExportFacts {
 }
 
 /** Returns a snapshot that is unaffected by further simulation. Past data is shared instead of copied. */
-export function snapshotOf(facts: ExportFacts): ExportFacts {
+export function snapshotOf(facts: ExportInput): ExportInput {
   const { cluster, trace } = facts;
   const { nodes, tagNames, events, nowUs } = cluster;
   return {
@@ -53,7 +53,7 @@ export function snapshotOf(facts: ExportFacts): ExportFacts {
 }
 
 /** Returns the data needed to reopen the run, which is embedded in every format that allows it. */
-export function savedRunOf(facts: ExportFacts): SavedRun {
+export function savedRunOf(facts: ExportInput): SavedRun {
   const { scenario, seed, engine, fingerprint } = facts;
   return (
     facts.saved ?? {
@@ -71,6 +71,6 @@ export function savedRunOf(facts: ExportFacts): SavedRun {
   );
 }
 
-export function nodeName({ cluster }: ExportFacts, node: number): string {
+export function nodeName({ cluster }: ExportInput, node: number): string {
   return node === NO_NODE ? "" : cluster.nameOf(node);
 }

@@ -1,5 +1,5 @@
 import type { FaultSpan } from "../api.ts";
-import type { ExportFacts } from "./facts.ts";
+import type { ExportInput } from "./facts.ts";
 import { LANE, line, type SliceLine } from "./trace-event.ts";
 
 /** Returns the faults that have a duration. Ongoing faults end at the end of the computed run. */
@@ -7,7 +7,7 @@ export function lastingFaults({
   cluster,
   trace,
   faults,
-}: Pick<ExportFacts, "cluster" | "trace" | "faults">): (FaultSpan & { endUs: number; endEvent: number })[] {
+}: Pick<ExportInput, "cluster" | "trace" | "faults">): (FaultSpan & { endUs: number; endEvent: number })[] {
   return faults
     .filter(({ startUs, endUs }) => endUs !== startUs)
     .map(({ endUs = cluster.nowUs, endEvent, ...span }) => ({
@@ -18,7 +18,7 @@ export function lastingFaults({
 }
 
 /** Yields an async slice in the cluster's process for each fault that has a duration. */
-export function* faultSlices(facts: ExportFacts): Generator<SliceLine> {
+export function* faultSlices(facts: ExportInput): Generator<SliceLine> {
   const edges = lastingFaults(facts).flatMap(({ id, text, event, startUs, endEvent, endUs }) => {
     const slice = { pid: 1, tid: LANE.events + 1, id: `fault ${id}`, name: text, cat: "fault" };
     return [

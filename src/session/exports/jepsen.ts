@@ -1,4 +1,4 @@
-import { addToGroup, counted, valuesOf } from "../../base/index.ts";
+import { addToGroup, pluralize, valuesOf } from "../../base/index.ts";
 import type { NodeId, Note, RecordedEntry } from "../../runtime/index.ts";
 import { microOperationsOf, toOperations, TRANSACTION, writeEdn, type Value } from "../../history/index.ts";
 import {
@@ -8,8 +8,8 @@ import {
   keyNames,
   withKeyNames,
 } from "../../scenario/index.ts";
-import { carriedLine } from "./carried-run.ts";
-import type { ExportFacts } from "./facts.ts";
+import { formatEmbeddedRun } from "./carried-run.ts";
+import type { ExportInput } from "./facts.ts";
 
 /**
  * Yields the history in Jepsen's format: one EDN map per line, with `:time` in nanoseconds. Keyed operations have
@@ -20,10 +20,10 @@ import type { ExportFacts } from "./facts.ts";
  * systems without a store are omitted, because their reads return nothing regardless of what was written. An update
  * that an outbox forwards to another called store appears a second time, under a separate process and that store's key.
  */
-export function* jepsenLines(facts: ExportFacts): Generator<string> {
+export function* jepsenLines(facts: ExportInput): Generator<string> {
   const { cluster, seed, engine, scenario } = facts;
   yield `; ${`${scenario.title}; seed ${seed}; ${engine}`.replaceAll(/\s+/g, " ")}\n`;
-  yield `; ${carriedLine(facts)}\n`;
+  yield `; ${formatEmbeddedRun(facts)}\n`;
   const omission = jepsenOmission(cluster);
   if (omission !== undefined) yield `; ${omission}\n`;
   const faults = valuesOf(cluster.notes).filter(({ kind }) => kind === "fault" || kind === "fault-end");
@@ -43,20 +43,20 @@ export function* jepsenLines(facts: ExportFacts): Generator<string> {
 }
 
 /** Returns a sentence describing the operations that the Jepsen history omits, or undefined if it is complete. */
-export function jepsenOmission(cluster: ExportFacts["cluster"]): string | undefined {
+export function jepsenOmission(cluster: ExportInput["cluster"]): string | undefined {
   const clients = exportedClients(cluster);
   const invoked = valuesOf(cluster.history).filter(({ type }) => type === "invoke");
   const kept = invoked.filter(({ node }) => clients.has(node)).length;
   if (kept === invoked.length) return undefined;
-  return `The history has ${counted(kept, "operation")} and omits ${counted(invoked.length - kept, "call")} to systems without a store.`;
+  return `The history has ${pluralize(kept, "operation")} and omits ${pluralize(invoked.length - kept, "call")} to systems without a store.`;
 }
 
-function exportedClients(cluster: ExportFacts["cluster"]): ReadonlySet<NodeId> {
+function exportedClients(cluster: ExportInput["cluster"]): ReadonlySet<NodeId> {
   return hasNoStore(cluster) ? new Set() : clientsOfStores(cluster);
 }
 
 /** Maps each history index to copies of that entry for the stores that its update is forwarded to. */
-function forwardedEntries(cluster: ExportFacts["cluster"]): ReadonlyMap<number, readonly RecordedEntry[]> {
+function forwardedEntries(cluster: ExportInput["cluster"]): ReadonlyMap<number, readonly RecordedEntry[]> {
   const history = valuesOf(cluster.history);
   const first = history.reduce((max, { process }) => Math.max(max, process), 0) + 1;
   const processes = new Map<string, number>();

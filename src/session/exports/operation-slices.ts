@@ -1,13 +1,13 @@
 import { valuesOf } from "../../base/index.ts";
-import { toOperations, valueText, type Operation } from "../../history/index.ts";
-import type { ExportFacts } from "./facts.ts";
+import { toOperations, toCanonicalJson, type Operation } from "../../history/index.ts";
+import type { ExportInput } from "./facts.ts";
 import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
 
 /**
  * Yields client operations as async slices, with a counter of open operations. An operation that never completes stays
  * open.
  */
-export function* operationSlices({ cluster }: ExportFacts): Generator<SliceLine> {
+export function* operationSlices({ cluster }: ExportInput): Generator<SliceLine> {
   const entries = valuesOf(cluster.history);
   const byEntry = new Map<number, Operation>();
   for (const operation of toOperations(entries)) {
@@ -15,8 +15,8 @@ export function* operationSlices({ cluster }: ExportFacts): Generator<SliceLine>
     if (operation.completeEntry >= 0) byEntry.set(operation.completeEntry, operation);
   }
   let open = 0;
-  for (const [place, { event, timeUs: ts, node, type }] of entries.entries()) {
-    const operation = byEntry.get(place);
+  for (const [entryIndex, { event, timeUs: ts, node, type }] of entries.entries()) {
+    const operation = byEntry.get(entryIndex);
     if (operation === undefined) continue;
     const pid = processOf(node);
     const at = { pid, tid: LANE.events + pid, ts };
@@ -33,9 +33,9 @@ export function* operationSlices({ cluster }: ExportFacts): Generator<SliceLine>
 function argsOf(operation: Operation, type: string): Record<string, unknown> {
   if (type === "invoke") {
     const { process, key, input } = operation;
-    return { process, ...(key === undefined ? {} : { key }), input: valueText(input) };
+    return { process, ...(key === undefined ? {} : { key }), input: toCanonicalJson(input) };
   }
   const { output, error } = operation;
-  const answer = type === "ok" ? { output: valueText(output) } : {};
-  return { outcome: type, ...answer, ...(error === undefined ? {} : { error }) };
+  const result = type === "ok" ? { output: toCanonicalJson(output) } : {};
+  return { outcome: type, ...result, ...(error === undefined ? {} : { error }) };
 }

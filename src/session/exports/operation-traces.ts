@@ -2,7 +2,7 @@ import { valuesOf } from "../../base/index.ts";
 import { EventKind, type RecordedEntry } from "../../runtime/index.ts";
 import { toOperations, type Operation } from "../../history/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
-import type { ExportFacts } from "./facts.ts";
+import type { ExportInput } from "./facts.ts";
 import { isMessage } from "./record-lists.ts";
 
 /** A client operation with the trace events at which it started and completed. */
@@ -29,7 +29,7 @@ export interface OperationTraces {
   readonly parent: Uint32Array;
 }
 
-export function traceOperations(facts: ExportFacts): OperationTraces {
+export function traceOperations(facts: ExportInput): OperationTraces {
   const { trace } = facts;
   const operations = tracedOperations(facts);
   const begunAt = new Map(operations.map((operation) => [operation.invokeEvent, operation]));
@@ -37,22 +37,26 @@ export function traceOperations(facts: ExportFacts): OperationTraces {
   const parent = new Uint32Array(trace.length);
   for (let index = 0; index < trace.length; index++) {
     const cause = trace.cause(index);
-    const goesOn =
-      !begunAt.has(index) && cause !== NO_CAUSE && isHandedOn(facts, index, begunAt.get(root[cause]!));
-    root[index] = goesOn ? root[cause]! : index;
-    parent[index] = goesOn && !isMessage(trace.kind(index)) ? parent[cause]! : index;
+    const inheritsTrace =
+      !begunAt.has(index) && cause !== NO_CAUSE && propagatesTrace(facts, index, begunAt.get(root[cause]!));
+    root[index] = inheritsTrace ? root[cause]! : index;
+    parent[index] = inheritsTrace && !isMessage(trace.kind(index)) ? parent[cause]! : index;
   }
   return { operations, root, parent };
 }
 
-function isHandedOn({ trace }: ExportFacts, index: number, operation: TracedOperation | undefined): boolean {
+function propagatesTrace(
+  { trace }: ExportInput,
+  index: number,
+  operation: TracedOperation | undefined,
+): boolean {
   const kind = trace.kind(index);
   if (kind !== EventKind.timer && kind !== EventKind.disconnect)
     return kind !== EventKind.fault && kind !== EventKind.start;
   return operation !== undefined && operation.node === trace.node(index) && index <= operation.completeEvent;
 }
 
-function tracedOperations({ cluster }: ExportFacts): TracedOperation[] {
+function tracedOperations({ cluster }: ExportInput): TracedOperation[] {
   const entries: readonly RecordedEntry[] = valuesOf(cluster.history);
   return toOperations(entries).map((operation) => {
     const { node, event } = entries[operation.invokeEntry]!;

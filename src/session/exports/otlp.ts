@@ -1,10 +1,10 @@
 import { createDigest, formatDigest, mixString } from "../../base/index.ts";
 import { EventKind, isDrop, type PendingMessage } from "../../runtime/index.ts";
-import { valueText } from "../../history/index.ts";
+import { toCanonicalJson } from "../../history/index.ts";
 import { NO_CAUSE, NO_NODE } from "../../kernel/index.ts";
-import { eventText } from "../words.ts";
-import { CARRIED_NAME } from "./carried-run.ts";
-import { savedRunOf, type ExportFacts } from "./facts.ts";
+import { formatTraceEvent } from "../words.ts";
+import { EMBEDDED_RUN_KEY } from "./carried-run.ts";
+import { savedRunOf, type ExportInput } from "./facts.ts";
 import { lastingFaults } from "./fault-spans.ts";
 import { kindName, pendingKindName } from "./kind-name.ts";
 import { traceOperations, type OperationTraces, type TracedOperation } from "./operation-traces.ts";
@@ -39,7 +39,7 @@ interface Span {
  * arrival. Parent links follow causality. Background activity such as an election gets its own trace, rooted at the
  * timer or fault that started it. IDs are deterministic, so the same run produces the same file.
  */
-export function* otlpPieces(facts: ExportFacts): Generator<string> {
+export function* otlpPieces(facts: ExportInput): Generator<string> {
   const { cluster, trace } = facts;
   const traces = traceOperations(facts);
   const prefix = traceIdPrefix(facts);
@@ -53,7 +53,7 @@ export function* otlpPieces(facts: ExportFacts): Generator<string> {
   yield* resource(
     facts,
     "lightcone",
-    [[CARRIED_NAME, JSON.stringify(savedRunOf(facts))]],
+    [[EMBEDDED_RUN_KEY, JSON.stringify(savedRunOf(facts))]],
     prefix,
     faultSpans(facts),
   );
@@ -65,13 +65,13 @@ export function* otlpPieces(facts: ExportFacts): Generator<string> {
 }
 
 function* resource(
-  { engine, scenario, seed }: ExportFacts,
+  { engine, scenario, seed }: ExportInput,
   service: string,
   more: Attributes,
   prefix: string,
   spans: Iterable<Span>,
 ): Generator<string> {
-  const attributes = attributesText([
+  const attributes = formatAttributes([
     ["service.name", service],
     ["service.namespace", "lightcone"],
     ["lightcone.scenario", scenario.file],
@@ -82,26 +82,26 @@ function* resource(
   yield `{"resource":{"attributes":${attributes}},"scopeSpans":[{"scope":${scope},"spans":[`;
   let separator = "\n";
   for (const span of spans) {
-    yield separator + spanText(span, prefix);
+    yield separator + formatSpan(span, prefix);
     separator = ",\n";
   }
   yield "\n]}]}";
 }
 
 /** Yields the simulator's own spans, one per fault. Instantaneous faults have zero duration. */
-function* faultSpans(facts: ExportFacts): Generator<Span> {
+function* faultSpans(facts: ExportInput): Generator<Span> {
   const { trace, cluster } = facts;
   const ends = new Map(lastingFaults(facts).map(({ event, endUs }) => [event, endUs]));
   for (let index = 0; index < trace.length; index++) {
     if (trace.kind(index) !== EventKind.fault) continue;
-    const name = eventText(cluster, trace, index);
+    const name = formatTraceEvent(cluster, trace, index);
     const endUs = ends.get(index) ?? trace.timeUs(index);
     yield { ...instant(facts, index), endUs, name, attributes: [["lightcone.event", index]] };
   }
 }
 
 function* nodeSpans(
-  facts: ExportFacts,
+  facts: ExportInput,
   traces: OperationTraces,
   bySender: RecordLists,
   pending: readonly number[],
@@ -117,13 +117,13 @@ function* nodeSpans(
     yield { ...instant(facts, index), name, attributes: [["lightcone.event", index]] };
   }
   const isOperation = new Set(traces.operations.map(({ invokeEvent }) => invokeEvent));
-  for (let place = 0; place < bySender.count(node); place++)
-    yield messageSpan(facts, traces, isOperation, bySender.at(node, place));
+  for (let position = 0; position < bySender.count(node); position++)
+    yield messageSpan(facts, traces, isOperation, bySender.at(node, position));
   for (const index of pending) yield pendingSpan(facts, traces, isOperation, index);
 }
 
 /** Creates the span for an operation. An operation issued by a fault is a child of the fault's span. */
-function operationSpan({ cluster, trace }: ExportFacts, operation: TracedOperation): Span {
+function operationSpan({ cluster, trace }: ExportInput, operation: TracedOperation): Span {
   const { index, f, key, process, input, output, type, error, invokeEvent, invokeUs, completeUs } = operation;
   const unanswered = operation.completeEntry < 0 ? "not answered before the end" : undefined;
   const problem = unanswered ?? (type === "ok" ? undefined : (error ?? type));
@@ -139,15 +139,15 @@ function operationSpan({ cluster, trace }: ExportFacts, operation: TracedOperati
       ["lightcone.event", invokeEvent],
       ["lightcone.operation", index],
       ["lightcone.process", process],
-      ["lightcone.input", valueText(input)],
-      ...(type === "ok" ? ([["lightcone.output", valueText(output)]] as const) : []),
+      ["lightcone.input", toCanonicalJson(input)],
+      ...(type === "ok" ? ([["lightcone.output", toCanonicalJson(output)]] as const) : []),
     ],
     ...(problem === undefined ? {} : { problem }),
   };
 }
 
 function messageSpan(
-  facts: ExportFacts,
+  facts: ExportInput,
   traces: OperationTraces,
   operations: ReadonlySet<number>,
   index: number,
@@ -155,7 +155,7 @@ function messageSpan(
   const { cluster, trace } = facts;
   const kind = trace.kind(index);
   return {
-    ...sending(facts, traces, operations, { cause: trace.cause(index), tag: trace.tag(index) }),
+    ...sendFields(facts, traces, operations, { cause: trace.cause(index), tag: trace.tag(index) }),
     id: eventId(index),
     endUs: trace.timeUs(index),
     attributes: [
@@ -168,7 +168,7 @@ function messageSpan(
 
 /** The span of a pending message ends with the run. Its outcome is unknown, so it has no status. */
 function pendingSpan(
-  facts: ExportFacts,
+  facts: ExportInput,
   traces: OperationTraces,
   operations: ReadonlySet<number>,
   index: number,
@@ -176,7 +176,7 @@ function pendingSpan(
   const { cluster, pending } = facts;
   const message = pending[index]!;
   return {
-    ...sending(facts, traces, operations, message),
+    ...sendFields(facts, traces, operations, message),
     id: `b${hex(index + 1, 15)}`,
     endUs: cluster.nowUs,
     attributes: [
@@ -187,8 +187,8 @@ function pendingSpan(
 }
 
 /** Returns the fields of a message's span that are known when it is sent. */
-function sending(
-  { cluster, trace }: ExportFacts,
+function sendFields(
+  { cluster, trace }: ExportInput,
   { root, parent }: OperationTraces,
   operations: ReadonlySet<number>,
   { cause, tag }: Pick<PendingMessage, "cause" | "tag">,
@@ -208,7 +208,7 @@ function sending(
  * useful information.
  */
 function findBackgroundRoots(
-  { trace, pending }: ExportFacts,
+  { trace, pending }: ExportInput,
   { operations, root }: OperationTraces,
 ): Uint8Array {
   const roots = new Uint8Array(trace.length);
@@ -222,12 +222,12 @@ function findBackgroundRoots(
   return roots;
 }
 
-function instant({ trace }: ExportFacts, index: number): Omit<Span, "name" | "attributes"> {
+function instant({ trace }: ExportInput, index: number): Omit<Span, "name" | "attributes"> {
   const timeUs = trace.timeUs(index);
   return { root: index, id: eventId(index), kind: SPAN_KIND.internal, startUs: timeUs, endUs: timeUs };
 }
 
-function spanText(
+function formatSpan(
   { root, id, parent, name, kind, startUs, endUs, attributes, problem }: Span,
   prefix: string,
 ): string {
@@ -237,11 +237,11 @@ function spanText(
   return (
     `{"traceId":"${prefix}${hex(root, 16)}","spanId":"${id}",${above}"name":${JSON.stringify(name)},"kind":${kind},` +
     `"startTimeUnixNano":"${unixNano(startUs)}","endTimeUnixNano":"${unixNano(endUs)}",` +
-    `"attributes":${attributesText(attributes)}${status}}`
+    `"attributes":${formatAttributes(attributes)}${status}}`
   );
 }
 
-function attributesText(attributes: Attributes): string {
+function formatAttributes(attributes: Attributes): string {
   const texts = attributes.map(([key, value]) => {
     const typed = typeof value === "number" ? { intValue: String(value) } : { stringValue: value };
     return JSON.stringify({ key, value: typed });
@@ -256,7 +256,7 @@ function unixNano(timeUs: number): string {
 }
 
 /** Returns 16 hexadecimal digits that distinguish this run's trace IDs from those of other runs. */
-function traceIdPrefix({ scenario, seed, engine }: ExportFacts): string {
+function traceIdPrefix({ scenario, seed, engine }: ExportInput): string {
   const digest = createDigest();
   for (const text of [engine, scenario.text, seed]) mixString(digest, text);
   const digits = formatDigest(digest);

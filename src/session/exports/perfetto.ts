@@ -1,8 +1,8 @@
 import { EventKind, isDrop, type FaultPayload } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
-import { eventText, messageText } from "../words.ts";
-import { CARRIED_NAME } from "./carried-run.ts";
-import { savedRunOf, type ExportFacts } from "./facts.ts";
+import { formatTraceEvent, formatMessagePayload } from "../words.ts";
+import { EMBEDDED_RUN_KEY } from "./carried-run.ts";
+import { savedRunOf, type ExportInput } from "./facts.ts";
 import { faultSlices } from "./fault-spans.ts";
 import { kindName, pendingKindName } from "./kind-name.ts";
 import { operationSlices } from "./operation-slices.ts";
@@ -21,33 +21,33 @@ import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
  * - Faults and invariant violations are instants. A fault with a duration is also an async slice.
  * - In-flight messages and open operations are counters.
  */
-export function* perfettoLines(facts: ExportFacts): Generator<string> {
+export function* perfettoLines(facts: ExportInput): Generator<string> {
   yield `{"displayTimeUnit":"ms","otherData":${JSON.stringify(otherData(facts))},"traceEvents":[\n`;
   yield nameLines(facts);
   const sent = messagesByCause(facts.trace);
-  const aside = [
+  const sideStreams = [
     operationSlices(facts),
     roleSlices(facts),
     faultSlices(facts),
     violationInstants(facts),
     pendingSlices(facts),
   ].map(lookAhead);
-  const counter = new FlightCounter();
+  const counter = new InFlightCounter();
   const pending = new Map<number, number>();
   for (const { cause } of facts.pending) pending.set(cause, (pending.get(cause) ?? 0) + 1);
   for (let index = 0; index < facts.trace.length; index++) {
     yield counter.before(facts.trace.timeUs(index)) + recordLines(facts, sent, index);
     counter.add(sent.count(index) + (pending.get(index) ?? 0) - (endsFlight(facts, index) ? 1 : 0));
-    for (const lines of aside) yield* lines(index);
+    for (const lines of sideStreams) yield* lines(index);
   }
-  for (const lines of aside) yield* lines(Infinity);
+  for (const lines of sideStreams) yield* lines(Infinity);
   yield `${counter.before(Infinity)}{"ph":"M","name":"process_sort_index","pid":1,"args":{"sort_index":0}}\n]}\n`;
 }
 
-function otherData(facts: ExportFacts): Record<string, string> {
+function otherData(facts: ExportInput): Record<string, string> {
   const saved = savedRunOf(facts);
   return {
-    [CARRIED_NAME]: JSON.stringify(saved),
+    [EMBEDDED_RUN_KEY]: JSON.stringify(saved),
     scenario: facts.scenario.file,
     title: facts.scenario.title,
     seed: facts.seed,
@@ -57,7 +57,7 @@ function otherData(facts: ExportFacts): Record<string, string> {
   };
 }
 
-function nameLines({ cluster, scenario }: ExportFacts): string {
+function nameLines({ cluster, scenario }: ExportInput): string {
   const processes = [
     [1, scenario.title] as const,
     ...cluster.nodes.map(({ id, name }) => [processOf(id), name] as const),
@@ -76,59 +76,60 @@ function nameLines({ cluster, scenario }: ExportFacts): string {
  * Formats a record's slice, its outgoing flows and its incoming flow. Builds the JSON by hand, because creating an
  * object for each of millions of records dominated the run time.
  */
-function recordLines(facts: ExportFacts, sent: RecordLists, index: number): string {
+function recordLines(facts: ExportInput, sent: RecordLists, index: number): string {
   const kind = facts.trace.kind(index);
-  const place = placeText(facts, index);
+  const location = formatLocation(facts, index);
   const name = JSON.stringify(nameOf(facts, index));
-  const args = argsText(facts, index);
+  const args = formatArgs(facts, index);
   if (kind === EventKind.fault)
-    return `{"ph":"i","s":"g",${place},"name":${name},"cat":"fault","args":${args}},\n`;
-  let lines = `{"ph":"X",${place},"dur":1,"name":${name},"cat":"${kindName(kind)}","args":${args}},\n`;
-  for (let at = 0; at < sent.count(index); at++) lines += arrow(facts, sent.at(index, at), '"ph":"s"', place);
-  if (isMessage(kind) && isDrawn(facts, index)) lines += arrow(facts, index, '"ph":"f","bp":"e"', place);
+    return `{"ph":"i","s":"g",${location},"name":${name},"cat":"fault","args":${args}},\n`;
+  let lines = `{"ph":"X",${location},"dur":1,"name":${name},"cat":"${kindName(kind)}","args":${args}},\n`;
+  for (let at = 0; at < sent.count(index); at++)
+    lines += arrow(facts, sent.at(index, at), '"ph":"s"', location);
+  if (isMessage(kind) && isDrawn(facts, index)) lines += arrow(facts, index, '"ph":"f","bp":"e"', location);
   return lines;
 }
 
-function argsText({ cluster, trace }: ExportFacts, index: number): string {
+function formatArgs({ cluster, trace }: ExportInput, index: number): string {
   if (!isMessage(trace.kind(index))) return `{"event":${index}}`;
   const from = JSON.stringify(cluster.nameOf(trace.peer(index)));
-  const detail = messageText(cluster, trace.peer(index), trace.payload(index));
+  const detail = formatMessagePayload(cluster, trace.peer(index), trace.payload(index));
   return `{"event":${index},"from":${from}${detail === "" ? "" : `,"says":${JSON.stringify(detail)}`}}`;
 }
 
-function arrow(facts: ExportFacts, message: number, end: string, place: string): string {
-  return `{${end},${place},"cat":"message","name":${JSON.stringify(tagName(facts, message))},"id":${message}},\n`;
+function arrow(facts: ExportInput, message: number, end: string, location: string): string {
+  return `{${end},${location},"cat":"message","name":${JSON.stringify(tagName(facts, message))},"id":${message}},\n`;
 }
 
-function endsFlight({ trace }: ExportFacts, index: number): boolean {
+function endsFlight({ trace }: ExportInput, index: number): boolean {
   return isMessage(trace.kind(index)) && trace.cause(index) !== NO_CAUSE;
 }
 
 /** Returns whether a message gets a flow. A message sent by a fault has no slice to start from. */
-function isDrawn({ trace }: ExportFacts, message: number): boolean {
+function isDrawn({ trace }: ExportInput, message: number): boolean {
   const cause = trace.cause(message);
   return cause !== NO_CAUSE && trace.kind(cause) !== EventKind.fault;
 }
 
-function placeText({ trace }: ExportFacts, index: number): string {
+function formatLocation({ trace }: ExportInput, index: number): string {
   const pid = processOf(trace.node(index));
   const tid = (isDrop(trace.kind(index)) ? LANE.lost : LANE.events) + pid;
   return `"pid":${pid},"tid":${tid},"ts":${trace.timeUs(index)}`;
 }
 
-function nameOf(facts: ExportFacts, index: number): string {
+function nameOf(facts: ExportInput, index: number): string {
   const kind = facts.trace.kind(index);
   if (kind === EventKind.fault)
     return (facts.trace.payload(index) as FaultPayload | undefined)?.text ?? "fault";
-  if (kind === EventKind.disconnect) return eventText(facts.cluster, facts.trace, index);
+  if (kind === EventKind.disconnect) return formatTraceEvent(facts.cluster, facts.trace, index);
   return tagName(facts, index) || kindName(kind);
 }
 
-function tagName({ cluster, trace }: ExportFacts, index: number): string {
+function tagName({ cluster, trace }: ExportInput, index: number): string {
   return cluster.tagNames[trace.tag(index)] ?? "";
 }
 
-function* violationInstants({ cluster }: ExportFacts): Generator<SliceLine> {
+function* violationInstants({ cluster }: ExportInput): Generator<SliceLine> {
   for (const { event, timeUs, invariant, message, node } of cluster.violations) {
     const pid = processOf(node);
     const at = { pid, tid: LANE.events + pid, ts: timeUs };
@@ -139,7 +140,7 @@ function* violationInstants({ cluster }: ExportFacts): Generator<SliceLine> {
   }
 }
 
-function* pendingSlices({ cluster, trace, pending }: ExportFacts): Generator<SliceLine> {
+function* pendingSlices({ cluster, trace, pending }: ExportInput): Generator<SliceLine> {
   for (const [id, message] of pending.entries()) {
     const { from, to, tag, cause, payload } = message;
     const pid = processOf(to);
@@ -147,7 +148,7 @@ function* pendingSlices({ cluster, trace, pending }: ExportFacts): Generator<Sli
     const args = {
       from: cluster.nameOf(from),
       state: pendingKindName(message),
-      says: messageText(cluster, from, payload),
+      says: formatMessagePayload(cluster, from, payload),
     };
     yield {
       event: cause,
@@ -168,7 +169,7 @@ function lookAhead(lines: Generator<SliceLine>): (event: number) => Generator<st
 }
 
 /** Counts the messages in flight. A changed count is written when virtual time advances. */
-class FlightCounter {
+class InFlightCounter {
   #count = 0;
   #written = 0;
   #timeUs = 0;

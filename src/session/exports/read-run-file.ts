@@ -1,11 +1,11 @@
 import type * as z from "zod";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { jsonPlace, readJson, type Value } from "../../history/index.ts";
+import { findJsonLocation, parseJsonText, type Value } from "../../history/index.ts";
 import type { SavedRun } from "../api.ts";
-import { savedRunShape } from "./saved-run-shape.ts";
+import { savedRunSchema } from "./saved-run-shape.ts";
 
 /** The current file format version. Older versions are upgraded by `MIGRATIONS`. */
-const NEWEST = 1;
+const CURRENT_VERSION = 1;
 
 /** `MIGRATIONS[v - 1]` upgrades version v to version v + 1. */
 const MIGRATIONS: readonly ((json: JsonObject) => JsonObject)[] = [];
@@ -13,7 +13,7 @@ const MIGRATIONS: readonly ((json: JsonObject) => JsonObject)[] = [];
 type JsonObject = Readonly<Record<string, unknown>>;
 
 /** Maximum number of errors to report. */
-const MOST_PROBLEMS = 20;
+const MAX_ERRORS = 20;
 
 /** Returns whether the text looks like a saved run, regardless of key order and even if it is malformed. */
 export function isRunFile(text: string): boolean {
@@ -21,7 +21,7 @@ export function isRunFile(text: string): boolean {
   // are escaped.
   if (!/^\s*\{/.test(text) || !/"lightcone"\s*:\s*"run"/.test(text)) return false;
   try {
-    const json: unknown = JSON.parse(withoutMark(text));
+    const json: unknown = JSON.parse(stripBom(text));
     return isObject(json) && json["lightcone"] === "run";
   } catch {
     return true;
@@ -30,48 +30,48 @@ export function isRunFile(text: string): boolean {
 
 /** Parses a `.run.json` file. Returns a restorable run or errors with source locations, and never throws. */
 export function readRunFile(text: string, file: string): Result<SavedRun, InputError[]> {
-  const json = readJson(withoutMark(text), file);
+  const json = parseJsonText(stripBom(text), file);
   if (!json.ok) return err([json.error]);
-  return readSavedRun(json.value, (path) => ({ file, ...jsonPlace(text, path) }));
+  return readSavedRun(json.value, (path) => ({ file, ...findJsonLocation(text, path) }));
 }
 
-type PlaceOf = (path: readonly PropertyKey[]) => Pick<InputError, "file" | "line" | "column">;
+type LocateFn = (path: readonly PropertyKey[]) => Pick<InputError, "file" | "line" | "column">;
 
-export function readSavedRun(json: Value, placeOf: PlaceOf): Result<SavedRun, InputError[]> {
-  const newest = migrated(json, placeOf);
+export function readSavedRun(json: Value, locate: LocateFn): Result<SavedRun, InputError[]> {
+  const newest = migrateToCurrent(json, locate);
   if (!newest.ok) return err([newest.error]);
-  const checked = savedRunShape.safeParse(newest.value);
+  const checked = savedRunSchema.safeParse(newest.value);
   if (!checked.success)
-    return err(checked.error.issues.slice(0, MOST_PROBLEMS).map((issue) => problemOf(issue, placeOf)));
+    return err(checked.error.issues.slice(0, MAX_ERRORS).map((issue) => toInputError(issue, locate)));
   const { page: _page, ...saved } = checked.data;
   return ok(saved);
 }
 
-function migrated(json: Value, placeOf: PlaceOf): Result<JsonObject, InputError> {
+function migrateToCurrent(json: Value, locate: LocateFn): Result<JsonObject, InputError> {
   if (!isObject(json) || json["lightcone"] !== "run") {
     const accepted = ['{"lightcone": "run", "version": 1, …}'];
-    return err({ ...placeOf([]), problem: "this is not a run that Lightcone saved", accepted });
+    return err({ ...locate([]), problem: "this is not a run that Lightcone saved", accepted });
   }
   const { version } = json;
   if (typeof version !== "number" || !Number.isInteger(version) || version < 1)
-    return err({ ...placeOf(["version"]), problem: "the version of this file is not a number from 1 on" });
-  if (version > NEWEST) {
-    const problem = `this run was saved by a newer Lightcone: its file has version ${version}, this Lightcone reads up to version ${NEWEST}`;
-    return err({ ...placeOf(["version"]), problem });
+    return err({ ...locate(["version"]), problem: "the version of this file is not a number from 1 on" });
+  if (version > CURRENT_VERSION) {
+    const problem = `this run was saved by a newer Lightcone: its file has version ${version}, this Lightcone reads up to version ${CURRENT_VERSION}`;
+    return err({ ...locate(["version"]), problem });
   }
   return ok(MIGRATIONS.slice(version - 1).reduce((older, migrate) => migrate(older), json as JsonObject));
 }
 
-function problemOf({ path, message }: z.core.$ZodIssue, placeOf: PlaceOf): InputError {
+function toInputError({ path, message }: z.core.$ZodIssue, locate: LocateFn): InputError {
   const where = path.length === 0 ? "" : `${path.map(String).join(".")}: `;
   return {
-    ...placeOf(path),
+    ...locate(path),
     problem: `${where}${message.replace(/^[A-Z]/, (letter) => letter.toLowerCase())}`,
   };
 }
 
 /** Strips the byte order mark that some editors write. */
-function withoutMark(text: string): string {
+function stripBom(text: string): string {
   return text.replace(/^\ufeff/, "");
 }
 

@@ -1,16 +1,16 @@
-import { err, shellWord, type InputError, type Result } from "../../base/index.ts";
-import { readJson } from "../../history/index.ts";
-import { CARRIED_NAME } from "./carried-run.ts";
+import { err, shellQuote, type InputError, type Result } from "../../base/index.ts";
+import { parseJsonText } from "../../history/index.ts";
+import { EMBEDDED_RUN_KEY } from "./carried-run.ts";
 import { CSV_HEADER } from "./csv.ts";
 import type { SavedRun } from "../api.ts";
 import { readSavedRun } from "./read-run-file.ts";
 
 /** Number of leading characters to search for the embedded saved run. */
-const HEAD = 1 << 16;
+const HEAD_LENGTH = 1 << 16;
 /** Upper bound on the number of characters before the embedded run in an export. */
-const LONGEST_PREAMBLE = 2_000;
+const MAX_PREAMBLE_LENGTH = 2_000;
 /** Maximum length of an embedded run, in characters. */
-const LONGEST_RUN = 1 << 25;
+const MAX_RUN_LENGTH = 1 << 25;
 
 /** Patterns that identify non-scenario files by their start, after leading whitespace is removed. */
 const KINDS: readonly (readonly [what: string, pattern: RegExp, isHistory: boolean])[] = [
@@ -31,10 +31,10 @@ const KINDS: readonly (readonly [what: string, pattern: RegExp, isHistory: boole
  * type and explains that reopening requires a scenario and a seed. Returns undefined if the text is not a trace.
  */
 export function readTraceFile(text: string, file: string): Result<SavedRun, InputError[]> | undefined {
-  const carried = findCarried(text);
-  const head = text.slice(0, HEAD).trimStart();
+  const embeddedRun = findEmbeddedRun(text);
+  const head = text.slice(0, HEAD_LENGTH).trimStart();
   const kind = KINDS.find(([, pattern]) => pattern.test(head));
-  if (carried !== undefined) return readCarried(carried, file);
+  if (embeddedRun !== undefined) return parseEmbeddedRun(embeddedRun, file);
   if (kind === undefined) return undefined;
   if (!endsInHeader(head)) return err([cannotReopen(kind, file)]);
   return err([{ file, line: 1, column: 1, problem: `the file is truncated: it is the start of ${kind[0]}` }]);
@@ -42,7 +42,7 @@ export function readTraceFile(text: string, file: string): Result<SavedRun, Inpu
 
 /** Returns whether a JSON trace or ShiViz log is truncated before the point where an export embeds its run. */
 function endsInHeader(head: string): boolean {
-  if (head.length >= LONGEST_PREAMBLE) return false;
+  if (head.length >= MAX_PREAMBLE_LENGTH) return false;
   return head.startsWith("{") ? !isBalanced(head) : /^[^\n]*\(\?<[^\n]*\n*(?:#[^\n]*)?$/.test(head);
 }
 
@@ -87,51 +87,51 @@ function cannotReopen([what, , isHistory]: (typeof KINDS)[number], file: string)
     return { ...place, problem, accepted: ["a scenario", "a run or a trace that Lightcone exported"] };
   return {
     ...place,
-    problem: `${problem}. It can be checked on the command line: lightcone check ${shellWord(file)} --model cas-register`,
+    problem: `${problem}. It can be checked on the command line: lightcone check ${shellQuote(file)} --model cas-register`,
   };
 }
 
 /** The saved run embedded in a trace. */
-interface Carried {
+interface EmbeddedRun {
   readonly json: string;
   readonly place: { readonly line: number; readonly column: number };
   /** Whether the file ends on the line of the saved run. */
   readonly isLastLine: boolean;
 }
 
-function findCarried(text: string): Carried | undefined {
-  const head = text.slice(0, HEAD);
+function findEmbeddedRun(text: string): EmbeddedRun | undefined {
+  const head = text.slice(0, HEAD_LENGTH);
   const match =
     /^[#; ]*lightcone\.run=(?=\{)|"lightcone\.run"\s*(?::|,\s*"value"\s*:\s*\{\s*"stringValue"\s*:)\s*(?=")/m.exec(
       head,
     );
-  if (match === null || !match[0].includes(CARRIED_NAME)) return undefined;
+  if (match === null || !match[0].includes(EMBEDDED_RUN_KEY)) return undefined;
   const start = match.index + match[0].length;
   const before = text.slice(0, start);
   const place = { line: before.split("\n").length, column: start - before.lastIndexOf("\n") };
-  const json = text[start] === '"' ? unquoted(text, start) : lineFrom(text, start);
+  const json = text[start] === '"' ? decodeStringLiteral(text, start) : lineFrom(text, start);
   return { json, place, isLastLine: !text.includes("\n", start) };
 }
 
 function lineFrom(text: string, start: number): string {
   const end = text.indexOf("\n", start);
-  return text.slice(start, end < 0 ? start + LONGEST_RUN : end);
+  return text.slice(start, end < 0 ? start + MAX_RUN_LENGTH : end);
 }
 
 /** Decodes the JSON string literal at `start`. If it is truncated, returns the raw remainder. */
-function unquoted(text: string, start: number): string {
+function decodeStringLiteral(text: string, start: number): string {
   let end = start + 1;
-  while (end < text.length && end - start < LONGEST_RUN && text[end] !== '"')
+  while (end < text.length && end - start < MAX_RUN_LENGTH && text[end] !== '"')
     end += text[end] === "\\" ? 2 : 1;
-  const read = readJson(text.slice(start, end + 1), "");
+  const read = parseJsonText(text.slice(start, end + 1), "");
   return read.ok && typeof read.value === "string" ? read.value : text.slice(start, end);
 }
 
-function readCarried(carried: Carried, file: string): Result<SavedRun, InputError[]> {
-  const place = { file, ...carried.place };
-  const json = readJson(carried.json, file);
+function parseEmbeddedRun(embeddedRun: EmbeddedRun, file: string): Result<SavedRun, InputError[]> {
+  const place = { file, ...embeddedRun.place };
+  const json = parseJsonText(embeddedRun.json, file);
   if (json.ok) return readSavedRun(json.value, () => place);
-  const problem = carried.isLastLine
+  const problem = embeddedRun.isLastLine
     ? "the file is truncated: it ends in the middle of the embedded scenario"
     : `the embedded scenario is damaged: ${json.error.problem}`;
   return err([{ ...place, problem }]);

@@ -36,6 +36,6 @@ export function groupRecords(trace: Trace, groups: number, groupOf: (index: numb
   }
   return {
     count: (group) => ends[group + 1]! - ends[group]!,
-    at: (group, place) => records[ends[group]! + place]!,
+    at: (group, position) => records[ends[group]! + position]!,
   };
 }

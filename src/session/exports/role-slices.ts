@@ -1,10 +1,10 @@
 import { valuesOf } from "../../base/index.ts";
 import type { Note } from "../../runtime/index.ts";
-import type { ExportFacts } from "./facts.ts";
+import type { ExportInput } from "./facts.ts";
 import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
 
 /** Yields each node's status over time as consecutive slices: its role and term, down, or paused. */
-export function* roleSlices({ cluster }: ExportFacts): Generator<SliceLine> {
+export function* roleSlices({ cluster }: ExportInput): Generator<SliceLine> {
   const roles: (string | undefined)[] = cluster.nodes.map(() => undefined);
   const shown: (string | undefined)[] = roles.slice();
   for (const note of valuesOf(cluster.notes)) {

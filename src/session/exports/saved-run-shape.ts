@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { seedProblem } from "../../base/index.ts";
+import { validateSeed } from "../../base/index.ts";
 
 // The JSON schema of a saved run. Sizes are bounded because files and links are untrusted.
 
@@ -7,15 +7,15 @@ const name = z.string().max(1_000);
 const document = z.string().max(2_000_000);
 const count = z.int().nonnegative();
 const seed = z.string().superRefine((text, context) => {
-  const message = seedProblem(text);
+  const message = validateSeed(text);
   if (message !== undefined) context.addIssue({ code: "custom", message });
 });
-const moment = z.number().nonnegative();
+const timeUs = z.number().nonnegative();
 
 const change = z.discriminatedUnion("do", [
-  z.strictObject({ do: z.literal("inject"), atUs: moment, yaml: document }),
+  z.strictObject({ do: z.literal("inject"), atUs: timeUs, yaml: document }),
   z.strictObject({ do: z.literal("fault-text"), fault: count, yaml: document }),
-  z.strictObject({ do: z.literal("fault-time"), fault: count, atUs: moment }),
+  z.strictObject({ do: z.literal("fault-time"), fault: count, atUs: timeUs }),
   z.strictObject({ do: z.literal("fault-mute"), fault: count, muted: z.boolean() }),
   z.strictObject({ do: z.literal("fault-delete"), fault: count }),
   z.strictObject({ do: z.literal("set"), path: name, value: document }),
@@ -26,7 +26,7 @@ const change = z.discriminatedUnion("do", [
 const branch = z.strictObject({ name, parent: count, changes: z.array(change).max(10_000) });
 
 /** Version 1 of the format. Parents precede their children. Index 0 is `main`, which is not in the list. */
-export const savedRunShape = z
+export const savedRunSchema = z
   .strictObject({
     lightcone: z.literal("run"),
     version: z.literal(1),

@@ -38,11 +38,11 @@ export class VectorClocks {
   next(): Uint32Array | undefined {
     const index = this.#next++;
     const cause = this.#trace.cause(index);
-    const heard = cause === NO_CAUSE ? undefined : this.#take(cause);
+    const causeClock = cause === NO_CAUSE ? undefined : this.#take(cause);
     if (isDrop(this.#trace.kind(index))) return undefined;
     const process = this.processOf(index);
     const clock = this.#latest[process]!.slice();
-    if (heard !== undefined) raise(clock, heard);
+    if (causeClock !== undefined) mergeInto(clock, causeClock);
     clock[process]!++;
     this.#latest[process] = clock;
     const effects = this.#effects[index]!;
@@ -57,7 +57,7 @@ export class VectorClocks {
   }
 }
 
-function raise(clock: Uint32Array, by: Uint32Array): void {
+function mergeInto(clock: Uint32Array, by: Uint32Array): void {
   for (let process = 0; process < clock.length; process++)
     if (by[process]! > clock[process]!) clock[process] = by[process]!;
 }

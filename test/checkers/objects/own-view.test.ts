@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { checkLevels, models } from "../../../src/checkers/index.ts";
-import { startWith } from "../../../src/checkers/initial-value.ts";
-import { judgeOwnViews } from "../../../src/checkers/objects/judge-unread.ts";
+import { withInitialValue } from "../../../src/checkers/initial-value.ts";
+import { checkPramBySearch } from "../../../src/checkers/objects/judge-unread.ts";
 import { toOperations, type Operation, type Value } from "../../../src/history/index.ts";
 import { createKinds } from "../kinds.ts";
 import { createDraw, randomHistory } from "../random-history.ts";
@@ -62,11 +62,11 @@ it.each(["queue", "counter"])("PRAM of a %s is what its definition says", (model
 });
 
 it("PRAM is not searched for where keys begin with different values", () => {
-  const model = startWith(models["kv"]!, (key) => (key === "x" ? "a" : "b"));
+  const model = withInitialValue(models["kv"]!, (key) => (key === "x" ? "a" : "b"));
   const entry = { process: 0, f: "get", key: "x" };
   const read = toOperations([
     { ...entry, type: "invoke", value: null },
     { ...entry, type: "ok", value: "a" },
   ]);
-  expect(model.ok && judgeOwnViews(read, model.value, {}, () => "")?.verdict).not.toBe("invalid");
+  expect(model.ok && checkPramBySearch(read, model.value, {}, () => "")?.verdict).not.toBe("invalid");
 });

@@ -1,6 +1,6 @@
 import {
-  keyText,
-  valueText,
+  toKeyString,
+  toCanonicalJson,
   type MicroOperation,
   type Operation,
   type Value,
@@ -65,13 +65,15 @@ class Axioms {
         operation.type !== "ok" ||
         stepsOf(operation).every(([f, name, value], step, steps) => {
           if (f !== "r") return true;
-          const key = keyText(name);
+          const key = toKeyString(name);
           const all = this.#versionOf(key, this.#order.length - 1) as Value[];
           const list = (value ?? []) as Value[];
           // Equal elements are still different appends: a transaction sees its own where they end up.
-          const own = steps.slice(0, step).filter((one) => one[0] !== "r" && keyText(one[1]) === key).length;
+          const own = steps
+            .slice(0, step)
+            .filter((one) => one[0] !== "r" && toKeyString(one[1]) === key).length;
           if (own > 0 && list.length !== (this.#versionOf(key, at - 1) as Value[]).length + own) return false;
-          return valueText(all.slice(0, list.length)) === valueText(list);
+          return toCanonicalJson(all.slice(0, list.length)) === toCanonicalJson(list);
         }),
     );
   }
@@ -155,7 +157,7 @@ class Axioms {
 
   #conflicts(from: number, at: number): boolean {
     const written = (one: number): string[] =>
-      stepsOf(this.#order[one]!).flatMap(([f, key]) => (f === "r" ? [] : [keyText(key)]));
+      stepsOf(this.#order[one]!).flatMap(([f, key]) => (f === "r" ? [] : [toKeyString(key)]));
     return range(at).some((one) => one >= from && written(one).some((key) => written(at).includes(key)));
   }
 
@@ -171,11 +173,11 @@ class Axioms {
     if (operation.type !== "ok") return true;
     const held = new Map<string, Value>();
     for (const [f, name, value] of stepsOf(operation)) {
-      const key = keyText(name);
+      const key = toKeyString(name);
       if (!held.has(key))
         held.set(key, this.#versionOf(key, seen.findLast((one) => this.#writes(one, key)) ?? -1));
       if (f !== "r") held.set(key, this.#write(held.get(key)!, value));
-      else if (valueText(held.get(key)!) !== valueText(this.#normal(value))) return false;
+      else if (toCanonicalJson(held.get(key)!) !== toCanonicalJson(this.#normal(value))) return false;
     }
     return true;
   }
@@ -186,7 +188,7 @@ class Axioms {
     if (operation.type !== "ok") return true;
     const own = new Map<string, Value[]>();
     for (const [f, name, value] of stepsOf(operation)) {
-      const key = keyText(name);
+      const key = toKeyString(name);
       const mine = own.get(key) ?? [];
       own.set(key, mine);
       if (f !== "r") mine.push(value);
@@ -202,7 +204,7 @@ class Axioms {
     const own = new Map<string, Value[]>();
     let ways: readonly (readonly number[])[] = [[]];
     for (const [f, name, value] of stepsOf(operation)) {
-      const key = keyText(name);
+      const key = toKeyString(name);
       const mine = own.get(key) ?? [];
       own.set(key, mine);
       if (f !== "r") mine.push(value);
@@ -210,7 +212,10 @@ class Axioms {
         ways = ways.flatMap((seen) =>
           this.#writersOf(at, key)
             .filter((writer) => seen.every((one) => one <= writer || !this.#writes(one, key)))
-            .filter((writer) => valueText(this.#readOf(key, writer, mine)) === valueText(this.#normal(value)))
+            .filter(
+              (writer) =>
+                toCanonicalJson(this.#readOf(key, writer, mine)) === toCanonicalJson(this.#normal(value)),
+            )
             .map((writer) => [...seen, writer]),
         );
     }
@@ -229,14 +234,14 @@ class Axioms {
     const read = new Map<string, Value>();
     const written = new Set<string>();
     for (const [f, name, value] of stepsOf(operation)) {
-      const key = keyText(name);
+      const key = toKeyString(name);
       if (f === "r" && !written.has(key)) read.set(key, this.#normal(value));
       if (f !== "r") written.add(key);
     }
     return [...read].every(
       ([key, value]) =>
         !written.has(key) ||
-        valueText(this.#versionOf(key, this.#writersOf(at, key).at(-1)!)) === valueText(value),
+        toCanonicalJson(this.#versionOf(key, this.#writersOf(at, key).at(-1)!)) === toCanonicalJson(value),
     );
   }
 
@@ -247,19 +252,19 @@ class Axioms {
   #canRead(at: number, key: string, value: Value, mine: readonly Value[]): boolean {
     const versions = this.#writersOf(at, key).map((one) => this.#versionOf(key, one));
     if (this.#style === "rw-register")
-      return [...versions, ...mine].some((one) => valueText(one) === valueText(value));
-    return versions.some((one) => valueText([...(one as Value[]), ...mine]) === valueText(value));
+      return [...versions, ...mine].some((one) => toCanonicalJson(one) === toCanonicalJson(value));
+    return versions.some((one) => toCanonicalJson([...(one as Value[]), ...mine]) === toCanonicalJson(value));
   }
 
   #writes(one: number, key: string): boolean {
-    return stepsOf(this.#order[one]!).some(([f, name]) => f !== "r" && keyText(name) === key);
+    return stepsOf(this.#order[one]!).some(([f, name]) => f !== "r" && toKeyString(name) === key);
   }
 
   /** What the key holds after a transaction; lists hold all that was appended in the order of commits. */
   #versionOf(key: string, one: number): Value {
     const all = range(one + 1).flatMap((each) =>
       stepsOf(this.#order[each]!).flatMap(([f, name, value]) =>
-        f !== "r" && keyText(name) === key ? [value] : [],
+        f !== "r" && toKeyString(name) === key ? [value] : [],
       ),
     );
     return this.#style === "list-append" ? all : (all.at(-1) ?? this.#initial);

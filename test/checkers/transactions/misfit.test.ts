@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../../src/base/index.ts";
-import { fitHistory, models } from "../../../src/checkers/index.ts";
+import { validateHistoryForModel, models } from "../../../src/checkers/index.ts";
 import { readHistory, toOperations } from "../../../src/history/index.ts";
 
 /** The first thing that does not fit in a history of one transaction and perhaps more lines; undefined when all does. */
@@ -10,7 +10,7 @@ function misfit(model: string, value: string, output = value, more = ""): string
 ${more}`;
   const entries = readHistory(text, "h.edn");
   if (!entries.ok) throw new Error(JSON.stringify(entries.error));
-  const errors = fitHistory("h.edn", entries.value, toOperations(entries.value), models[model]!);
+  const errors = validateHistoryForModel("h.edn", entries.value, toOperations(entries.value), models[model]!);
   return errors[0] === undefined ? undefined : formatInputError(errors[0]);
 }
 

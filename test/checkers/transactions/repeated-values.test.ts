@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { TRANSACTION_LEVELS, type LevelsReport } from "../../../src/checkers/index.ts";
 import { checkTransactions, type TransactionStyle } from "../../../src/checkers/transactions/index.ts";
 import {
-  keyText,
+  toKeyString,
   microOperationsOf,
   toOperations,
   type Operation,
@@ -64,7 +64,9 @@ function sourcesOfReads(
   return stepsOf(reader).flatMap(([f, key, read]) => {
     if (f !== "r") return [];
     const writesOf = (one: Operation): Value[] =>
-      stepsOf(one).flatMap((step) => (step[0] !== "r" && keyText(step[1]) === keyText(key) ? [step[2]] : []));
+      stepsOf(one).flatMap((step) =>
+        step[0] !== "r" && toKeyString(step[1]) === toKeyString(key) ? [step[2]] : [],
+      );
     const writersOf = (value: Value) =>
       history.filter((one) => one !== reader && writesOf(one).includes(value));
     if (Array.isArray(read)) return (read as Value[]).map(writersOf);
@@ -82,7 +84,7 @@ function readsOwnAppend(operation: Operation): boolean {
   return stepsOf(operation).some(
     ([f, key], at, steps) =>
       f === "r" &&
-      steps.slice(0, at).some((step) => step[0] === "append" && keyText(step[1]) === keyText(key)),
+      steps.slice(0, at).some((step) => step[0] === "append" && toKeyString(step[1]) === toKeyString(key)),
   );
 }
 

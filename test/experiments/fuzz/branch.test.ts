@@ -1,14 +1,14 @@
 import { expect, it } from "vitest";
-import { pursue } from "../../../src/experiments/fuzz/campaign.ts";
+import { runReactiveTrial } from "../../../src/experiments/fuzz/campaign.ts";
 import { kindsFor } from "../../../src/experiments/fuzz/draw-faults.ts";
 import { branchTrial, drawCampaign, drawTrial } from "../../../src/experiments/fuzz/draw-trial.ts";
-import { Luck } from "../../../src/experiments/fuzz/random.ts";
-import { RareMoments } from "../../../src/experiments/fuzz/rare-moments.ts";
-import { subjectOf, TrialRunner } from "../../../src/experiments/index.ts";
+import { FuzzRandom } from "../../../src/experiments/fuzz/random.ts";
+import { BranchPoints } from "../../../src/experiments/fuzz/rare-moments.ts";
+import { fuzzTargetOf, TrialRunner } from "../../../src/experiments/index.ts";
 import { open } from "../../scenario/open.ts";
 import { isThorough } from "../../thorough.ts";
 
-const subject = subjectOf(
+const subject = fuzzTargetOf(
   open(`lightcone: 1
 title: T
 cluster: { nodes: 3, program: raft, disk: { fsyncLatency: 1ms } }
@@ -20,27 +20,29 @@ run: { until: 2s }
 const runner = new TrialRunner();
 
 it("a trial that branches from a rare moment is the run that its document gives from the start", () => {
-  const luck = new Luck("1", "branches");
+  const luck = new FuzzRandom("1", "branches");
   const campaign = drawCampaign(subject, kindsFor(3), luck);
-  const moments = new RareMoments(campaign.activeUs);
+  const moments = new BranchPoints(campaign.activeUs);
   const first = drawTrial(subject, campaign, 1, luck);
-  runner.run(first, { onLook: (cluster) => moments.look(cluster, first) });
+  runner.run(first, { onLook: (cluster) => moments.observe(cluster, first) });
   expect(moments.states.length).toBeGreaterThan(3);
   for (let branch = 0; branch < (isThorough ? 10 : 3); branch++) {
     const { data, atUs, checkpoint } = moments.pick(luck)!;
     const other = branchTrial(data, atUs, subject, campaign, luck);
-    const look = { onLook: (cluster: Parameters<typeof moments.look>[0]) => moments.look(cluster, other) };
+    const look = {
+      onLook: (cluster: Parameters<typeof moments.observe>[0]) => moments.observe(cluster, other),
+    };
     const branched = runner.run(other, { from: checkpoint, ...look })!.result;
     expect(branched).toEqual(runner.run(other)!.result);
   }
 });
 
 it("a trial whose faults follow what happens is the run that its document gives", () => {
-  const luck = new Luck("1", "pursuits");
+  const luck = new FuzzRandom("1", "pursuits");
   const campaign = drawCampaign(subject, kindsFor(3), luck);
   const states = new Set<string>();
   for (let trial = 2; trial < (isThorough ? 12 : 5); trial++) {
-    const { data, run } = pursue({ subject, campaign, trial, luck, runner }, states);
+    const { data, run } = runReactiveTrial({ subject, campaign, trial, luck, runner }, states);
     const { fingerprint, checks } = run!.result;
     expect(data["faults"]).not.toEqual([]);
     expect(runner.run(data)!.result).toMatchObject({ fingerprint, checks });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Fuzz, runFuzzJob, subjectOf, TrialRunner } from "../../../src/experiments/index.ts";
+import { Fuzzer, runFuzzJob, fuzzTargetOf, TrialRunner } from "../../../src/experiments/index.ts";
 import { open } from "../../scenario/open.ts";
 import { tries } from "../../thorough.ts";
 
@@ -54,7 +54,7 @@ it.each(SYSTEMS)(
     const text = `lightcone: 1\ntitle: T\nnetwork: { latency: 5ms }\nrun: { until: 2s }\n${store}\n`;
     const runner = new TrialRunner();
     const runs = Math.ceil(RUNS / SYSTEMS.length);
-    const fuzz = new Fuzz({ subject: subjectOf(open(text)), seed: "1", runs });
+    const fuzz = new Fuzzer({ subject: fuzzTargetOf(open(text)), seed: "1", runs });
     for (let job = fuzz.next(); job !== undefined; job = fuzz.next()) fuzz.take(runFuzzJob(job, runner));
     expect(fuzz.result()).toMatchObject({ runs, failures: [] });
   },

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import {
-  documentText,
-  Fuzz,
+  formatScenarioYaml,
+  Fuzzer,
   runFuzzJob,
-  subjectOf,
+  fuzzTargetOf,
   TrialRunner,
   type FuzzPlan,
   type FuzzResult,
@@ -35,7 +35,7 @@ function search(
   plan: Omit<FuzzPlan, "subject" | "seed">,
   { ahead = 1, reduces = true } = {},
 ): FuzzResult {
-  const fuzz = new Fuzz({ subject: subjectOf(open(text)), seed: "1", ...plan });
+  const fuzz = new Fuzzer({ subject: fuzzTargetOf(open(text)), seed: "1", ...plan });
   for (;;) {
     const jobs = Array.from({ length: ahead }, () => fuzz.next()).filter((job) => job !== undefined);
     if (jobs.length === 0 || (!reduces && jobs.some((job) => "reduce" in job))) return fuzz.result();
@@ -46,7 +46,7 @@ function search(
 it("finds a dirty read, leaves two transactions of it, and the document shows it again", () => {
   const { failures } = search(dirtyReads, { runs: 50 });
   expect(failures.map(({ properties }) => properties)).toEqual([["read-committed"]]);
-  const found = open(documentText(failures[0]!.data));
+  const found = open(formatScenarioYaml(failures[0]!.data));
   expect(found.document.workload).toMatchObject({
     script: [
       {
@@ -80,7 +80,7 @@ it("does not judge what the document expects to be violated", () => {
     "linearizable",
     "linearizable: invalid",
   );
-  const { spared, demanded } = subjectOf(open(text));
+  const { spared, demanded } = fuzzTargetOf(open(text));
   expect(spared).toEqual([["linearizable", "the document expects its violation"]]);
   expect(demanded).toEqual([]);
   expect(search(text, { runs: 50 }).failures).toEqual([]);

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { documentText, knownFailure, reduce, TrialRunner } from "../../../src/experiments/index.ts";
+import { formatScenarioYaml, knownFailure, reduce, TrialRunner } from "../../../src/experiments/index.ts";
 import {
   expectViolation,
   PROGRESS,
   PROGRESS_CLAIM,
   progressBy,
 } from "../../../src/experiments/fuzz/properties.ts";
-import { confirmStuck, isPatient } from "../../../src/experiments/fuzz/stuck.ts";
+import { confirmStuck, waitsLongEnough } from "../../../src/experiments/fuzz/stuck.ts";
 import { parseScenario } from "../../../src/scenario/index.ts";
 
 /** A trial in which one write must succeed after the first node has crashed and restarted. */
@@ -36,14 +36,14 @@ it("reports a system as stuck if it makes no progress for 28 times its longest t
   };
   const stuck = confirmStuck(trial(cluster, {}), new TrialRunner())!;
   expect(stuck["run"]).toEqual({ until: `${2 + 14 * 120}s` });
-  expect(isPatient(stuck)).toBe(true);
-  expect(isPatient({ ...stuck, network: { latency: "5min" } })).toBe(false);
+  expect(waitsLongEnough(stuck)).toBe(true);
+  expect(waitsLongEnough({ ...stuck, network: { latency: "5min" } })).toBe(false);
 });
 
 it("shrinks a saved lack of progress, and dates it at the end of its own run", () => {
   const runner = new TrialRunner();
   const stuck = confirmStuck(trial({ program: "single-node", nodes: 1 }, {}), runner)!;
-  const saved = parseScenario(documentText(expectViolation(stuck, PROGRESS)), "stuck.yaml");
+  const saved = parseScenario(formatScenarioYaml(expectViolation(stuck, PROGRESS)), "stuck.yaml");
   const find = saved.ok ? knownFailure(saved.value, runner) : undefined;
   expect(find).toMatchObject({ property: PROGRESS, atUs: (2 + 14 * 3) * 1e6 });
   const { data, atUs } = reduce({ find: find!, demanded: [], tries: 50 }, runner);

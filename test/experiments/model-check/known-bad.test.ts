@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Exploration } from "../../../src/experiments/index.ts";
+import { ModelChecker } from "../../../src/experiments/index.ts";
 import { isThorough } from "../../thorough.ts";
 import { openText } from "./open-text.ts";
 import { refute } from "./refute.ts";
@@ -49,7 +49,7 @@ it.each([
 );
 
 it("finds no violation in Raft's first term, whatever the order", () => {
-  const exploration = new Exploration(openText(`${raft("bug: none")}\nexplore: { terms: 1 }`));
+  const exploration = new ModelChecker(openText(`${raft("bug: none")}\nexplore: { terms: 1 }`));
   exploration.advance(Infinity);
   const { ended, properties, lucky } = exploration.finish("complete");
   expect({ ended, lucky }).toEqual({ ended: "complete", lucky: [] });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { ClusterSpec, Program } from "../../../src/runtime/index.ts";
 import { NO_BOUNDS } from "../../../src/experiments/model-check/bounds.ts";
-import { countOrders } from "../../../src/experiments/model-check/orders.ts";
+import { countInterleavings } from "../../../src/experiments/model-check/orders.ts";
 import { Search } from "../../../src/experiments/model-check/search.ts";
 import { compile } from "../../../src/scenario/index.ts";
 import { openText } from "./open-text.ts";
@@ -31,7 +31,7 @@ function ordersOf(
   const spec = compile(openText(`cluster: { nodes: ${nodes}, program: ping }`));
   const program = lettersTo(receiverOf);
   const own: ClusterSpec = { ...spec, nodes: spec.nodes.map((node) => ({ ...node, program })) };
-  return countOrders(new Search(own, { ...NO_BOUNDS, messages: "once", ...bounds }), 100_000);
+  return countInterleavings(new Search(own, { ...NO_BOUNDS, messages: "once", ...bounds }), 100_000);
 }
 
 it("n messages to n nodes have one order, n messages to one node have n!", () => {

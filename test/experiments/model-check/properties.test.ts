@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { Exploration } from "../../../src/experiments/index.ts";
+import { ModelChecker } from "../../../src/experiments/index.ts";
 import { openText } from "./open-text.ts";
 
 /** What is found of one property of two-phase commit with two resource managers, and in how many steps. */
 function judge(explore: string): string {
   const sections = `cluster: { nodes: 3, program: two-phase-commit }\nexplore: { ${explore} }`;
-  const exploration = new Exploration(openText(sections));
+  const exploration = new ModelChecker(openText(sections));
   exploration.advance(Infinity);
   const { finding, steps } = exploration.finish("complete").properties.at(-1)!;
   return steps === undefined ? finding : `${finding} ${steps}`;

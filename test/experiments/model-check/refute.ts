@@ -1,11 +1,11 @@
 import { expect } from "vitest";
-import { Exploration } from "../../../src/experiments/index.ts";
+import { ModelChecker } from "../../../src/experiments/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { openText } from "./open-text.ts";
 
 /** Explores, runs the counter-example as any scenario, and gives the checks that fail in that run. */
 export function refute(sections: string): readonly string[] {
-  const exploration = new Exploration(openText(sections));
+  const exploration = new ModelChecker(openText(sections));
   exploration.advance(Infinity);
   const text = exploration.counterExample;
   expect(text, "nothing was violated").toBeDefined();

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { Exploration } from "../../../src/experiments/index.ts";
+import { ModelChecker } from "../../../src/experiments/index.ts";
 import { openText } from "./open-text.ts";
 
 // Gray & Lamport, "Consensus on Transaction Commit", 2006: the counts that TLC gives for the specification TwoPhase.
 
 function explore(managers: number, messages: "set" | "once" | "lossy", symmetry = false) {
-  const exploration = new Exploration(
+  const exploration = new ModelChecker(
     openText(
       `cluster: { nodes: ${managers + 1}, program: two-phase-commit }\nexplore: { messages: ${messages}, symmetry: ${symmetry} }`,
     ),
@@ -35,7 +35,7 @@ it("has 80 and 314 states with 3 and 5 resource managers that are interchangeabl
 });
 
 it("does not take separate writes for duplicates in a store with idempotency keys", () => {
-  const exploration = new Exploration(
+  const exploration = new ModelChecker(
     openText(`cluster: { nodes: 1, program: single-node, options: { idempotency: 24h } }
 modelCheck: { operations: [{ write: [x, 1] }, { write: [y, 2] }, { write: [z, 3] }], always: [primary <= 1] }`),
   );

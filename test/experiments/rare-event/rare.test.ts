@@ -6,7 +6,7 @@ import {
   type RareEstimate,
   RareRunner,
   RareSearch,
-  type RareQuestion,
+  type RareEventQuery,
   type RareResult,
   type SweepSource,
 } from "../../../src/experiments/index.ts";
@@ -21,7 +21,7 @@ const source: SweepSource = {
   set: [["clients.people.rate", "0.5/s"]],
 };
 const splits = isThorough ? 100 : 25;
-const question: RareQuestion = { gauge: "queue-length + active of s", baseline: 0, threshold: 12, splits };
+const question: RareEventQuery = { gauge: "queue-length + active of s", baseline: 0, threshold: 12, splits };
 
 const NO_HITS = {
   durationUs: 4e10,
@@ -34,13 +34,13 @@ const NO_HITS = {
   path: undefined,
 };
 
-function prepare(from: SweepSource, asked: RareQuestion): PreparedRare {
+function prepare(from: SweepSource, asked: RareEventQuery): PreparedRare {
   const prepared = prepareRare(from, asked);
   if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
   return prepared.value;
 }
 
-function search(from: SweepSource, asked: RareQuestion, most = 200, precision = 0.9): RareResult {
+function search(from: SweepSource, asked: RareEventQuery, most = 200, precision = 0.9): RareResult {
   const rare = new RareSearch(prepare(from, asked), { confidence: 0.99, precision, most });
   const runner = new RareRunner();
   // Results come in any order.

@@ -1,15 +1,15 @@
 import { expect, it } from "vitest";
 import {
   factorValue,
-  readFactor,
+  parseFactorValues,
   samplePoints,
   sobolPoints,
-  wholeFactor,
+  toIntegerFactor,
   type Factor,
 } from "../../../src/experiments/index.ts";
 
 const factor = (path: string, text: string): Factor => {
-  const read = readFactor(path, text);
+  const read = parseFactorValues(path, text);
   if (!read.ok) throw new Error(read.error);
   return read.value;
 };
@@ -44,10 +44,10 @@ it("reads values of ranges and lists", () => {
   expect(valuesOf(factor("x", "0..0.3"))).toEqual(["0", "0.15", "0.2997", "0.3"]);
   expect(valuesOf(factor("x", "log(1ms..1s)"))).toEqual(["1ms", "31.6ms", "993ms", "1000ms"]);
   expect(valuesOf(factor("x", "fifo, lifo"))).toEqual(["fifo", "lifo", "lifo", "lifo"]);
-  expect(valuesOf(wholeFactor(factor("x", "1..3")))).toEqual(["1", "2", "3", "3"]);
-  expect(readFactor("x", "a,b,a")).toMatchObject({ ok: false });
-  expect(readFactor("x", "12")).toMatchObject({ ok: false });
-  expect(readFactor("x", "log(0..1)")).toMatchObject({ ok: false });
+  expect(valuesOf(toIntegerFactor(factor("x", "1..3")))).toEqual(["1", "2", "3", "3"]);
+  expect(parseFactorValues("x", "a,b,a")).toMatchObject({ ok: false });
+  expect(parseFactorValues("x", "12")).toMatchObject({ ok: false });
+  expect(parseFactorValues("x", "log(0..1)")).toMatchObject({ ok: false });
 });
 
 it.each(["log(99.9..99.99)", "log(1000..1020)", "0.9999991..0.9999999"])(

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { readValues } from "../../../src/experiments/index.ts";
+import { parseValueList } from "../../../src/experiments/index.ts";
 
 it.each([
   ["0, 0.1,0.2", ["0", "0.1", "0.2"]],
@@ -13,7 +13,7 @@ it.each([
   ["log(1000ms..1020ms, 6)", ["1000ms", "1004ms", "1008ms", "1012ms", "1016ms", "1020ms"]],
   ["0, log(0.001..0.1, 3)", ["0", "0.001", "0.01", "0.1"]],
 ])("reads the values %s", (text, values) => {
-  expect(readValues(text)).toEqual({ ok: true, value: values });
+  expect(parseValueList(text)).toEqual({ ok: true, value: values });
 });
 
 it.each([
@@ -24,5 +24,8 @@ it.each([
   ["linear(5, 7)", '"5" is not a range'],
   ["log(0..1, 3)", "above 0"],
 ])("refuses the values %s", (text, problem) => {
-  expect(readValues(text)).toMatchObject({ ok: false, error: expect.stringContaining(problem) as string });
+  expect(parseValueList(text)).toMatchObject({
+    ok: false,
+    error: expect.stringContaining(problem) as string,
+  });
 });

@@ -1,4 +1,4 @@
-import { fewer } from "../../../src/experiments/shrink/fewer.ts";
+import { shrinkList } from "../../../src/experiments/shrink/fewer.ts";
 import type { Pass } from "../../../src/experiments/shrink/shrink.ts";
 
 /** A number or an arbitrarily nested list of numbers. */
@@ -9,9 +9,9 @@ export type Plain = number | readonly Plain[];
  * all greater numbers. Equal numbers may have to stay equal, so another pass lowers them together.
  */
 export const plainPasses: readonly Pass<Plain>[] = [
-  (value) => withLists(value, fewer),
-  withoutPlace,
-  (value) => withNumbers(value, lower),
+  (value) => withLists(value, shrinkList),
+  withoutIndex,
+  (value) => withNumbers(value, shrinkInteger),
   lowerTogether,
 ];
 
@@ -35,16 +35,16 @@ function* withNumbers(value: Plain, change: (number: number) => Iterable<number>
     for (const changed of withNumbers(item, change)) yield value.with(index, changed);
 }
 
-function* withoutPlace(value: Plain): Iterable<Plain> {
-  for (let place = longestList(value) - 1; place >= 0; place--) {
-    const shorter = withLists(value, (list) => (place < list.length ? [list.toSpliced(place, 1)] : []));
-    for (const one of shorter) yield mapNumbers(one, (number) => (number > place ? number - 1 : number));
+function* withoutIndex(value: Plain): Iterable<Plain> {
+  for (let position = longestList(value) - 1; position >= 0; position--) {
+    const shorter = withLists(value, (list) => (position < list.length ? [list.toSpliced(position, 1)] : []));
+    for (const one of shorter) yield mapNumbers(one, (number) => (number > position ? number - 1 : number));
   }
 }
 
 function* lowerTogether(value: Plain): Iterable<Plain> {
   for (const number of new Set(numbersIn(value)))
-    for (const less of lower(number)) yield mapNumbers(value, (one) => (one === number ? less : one));
+    for (const less of shrinkInteger(number)) yield mapNumbers(value, (one) => (one === number ? less : one));
 }
 
 function longestList(value: Plain): number {
@@ -61,6 +61,6 @@ function numbersIn(value: Plain): number[] {
 }
 
 /** Whole numbers from 0 up to, not including, this one: in steps that become half as long, so that a limit is found quickly. */
-function* lower(number: number): Iterable<number> {
+function* shrinkInteger(number: number): Iterable<number> {
   for (let step = number; step >= 1; step = Math.floor(step / 2)) yield number - step;
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { documentText, knownFailure, reduce, TrialRunner } from "../../../src/experiments/index.ts";
+import { formatScenarioYaml, knownFailure, reduce, TrialRunner } from "../../../src/experiments/index.ts";
 import { isSmaller } from "../../../src/experiments/shrink/measure.ts";
 import { shrinkScenario } from "../../../src/experiments/shrink/shrink-scenario.ts";
 import { toSketch } from "../../../src/experiments/shrink/sketch.ts";
@@ -24,11 +24,11 @@ it("leaves of a failure two operations and a fault, and it still is one", () => 
   const find = knownFailure(open(store), runner)!;
   const { data, properties } = reduce({ find, demanded: ["linearizable"], tries: 500 }, runner);
   expect(properties).toEqual(["linearizable"]);
-  const { document, replicas } = open(documentText(data));
+  const { document, replicas } = open(formatScenarioYaml(data));
   expect(document.workload).toMatchObject({ script: [{ write: ["x", 1] }, { read: "x" }] });
   expect(document.faults.length).toBeLessThanOrEqual(1);
   expect(replicas.length).toBeLessThanOrEqual(3);
-  expect(resultOf(open(documentText(data))).verdict).toBe("valid");
+  expect(resultOf(open(formatScenarioYaml(data))).verdict).toBe("valid");
 });
 
 it("has another client ask elsewhere in place of a fault", () => {
@@ -102,7 +102,7 @@ it("reports a replayable violation before the runs that prepare it for shrinking
     throw new Error("interrupted");
   };
   let text = "";
-  expect(() => knownFailure(open(store), stopping, ({ data }) => (text = documentText(data)))).toThrow(
+  expect(() => knownFailure(open(store), stopping, ({ data }) => (text = formatScenarioYaml(data)))).toThrow(
     "interrupted",
   );
   expect(resultOf(open(text)).checks).toMatchObject([{ name: "linearizable", verdict: "invalid" }]);

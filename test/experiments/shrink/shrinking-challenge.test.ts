@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
-import { Luck } from "../../../src/experiments/fuzz/random.ts";
+import { FuzzRandom } from "../../../src/experiments/fuzz/random.ts";
 import { plainPasses, type Plain } from "./plain-passes.ts";
 import { shrink } from "../../../src/experiments/shrink/shrink.ts";
 
 /** Of https://github.com/jlink/"shrinking-challenge": what fails, and how a value is drawn. */
 interface Challenge {
   readonly fails: (value: Plain) => boolean;
-  readonly draw: (luck: Luck) => Plain;
+  readonly draw: (luck: FuzzRandom) => Plain;
   readonly smallest: Plain;
 }
 
-const listOf = (length: number, most: number, luck: Luck): number[] =>
+const listOf = (length: number, most: number, luck: FuzzRandom): number[] =>
   Array.from({ length }, () => luck.between(0, most));
 
 const challenges: Readonly<Record<string, Challenge>> = {
@@ -53,7 +53,7 @@ it.each(Object.entries(challenges))(
   "%s ends in the same smallest value from 100 starts",
   (name, challenge) => {
     const { draw, fails, smallest } = challenge;
-    const luck = new Luck("1", name);
+    const luck = new FuzzRandom("1", name);
     const ends = new Set<string>();
     for (let starts = 0; starts < 100;) {
       const start = draw(luck);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { leastValuesFor } from "../../../src/experiments/index.ts";
+import { minSampleSize } from "../../../src/experiments/index.ts";
 
 it.each([
   [0.5, 5],
@@ -7,5 +7,5 @@ it.each([
   [0.99, 299],
   [0.999, 2995],
 ])("an upper bound of the %f quantile at 95%% confidence needs %i values", (quantile, count) => {
-  expect(leastValuesFor(quantile, 0.95)).toBe(count);
+  expect(minSampleSize(quantile, 0.95)).toBe(count);
 });

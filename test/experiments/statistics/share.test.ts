@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { shareInterval } from "../../../src/experiments/index.ts";
+import { proportionInterval } from "../../../src/experiments/index.ts";
 
 it.each([
   // 1 − 0.025^(1/10), and tables of exact binomial limits.
@@ -8,12 +8,12 @@ it.each([
   [3, 10, 0.0667, 0.6525],
   [81, 263, 0.2527, 0.3676],
 ])("%i of %i runs: from %f to %f at 95%%", (held, runs, low, high) => {
-  const interval = shareInterval(held, runs, 0.95)!;
+  const interval = proportionInterval(held, runs, 0.95)!;
   expect(interval.low).toBeCloseTo(low, 4);
   expect(interval.high).toBeCloseTo(high, 4);
   expect(interval.value).toBe(held / runs);
 });
 
 it("has no interval without a run", () => {
-  expect(shareInterval(0, 0, 0.95)).toBeUndefined();
+  expect(proportionInterval(0, 0, 0.95)).toBeUndefined();
 });

@@ -1,20 +1,20 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { exp } from "../../../src/base/index.ts";
 import {
-  BoundarySearch,
-  readCondition,
-  type BoundaryPlan,
-  type BoundaryResult,
+  ThresholdSearch,
+  parseSearchCondition,
+  type ThresholdPlan,
+  type ThresholdResult,
   type SweepRow,
 } from "../../../src/experiments/index.ts";
 import { RandomStreams } from "../../../src/kernel/index.ts";
 import { isThorough } from "../../thorough.ts";
 
-const plan: BoundaryPlan = {
+const plan: ThresholdPlan = {
   parameter: "rate",
   range: { low: 100, high: 900, unit: "/s" },
   isWhole: false,
-  condition: readCondition("recovered"),
+  condition: parseSearchCondition("recovered"),
   share: 0.5,
   confidence: 0.95,
   precision: 0.02,
@@ -24,9 +24,9 @@ const plan: BoundaryPlan = {
 type Share = (at: number) => number | undefined;
 
 /** Searches for the boundary of a made-up response: the share of runs that hold at a value, undefined where they cannot tell. */
-function search(share: Share, seed = "1", changes: Partial<BoundaryPlan> = {}): BoundaryResult {
+function search(share: Share, seed = "1", changes: Partial<ThresholdPlan> = {}): ThresholdResult {
   const random = new RandomStreams(seed).get("runs");
-  const experiment = new BoundarySearch({ ...plan, ...changes });
+  const experiment = new ThresholdSearch({ ...plan, ...changes });
   for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next())
     experiment.take(
       jobs.map(({ set }) => {
@@ -225,13 +225,13 @@ describe("a response without one boundary", () => {
   });
 
   it("cannot be searched with a condition that no run can decide", () => {
-    const result = search(() => 1, "1", { condition: readCondition("another-metric") });
+    const result = search(() => 1, "1", { condition: parseSearchCondition("another-metric") });
     expect(result).toMatchObject({ kind: "undecided", runs: 36, undecided: 36 });
   });
 });
 
 it("gives each run a seed of its own", () => {
-  const experiment = new BoundarySearch(plan);
+  const experiment = new ThresholdSearch(plan);
   const seeds = new Set<string>();
   for (let round = 0; round < 5; round++) {
     const jobs = experiment.next();

@@ -1,25 +1,28 @@
 import { expect, test } from "vitest";
 import { exp } from "../../../src/base/index.ts";
 import {
-  BoundarySearch,
-  COMES_BACK,
-  type BoundaryPlan,
-  type BoundaryResult,
-  type LoadQuestion,
+  ThresholdSearch,
+  RECOVERED_CONDITION,
+  type ThresholdPlan,
+  type ThresholdResult,
+  type LoadSearchPlan,
   type SweepJob,
   type SweepRow,
 } from "../../../src/experiments/index.ts";
-import { locateBoundary, reconcile } from "../../../src/experiments/threshold/locate-boundary.ts";
+import { locateThreshold, reconcile } from "../../../src/experiments/threshold/locate-boundary.ts";
 import type { Trials } from "../../../src/experiments/threshold/trials.ts";
 import { RandomStreams } from "../../../src/kernel/index.ts";
-import { searchBoundary, type BoundarySoFar } from "../../../src/ui/pages/threshold/search-boundary.ts";
-import type { Crew } from "../../../src/ui/run/worker-pool/crew.ts";
+import {
+  searchThreshold,
+  type ThresholdSearchState,
+} from "../../../src/ui/pages/threshold/search-boundary.ts";
+import type { WorkerPool } from "../../../src/ui/run/worker-pool/crew.ts";
 
-const plan: BoundaryPlan = {
+const plan: ThresholdPlan = {
   parameter: "load",
   range: { low: 20, high: 190, unit: "/s" },
   isWhole: false,
-  condition: COMES_BACK,
+  condition: RECOVERED_CONDITION,
   share: 0.5,
   confidence: 0.95,
   precision: 0.05,
@@ -30,12 +33,12 @@ type Recovers = (load: number) => boolean;
 
 function rowOf({ set, seed }: SweepJob, recovers: Recovers): SweepRow {
   const value = recovers(Number.parseFloat(set[0]![1])) ? 1 : 0;
-  return { set, seed, metrics: { [COMES_BACK.text]: value } } as unknown as SweepRow;
+  return { set, seed, metrics: { [RECOVERED_CONDITION.text]: value } } as unknown as SweepRow;
 }
 
 /** Returns the result of a search that is interrupted after `runs` runs, as by Ctrl+C. */
-function interrupted(recovers: Recovers, runs: number): BoundaryResult {
-  const search = new BoundarySearch(plan);
+function interrupted(recovers: Recovers, runs: number): ThresholdResult {
+  const search = new ThresholdSearch(plan);
   for (let jobs = search.next(); jobs.length > 0 && search.progress.runs < runs; jobs = search.next())
     search.take(jobs.slice(0, runs - search.progress.runs).map((job) => rowOf(job, recovers)));
   return search.result();
@@ -45,8 +48,8 @@ test.each([30, 66.7, 80, 150])(
   "the web app's median separates the finished runs of a step at %d",
   async (step) => {
     const api = { row: (_: unknown, job: SweepJob) => rowOf(job, (load) => load < step) };
-    const updates: BoundarySoFar[] = [];
-    const crew: Crew = {
+    const updates: ThresholdSearchState[] = [];
+    const crew: WorkerPool = {
       size: 1,
       stop() {},
       async doAll(jobs, ask, onAnswer) {
@@ -58,9 +61,9 @@ test.each([30, 66.7, 80, 150])(
         return answers;
       },
     };
-    const question = { vary: ["load", plan.range], untilUs: 60e6, load: 120 } as unknown as LoadQuestion;
+    const question = { vary: ["load", plan.range], untilUs: 60e6, load: 120 } as unknown as LoadSearchPlan;
     const source = { text: "", file: "step.yaml", set: [] };
-    await searchBoundary(crew, source, question, new Map(), (one) => updates.push(one));
+    await searchThreshold(crew, source, question, new Map(), (one) => updates.push(one));
     const found = updates.filter(({ result }) => result?.kind === "found");
     expect(found.length).toBeGreaterThan(50);
     for (const { runs, result } of found)
@@ -82,7 +85,7 @@ test.each([30, 66.7, 80, 150])(
 test("runs that finish after the threshold is located correct its point and interval", () => {
   const trials = (at: number, passed: number, runs: number): Trials => ({ at, passed, runs, undecided: 0 });
   const first = [trials(20, 4, 4), trials(60, 4, 4), trials(100, 4, 4), trials(140, 0, 4)];
-  const known = locateBoundary(first, plan);
+  const known = locateThreshold(first, plan);
   expect([known.low, known.high]).toEqual([100, 140]);
   // The condition holds in 4 of 36 runs at 100/s, so the median is between 60/s and 100/s.
   expect(reconcile(known, first.with(2, trials(100, 4, 36)), plan)).toMatchObject({

@@ -1,14 +1,14 @@
 import { expect, it } from "vitest";
-import type { BoundaryPlan } from "../../../src/experiments/threshold/boundary-plan.ts";
-import { readCondition } from "../../../src/experiments/threshold/condition.ts";
-import type { Known } from "../../../src/experiments/threshold/locate-boundary.ts";
+import type { ThresholdPlan } from "../../../src/experiments/threshold/boundary-plan.ts";
+import { parseSearchCondition } from "../../../src/experiments/threshold/condition.ts";
+import type { ThresholdEstimate } from "../../../src/experiments/threshold/locate-boundary.ts";
 import { SafeValueSearch } from "../../../src/experiments/threshold/safe-value.ts";
 
-const plan: BoundaryPlan = {
+const plan: ThresholdPlan = {
   parameter: "rate",
   range: { low: 0, high: 1000, unit: "/s" },
   isWhole: false,
-  condition: readCondition("recovered"),
+  condition: parseSearchCondition("recovered"),
   share: 0.5,
   confidence: 0.95,
   precision: 0.05,
@@ -22,7 +22,7 @@ it("demands more evidence of each further candidate, so that all errors together
     width: 1,
     low: 790,
     high: 810,
-  } as Known);
+  } as ThresholdEstimate);
   for (const error of [0.025, 0.0125, 0.00625]) {
     // Wald's bound for a test of 95% against 99.5% in which every run holds.
     expect(search.remainingRuns).toBe(Math.ceil(Math.log(1 / error) / Math.log(0.995 / 0.95)));

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../../src/base/index.ts";
-import { readRecording, toOperations, valueText, type Recording } from "../../../src/history/index.ts";
+import { readRecording, toOperations, toCanonicalJson, type Recording } from "../../../src/history/index.ts";
 import { recordingOf } from "../sessions/recordings.ts";
 
 /** `0 ok: write a 1 = 1` by invocation. */
 function tell({ entries }: Recording): string[] {
   return toOperations(entries).map(({ process, type, f, key, input, output }) => {
-    const answer = type === "ok" ? ` = ${valueText(output)}` : "";
-    return `${process} ${type}: ${f} ${key ?? ""} ${valueText(input)}${answer}`;
+    const answer = type === "ok" ? ` = ${toCanonicalJson(output)}` : "";
+    return `${process} ${type}: ${f} ${key ?? ""} ${toCanonicalJson(input)}${answer}`;
   });
 }
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { readRecording, toOperations, valueText } from "../../../src/history/index.ts";
+import { readRecording, toOperations, toCanonicalJson } from "../../../src/history/index.ts";
 import { recordingOf } from "../sessions/recordings.ts";
 
 function tell(text: string): string[] {
   return toOperations(recordingOf(text).entries).map(
     ({ type, f, key, input, output }) =>
-      `${type} ${f} ${key ?? ""} ${valueText(f === "get" || f === "read" ? output : input)}`,
+      `${type} ${f} ${key ?? ""} ${toCanonicalJson(f === "get" || f === "read" ? output : input)}`,
   );
 }
 

@@ -1,4 +1,9 @@
-import { readRecording, toOperations, transactionText, type Recording } from "../../../src/history/index.ts";
+import {
+  readRecording,
+  toOperations,
+  formatTransactionSteps,
+  type Recording,
+} from "../../../src/history/index.ts";
 
 export function recordingOf(source: string | Uint8Array, name = "h"): Recording {
   const read = readRecording(source, name);
@@ -11,7 +16,7 @@ export function tellTransactions({ entries }: Recording): string[] {
   return toOperations(entries)
     .toSorted((a, b) => a.process - b.process || a.index - b.index)
     .map(({ process, processName, type, input }) => {
-      return `${processName ?? process} ${type}: ${transactionText(input, true)}`;
+      return `${processName ?? process} ${type}: ${formatTransactionSteps(input, true)}`;
     });
 }
 

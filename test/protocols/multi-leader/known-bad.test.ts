@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { valueText } from "../../../src/runtime/index.ts";
+import { toCanonicalJson } from "../../../src/runtime/index.ts";
 import { dataTypeOf, type Bug } from "../../../src/protocols/multi-leader/bugs.ts";
 import type { DataType } from "../../../src/protocols/multi-leader/data-type.ts";
 import type { DataName } from "../../../src/protocols/multi-leader/data-types.ts";
@@ -16,9 +16,10 @@ function breaksMerge(data: DataName, type: DataType): boolean {
     const replicas = new Replicas(type);
     for (const step of steps) replicas.take(step);
     const [a, b] = replicas.merged;
-    const text = (one: unknown, other: unknown): string => valueText(type.valueOf(type.merge(one, other)));
+    const text = (one: unknown, other: unknown): string =>
+      toCanonicalJson(type.valueOf(type.merge(one, other)));
     expect(text(a, b)).toBe(text(b, a));
-    expect(text(a, a)).toBe(valueText(type.valueOf(a)));
+    expect(text(a, a)).toBe(toCanonicalJson(type.valueOf(a)));
   });
   return fc.check(property, { numRuns: 500, seed: 1 }).failed;
 }
@@ -29,7 +30,7 @@ function breaksDelivery(data: DataName, type: DataType): boolean {
     const replicas = new Replicas(type);
     for (const step of steps) replicas.take(step);
     const contents = [one, other].map((order) => deliverAll(type, replicas.operations, order));
-    expect(valueText(type.valueOf(contents[0]))).toBe(valueText(type.valueOf(contents[1])));
+    expect(toCanonicalJson(type.valueOf(contents[0]))).toBe(toCanonicalJson(type.valueOf(contents[1])));
   });
   return fc.check(property, { numRuns: 500, seed: 1 }).failed;
 }

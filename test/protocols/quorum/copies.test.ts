@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   dottedCopy,
-  hasAllOf,
+  subsumes,
   mergeCopies,
   mergeWith,
   stampedCopy,
@@ -112,7 +112,7 @@ for (const [what, keepSiblings] of [
           expect(merge(a, b)).toEqual(merge(b, a));
           expect(merge(merge(a, b), c)).toEqual(merge(a, merge(b, c)));
           expect(merge(a, a)).toBe(a);
-          expect(hasAllOf(merge(a, b), a)).toBe(true);
+          expect(subsumes(merge(a, b), a)).toBe(true);
           expect(merge(a, b).versions.length).toBeGreaterThan(0);
         }),
         { numRuns: tries(500) },
@@ -129,6 +129,6 @@ describe("timestamps", () => {
     expect(mergeCopies(late, early, false)).toBe(late);
     expect(mergeCopies(early, late, false)).toBe(late);
     expect(mergeCopies(late, tied, false)).toBe(tied);
-    expect(hasAllOf(late, tied)).toBe(false);
+    expect(subsumes(late, tied)).toBe(false);
   });
 });

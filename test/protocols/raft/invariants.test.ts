@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { clone } from "../../../src/base/index.ts";
 import { raft } from "../../../src/protocols/raft/index.ts";
-import { appendTo, cut } from "../../../src/protocols/raft/log.ts";
+import { appendTo, truncateFrom } from "../../../src/protocols/raft/log.ts";
 import type { RaftState } from "../../../src/protocols/raft/state.ts";
 import { entries, LoneNode } from "./lone-node.ts";
 
@@ -46,7 +46,7 @@ describe("invariants catch", () => {
   it("leader-append-only: a leader that takes entries out of its log, even if it appends others", () => {
     const leader = stateWith([1, 1, 3], { role: "leader" });
     const before = clone(leader);
-    cut(leader.log, 3);
+    truncateFrom(leader.log, 3);
     for (const entry of entries(3, 3)) appendTo(leader.log, entry);
     expect(watch("leader-append-only", [0, before], [0, leader])).toContain("from 3 on");
   });
@@ -71,7 +71,7 @@ describe("invariants catch", () => {
   it("log-matching: what replaced a cut, however long the log is now", () => {
     const node = stateWith([1, 1, 1]);
     const before = clone(node);
-    cut(node.log, 2);
+    truncateFrom(node.log, 2);
     for (const entry of entries(2, 2)) appendTo(node.log, entry);
     expect(watch("log-matching", [0, before], [1, stateWith([1, 1, 2])], [0, node])).toContain(
       "entry at 3 of term 2",

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { heldLength } from "../../../src/base/index.ts";
+import { retainedLength } from "../../../src/base/index.ts";
 import type { SingleNodeState } from "../../../src/protocols/single-node/single-node.ts";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
@@ -31,7 +31,7 @@ it.each(["{ sync: 1ms }", "{ sync: 1ms, flush: 700ms }"])(
     const { entries } = logOf(counted);
     expect(entries.length).toBe(logOf(full).entries.length);
     expect(entries.length).toBeGreaterThan(8_192);
-    expect(heldLength(entries)).toBeLessThan(entries.length - 7_000);
-    expect(heldLength(logOf(full).entries)).toBe(entries.length);
+    expect(retainedLength(entries)).toBeLessThan(entries.length - 7_000);
+    expect(retainedLength(logOf(full).entries)).toBe(entries.length);
   },
 );

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { valueText } from "../../../src/history/index.ts";
+import { toCanonicalJson } from "../../../src/history/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
 import { answersOf, runOf } from "../../services/answers-of.ts";
 import { problemsOf } from "../../services/problems-of.ts";
@@ -17,7 +17,7 @@ function writes(count: number): string {
 function carriedOut(run: Run, system: string): string {
   const node = run.cluster.nodes.find(({ spec }) => spec.group === system)!;
   return node.program.commands!(node.state)!
-    .map((command) => valueText(command!.value))
+    .map((command) => toCanonicalJson(command!.value))
     .join("");
 }
 

@@ -4,7 +4,7 @@ import {
   createKeyValue,
   describeRequest,
   execute,
-  refusalOf,
+  requestErrorOf,
   type Outcome,
 } from "../../../src/protocols/state-machines/key-value.ts";
 import { createSessionStore, executeOnce } from "../../../src/protocols/state-machines/sessions.ts";
@@ -41,7 +41,7 @@ describe("key-value", () => {
   });
 
   it("says what it can never carry out", () => {
-    expect(["read", "write", "cas", "pop"].map((f) => refusalOf(request(f)))).toEqual([
+    expect(["read", "write", "cas", "pop"].map((f) => requestErrorOf(request(f)))).toEqual([
       undefined,
       undefined,
       "cas-takes-a-pair",

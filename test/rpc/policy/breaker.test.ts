@@ -2,7 +2,7 @@ import * as cockatiel from "cockatiel";
 import Opossum from "opossum";
 import { describe, expect, it, vi } from "vitest";
 import { callPolicy } from "../../../src/rpc/index.ts";
-import { askBreaker, createBreaker, tellBreaker } from "../../../src/rpc/policy/breaker.ts";
+import { tryAcquire, createBreaker, recordResult } from "../../../src/rpc/policy/breaker.ts";
 import { Drawn, nowUs, useLibraryClock } from "./library-clock.ts";
 
 type Work = () => Promise<unknown>;
@@ -66,7 +66,7 @@ async function firstDifference({ policy, create }: Library, seed: string, overla
     await vi.advanceTimersByTimeAsync(atMs - Date.now());
     end();
     await vi.advanceTimersByTimeAsync(0);
-    tellBreaker(model, knobs!, ticket, isGood, nowUs());
+    recordResult(model, knobs!, ticket, isGood, nowUs());
   }
 
   for (let call = 0; call < 250; call++) {
@@ -86,7 +86,7 @@ async function firstDifference({ policy, create }: Library, seed: string, overla
       });
     library.call(work).catch(() => undefined);
     await vi.advanceTimersByTimeAsync(0);
-    const ticket = askBreaker(model, knobs!, nowUs());
+    const ticket = tryAcquire(model, knobs!, nowUs());
     if ((end === undefined) !== (ticket === 0)) return call;
     if (end === undefined) continue;
     const begun = { atMs: atMs + takesMs, isGood, ticket, end };

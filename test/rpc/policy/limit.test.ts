@@ -2,7 +2,12 @@ import { TokenBucket } from "limiter";
 import { RateLimiterMemory } from "rate-limiter-flexible";
 import { describe, expect, it, vi } from "vitest";
 import { callPolicy } from "../../../src/rpc/index.ts";
-import { createLimit, LIMIT_RULES, passLimit, retryAfterUs } from "../../../src/rpc/policy/limit.ts";
+import {
+  createRateLimitState,
+  RATE_LIMIT_ALGORITHMS,
+  rateLimitAllows,
+  retryAfterUs,
+} from "../../../src/rpc/policy/limit.ts";
 import { Drawn, nowUs, useLibraryClock } from "./library-clock.ts";
 
 interface Library {
@@ -57,7 +62,7 @@ describe("a limit lets the same requests through as", () => {
     for (let run = 0; run < 4; run++) {
       const drawn = new Drawn(`${name} ${run}`);
       const passes = create();
-      const model = createLimit(knobs, nowUs());
+      const model = createRateLimitState(knobs, nowUs());
       let gaps = [1, 90, 110];
       for (let request = 0; request < 250; request++) {
         if (drawn.next() < 0.03)
@@ -68,7 +73,7 @@ describe("a limit lets the same requests through as", () => {
             [30, 60, 250],
             [500, 1001, 3001],
           ]);
-        if (passLimit(model, knobs, nowUs()) !== (await passes())) differences.push([run, request]);
+        if (rateLimitAllows(model, knobs, nowUs()) !== (await passes())) differences.push([run, request]);
         await vi.advanceTimersByTimeAsync(drawn.oneOf(gaps));
       }
     }
@@ -76,12 +81,12 @@ describe("a limit lets the same requests through as", () => {
   });
 });
 
-describe.each(LIMIT_RULES)("under overload, by: %s", (by) => {
+describe.each(RATE_LIMIT_ALGORITHMS)("under overload, by: %s", (by) => {
   const admitted = (limit: { rate: string; blockDuration?: string }): number => {
     const policy = callPolicy.parse({ rateLimit: { ...limit, algorithm: by } }).rateLimit!;
-    const model = createLimit(policy, 0);
+    const model = createRateLimitState(policy, 0);
     const timesUs = Array.from({ length: 20_000 }, (_, index) => index * 10_000);
-    return timesUs.filter((us) => passLimit(model, policy, us) && us >= 100e6).length;
+    return timesUs.filter((us) => rateLimitAllows(model, policy, us) && us >= 100e6).length;
   };
 
   it.each([
@@ -105,8 +110,10 @@ it.each(["Infinity/s", "1/0s", "1/1.5us", "1/e3s", "1/"])("%s is not a rate", (l
 describe("a log", () => {
   it("lets no span of its length have more", () => {
     const { rateLimit: knobs } = callPolicy.parse({ rateLimit: { rate: "3/s", algorithm: "sliding-log" } });
-    const model = createLimit(knobs!, 0);
-    const passed = [0, 0.5, 0.9, 0.95, 1, 1.4, 1.5, 1.9].filter((s) => passLimit(model, knobs!, s * 1e6));
+    const model = createRateLimitState(knobs!, 0);
+    const passed = [0, 0.5, 0.9, 0.95, 1, 1.4, 1.5, 1.9].filter((s) =>
+      rateLimitAllows(model, knobs!, s * 1e6),
+    );
     expect(passed).toEqual([0, 0.5, 0.9, 1, 1.5, 1.9]);
   });
 });
@@ -115,10 +122,10 @@ describe("a bucket", () => {
   it("lets pass at most its size and what is filled up, in any span", () => {
     const { rateLimit: knobs } = callPolicy.parse({ rateLimit: { rate: "10/s", burst: 4 } });
     const drawn = new Drawn("bucket");
-    const model = createLimit(knobs!, 0);
+    const model = createRateLimitState(knobs!, 0);
     const passed: number[] = [];
     for (let us = 0; us < 20_000_000; us += drawn.oneOf([1, 30_000, 99_999, 700_000]))
-      if (passLimit(model, knobs!, us)) passed.push(us);
+      if (rateLimitAllows(model, knobs!, us)) passed.push(us);
     const excess = passed.flatMap((from, first) =>
       passed.slice(first).map((to, count) => count + 1 - (4 + (to - from) / 100_000)),
     );
@@ -132,21 +139,21 @@ describe("a sliding window", () => {
       rateLimit: { rate: "10/s", algorithm: "sliding-window" },
     });
     const drawn = new Drawn("sliding");
-    const model = createLimit(knobs!, 0);
+    const model = createRateLimitState(knobs!, 0);
     const passed: number[] = [];
     for (let ms = 0; ms < 30_000; ms += drawn.oneOf([1, 5, 20, 300])) {
       const begin = Math.floor(ms / 1000) * 1000;
       const before = passed.filter((one) => one >= begin - 1000 && one < begin).length;
       const now = passed.filter((one) => one >= begin).length;
       const mayPass = before * (1000 - (ms - begin)) + now * 1000 < 10 * 1000;
-      expect([ms, passLimit(model, knobs!, ms * 1000)]).toEqual([ms, mayPass]);
+      expect([ms, rateLimitAllows(model, knobs!, ms * 1000)]).toEqual([ms, mayPass]);
       if (mayPass) passed.push(ms);
     }
   });
 });
 
 describe("the time after which to ask again", () => {
-  const knobs = LIMIT_RULES.flatMap((by) =>
+  const knobs = RATE_LIMIT_ALGORITHMS.flatMap((by) =>
     ["1/s", "7/s", "100/min"].flatMap((rate) =>
       ["0", "50ms"].map((block) => callPolicy.parse({ rateLimit: { rate, by, block } }).rateLimit!),
     ),
@@ -157,13 +164,13 @@ describe("the time after which to ask again", () => {
     (policy) => {
       const drawn = new Drawn(`${policy.algorithm} ${policy.calls}`);
       for (let run = 0, timeUs = 0; run < 60; run++) {
-        const limit = createLimit(policy, timeUs);
+        const limit = createRateLimitState(policy, timeUs);
         for (let asked = 0; asked < 40; asked++) {
           timeUs += drawn.oneOf([0, 1, 999, 80_123, 333_333]);
-          if (passLimit(limit, policy, timeUs)) continue;
+          if (rateLimitAllows(limit, policy, timeUs)) continue;
           const againUs = timeUs + retryAfterUs(limit, policy, timeUs);
-          expect(passLimit(structuredClone(limit), policy, againUs - 1)).toBe(false);
-          expect(passLimit(limit, policy, againUs)).toBe(true);
+          expect(rateLimitAllows(structuredClone(limit), policy, againUs - 1)).toBe(false);
+          expect(rateLimitAllows(limit, policy, againUs)).toBe(true);
           timeUs = againUs;
         }
       }

@@ -3,8 +3,8 @@ import { ExponentialBackoff, fullJitterGenerator, halfJitterGenerator, noJitterG
 import { backOff } from "exponential-backoff";
 import { describe, expect, it, vi } from "vitest";
 import { callPolicy } from "../../../src/rpc/index.ts";
-import { payRetry, priceOf, tellSuccess } from "../../../src/rpc/policy/budget.ts";
-import { retryWaitUs } from "../../../src/rpc/policy/retry.ts";
+import { tryChargeRetry, retryCostOf, recordSuccess } from "../../../src/rpc/policy/budget.ts";
+import { retryBackoffUs } from "../../../src/rpc/policy/retry.ts";
 import { Drawn, useLibraryClock } from "./library-clock.ts";
 
 type Written = Parameters<typeof callPolicy.parse>[0];
@@ -92,7 +92,7 @@ describe("retries", () => {
         const isDrawn = retry!.jitter[0] !== retry!.jitter[1];
         waits.forEach((ms, index) => {
           const spread = isDrawn ? drawn.next() : 0;
-          const mine = retryWaitUs(retry!, index + 1, wasThrottled === true, 0, spread, 0) / 1000;
+          const mine = retryBackoffUs(retry!, index + 1, wasThrottled === true, 0, spread, 0) / 1000;
           // Libraries round to whole milliseconds, some down and some up, and a timer takes one at least.
           expect(Math.abs(ms - Math.max(1, mine)), `seed ${seed}, retry ${index + 1}`).toBeLessThanOrEqual(1);
         });
@@ -115,7 +115,7 @@ describe("retries", () => {
         for (let attempt = 1; ; attempt++) {
           if (drawn.next() >= failing) {
             strategy.recordSuccess(token);
-            tellSuccess(budget, knobs!, price);
+            recordSuccess(budget, knobs!, price);
             break;
           }
           const wasThrottled = drawn.next() < 0.5;
@@ -123,7 +123,7 @@ describe("retries", () => {
           const next = strategy.refreshRetryTokenForRetry(token, { errorType }).catch(() => undefined);
           await vi.runAllTimersAsync();
           const renewed = await next;
-          const isPaid = attempt < 3 && payRetry(budget, knobs!, wasThrottled);
+          const isPaid = attempt < 3 && tryChargeRetry(budget, knobs!, wasThrottled);
           if (attempt < 3 && !isPaid) refused++;
           expect([seed, call, renewed !== undefined, strategy.getCapacity()]).toEqual([
             seed,
@@ -133,7 +133,7 @@ describe("retries", () => {
           ]);
           if (renewed === undefined) break;
           token = renewed;
-          price = priceOf(knobs!, wasThrottled);
+          price = retryCostOf(knobs!, wasThrottled);
         }
       }
     }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { callPolicy } from "../../../src/rpc/index.ts";
-import { passThrottle, tellThrottle } from "../../../src/rpc/policy/throttle.ts";
-import { createTimeSlots } from "../../../src/rpc/policy/time-slots.ts";
+import { throttleAllows, recordThrottleResult } from "../../../src/rpc/policy/throttle.ts";
+import { createRollingCounts } from "../../../src/rpc/policy/time-slots.ts";
 import { Drawn } from "./library-clock.ts";
 
 const { adaptiveThrottling } = callPolicy.parse({ adaptiveThrottling: { multiplier: 2, window: "2min" } });
@@ -9,15 +9,15 @@ const { adaptiveThrottling } = callPolicy.parse({ adaptiveThrottling: { multipli
 /** Requests a second that are sent, of 100, when the server takes `capacity` of them. */
 function sentPerSecond(capacity: number): number {
   const { next } = new Drawn("throttle");
-  const counts = createTimeSlots(adaptiveThrottling!, 0);
+  const counts = createRollingCounts(adaptiveThrottling!, 0);
   let sent = 0;
   let taken = 0;
   for (let request = 0; request < 60_000; request++) {
     const nowUs = request * 10_000;
     if (request % 100 === 0) taken = 0;
-    if (!passThrottle(counts, adaptiveThrottling!, next(), nowUs)) continue;
+    if (!throttleAllows(counts, adaptiveThrottling!, next(), nowUs)) continue;
     if (nowUs >= 300e6) sent++;
-    tellThrottle(counts, adaptiveThrottling!, taken++ < capacity, nowUs);
+    recordThrottleResult(counts, adaptiveThrottling!, taken++ < capacity, nowUs);
   }
   return sent / 300;
 }
@@ -29,8 +29,8 @@ test("a client sends K requests for each one that the server takes", () => {
 });
 
 test("the window forgets: after two minutes without an accepted request a lone one is sent again", () => {
-  const counts = createTimeSlots(adaptiveThrottling!, 0);
-  for (let request = 0; request < 50; request++) tellThrottle(counts, adaptiveThrottling!, false, 0);
-  expect(passThrottle(counts, adaptiveThrottling!, 0.5, 60e6)).toBe(false);
-  expect(passThrottle(counts, adaptiveThrottling!, 0.5, 121e6)).toBe(true);
+  const counts = createRollingCounts(adaptiveThrottling!, 0);
+  for (let request = 0; request < 50; request++) recordThrottleResult(counts, adaptiveThrottling!, false, 0);
+  expect(throttleAllows(counts, adaptiveThrottling!, 0.5, 60e6)).toBe(false);
+  expect(throttleAllows(counts, adaptiveThrottling!, 0.5, 121e6)).toBe(true);
 });

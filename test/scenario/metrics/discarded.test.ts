@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { toOperations, valueText, type Operation } from "../../../src/history/index.ts";
+import { toOperations, toCanonicalJson, type Operation } from "../../../src/history/index.ts";
 import { createRun, type Run, type RunResult } from "../../../src/scenario/index.ts";
 import { isThorough } from "../../thorough.ts";
 import { open } from "../open.ts";
@@ -134,7 +134,7 @@ type Stamps = Map<string, number>;
 
 function isNewer(stamps: Stamps, one: Operation, other: Operation): boolean {
   const stampOf = ({ key, input }: Operation): number =>
-    stamps.get(`${key} ${valueText(input)}`) ?? -Infinity;
+    stamps.get(`${key} ${toCanonicalJson(input)}`) ?? -Infinity;
   return one.key === other.key && stampOf(one) > stampOf(other);
 }
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { TIME_PART } from "../../../src/rpc/index.ts";
+import { LATENCY_COMPONENT } from "../../../src/rpc/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
-const PARTS = Object.keys(TIME_PART);
+const PARTS = Object.keys(LATENCY_COMPONENT);
 
 /** Parts of the mean latency in ms, those of nothing left out. They add up, whether the run keeps its history or only counts. */
 function partsOf(services: string, clients: string, more = "", f = "read"): Record<string, number> {

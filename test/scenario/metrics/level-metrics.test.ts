@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { next } from "../../../src/runtime/dispatch.ts";
+import { dispatchNextEvent } from "../../../src/runtime/dispatch.ts";
 import { measureNode, type Node } from "../../../src/runtime/index.ts";
 import { createRun, divergeUs, parseScenario, type Scenario } from "../../../src/scenario/index.ts";
 
@@ -83,7 +83,7 @@ function observe(body: string): Observation[] {
     void seen.push({ timeUs, when, levels: levelsOf(node, timeUs), isDown: node.status === "down" });
   for (let timeUs = 0; timeUs <= UNTIL_US;) {
     look(timeUs, "before");
-    while (next(cluster, timeUs)) look(timeUs, "event");
+    while (dispatchNextEvent(cluster, timeUs)) look(timeUs, "event");
     look(timeUs, "after");
     timeUs = Math.min(cluster.kernel.queue.earliestUs(), timeUs - (timeUs % TICK_US) + TICK_US);
   }

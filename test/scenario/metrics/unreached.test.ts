@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { questions, type ArgumentKind } from "../../../src/scenario/claims/questions.ts";
+import { claimFunctions, type ArgumentKind } from "../../../src/scenario/claims/questions.ts";
 import { createRun, type Run, type RunOptions } from "../../../src/scenario/index.ts";
 import { metrics } from "../../../src/scenario/metrics/registry.ts";
 import { open } from "../open.ts";
@@ -18,7 +18,7 @@ const ARGUMENTS: Partial<Record<ArgumentKind, string>> = {
 
 /** Returns every function of the claim language with each of the times that it accepts. */
 function callsAt(time: string): string[] {
-  return Object.entries(questions).flatMap(([name, { args, times }]) =>
+  return Object.entries(claimFunctions).flatMap(([name, { args, times }]) =>
     times.map((key) => `${name}(${[...args.map((kind) => ARGUMENTS[kind]!), `${key}=${time}`].join(", ")})`),
   );
 }

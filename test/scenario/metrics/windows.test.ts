@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { TIME_PART } from "../../../src/rpc/index.ts";
+import { LATENCY_COMPONENT } from "../../../src/rpc/index.ts";
 import { createRun, metrics } from "../../../src/scenario/index.ts";
 import { tries } from "../../thorough.ts";
 import { open } from "../open.ts";
@@ -59,7 +59,7 @@ const spans = fc
   .map((cuts) => cuts.toSorted((a, b) => a - b))
   .map(([a, b]) => [`from 0s to ${a}ms`, `from ${a}ms to ${b}ms`, `from ${b}ms to 4s`]);
 
-const PARTS = Object.keys(TIME_PART).map((part) => `${part}-time`);
+const PARTS = Object.keys(LATENCY_COMPONENT).map((part) => `${part}-time`);
 const COUNTS = metrics
   .map(({ name }) => name)
   .filter((name) =>

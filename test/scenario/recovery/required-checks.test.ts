@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createRun, judge } from "../../../src/scenario/index.ts";
+import { createRun, evaluateRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
@@ -38,7 +38,10 @@ it.each([
     kind: "inconclusive",
     reason: expect.stringContaining(`the ${name} was interrupted`) as string,
   });
-  const limited = judge(run.scenario, run.cluster, { shouldStop: () => true, limitName: "a fixed limit" });
+  const limited = evaluateRun(run.scenario, run.cluster, {
+    shouldStop: () => true,
+    limitName: "a fixed limit",
+  });
   expect(limited.recovery).toHaveProperty(
     "reason",
     expect.stringContaining(`the ${name} reached a fixed limit`),

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { choose } from "../../../src/services/balancer/choose.ts";
-import { balancerOptions, completeOptions } from "../../../src/services/balancer/schema.ts";
+import { balancerOptions, resolveBalancerOptions } from "../../../src/services/balancer/schema.ts";
 import { createServers, type Servers } from "../../../src/services/balancer/servers.ts";
 import { shardOf } from "../../../src/services/balancer/shards.ts";
 import { runOf } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 
-const options = completeOptions(balancerOptions.parse({ calls: "s", rule: "consistent-hash" }));
+const options = resolveBalancerOptions(balancerOptions.parse({ calls: "s", rule: "consistent-hash" }));
 
 function ringOf(nodes: number, name: string): Servers {
   const all = Array.from({ length: nodes }, (_, place) => place);

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
-import { RULES } from "../../../src/services/balancer/options.ts";
+import { BALANCING_ALGORITHMS } from "../../../src/services/balancer/options.ts";
 import { BALANCER_PRESETS } from "../../../src/services/balancer/presets.ts";
-import { balancerOptions, completeOptions } from "../../../src/services/balancer/schema.ts";
+import { balancerOptions, resolveBalancerOptions } from "../../../src/services/balancer/schema.ts";
 import { open } from "../../scenario/open.ts";
 import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
@@ -12,7 +12,8 @@ import { problemsOf } from "../problems-of.ts";
  * Expected times and shares are those of HAProxy 2.6.12 and nginx 1.22.1 on one machine, whose servers were killed, or answered slowly.
  */
 
-const complete = (like: string): unknown => completeOptions(balancerOptions.parse({ calls: "s", like }));
+const complete = (like: string): unknown =>
+  resolveBalancerOptions(balancerOptions.parse({ calls: "s", like }));
 
 describe("presets of balancers", () => {
   it.each(Object.entries(BALANCER_PRESETS))(
@@ -127,7 +128,7 @@ describe("dead servers without health checks", () => {
     [`haproxy, algorithm: least-connections, ${redispatch}`, "s2, s3", 13.1],
     [`haproxy, algorithm: random, ${redispatch}`, "s2, s3", 90.7],
     [`haproxy, algorithm: power-of-two-choices, ${redispatch}`, "s2, s3", 59.2],
-    ...RULES.map((rule) => [`nginx, algorithm: ${rule}`, "s3", 100] as const),
+    ...BALANCING_ALGORITHMS.map((rule) => [`nginx, algorithm: ${rule}`, "s3", 100] as const),
   ])("preset: %s with %s dead serves %d percent", (front, dead, measured) => {
     const run = runOf(
       `front: { program: load-balancer, calls: s, preset: ${front} }\ns: { replicas: 3, concurrency: 100, serviceTime: 200ms }`,

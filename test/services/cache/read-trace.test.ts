@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { readTrace } from "../../../src/services/index.ts";
+import { parseKeyTrace } from "../../../src/services/index.ts";
 import { tries } from "../../thorough.ts";
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -15,7 +15,7 @@ it("numbers keys in the order in which they come up, whatever they are and howev
     fc.property(fc.array(key, { minLength: 1, maxLength: 5_000, size: "max" }), (keys) => {
       const distinct = [...new Set(keys)];
       const numbers = new Map(distinct.map((text, number) => [text, number]));
-      const trace = readTrace(encode(keys.join("\r\n")), "keys", 0);
+      const trace = parseKeyTrace(encode(keys.join("\r\n")), "keys", 0);
       expect(trace.ok && [Array.from(trace.value.keys), trace.value.distinct]).toEqual([
         keys.map((text) => numbers.get(text)),
         distinct.length,
@@ -27,15 +27,15 @@ it("numbers keys in the order in which they come up, whatever they are and howev
 
 it("reads any column of a table, and passes over lines without it", () => {
   const text = "time;key;size\n1;a;10\n2;b;10\n\n3\n4; a ;20\n";
-  const second = readTrace(encode(text), "table", 2);
+  const second = parseKeyTrace(encode(text), "table", 2);
   expect(second.ok && Array.from(second.value.keys)).toEqual([0, 1, 2, 1]);
-  const third = readTrace(encode(text), "table", 3);
+  const third = parseKeyTrace(encode(text), "table", 3);
   expect(third.ok && Array.from(third.value.keys)).toEqual([0, 1, 1, 2]);
 });
 
 /** The number of each request's key, and of the lines that were passed over; or the problem and its line. */
 function read(text: string, column?: number | string): unknown {
-  const trace = readTrace(encode(text), "trace", column);
+  const trace = parseKeyTrace(encode(text), "trace", column);
   return trace.ok
     ? [Array.from(trace.value.keys).join(""), trace.value.passedOver]
     : trace.error.map(({ line, problem }) => `${line} ${problem}`).join();
@@ -91,7 +91,7 @@ it("a column may be given by its name: then the first line is no request", () =>
 
 it("a file with zero bytes is no text, however much it looks like a table", () => {
   const bytes = encode("a,b\0\n".repeat(40));
-  const trace = readTrace(bytes, "program.bin");
+  const trace = parseKeyTrace(bytes, "program.bin");
   expect(trace.ok ? [] : trace.error.map(({ problem }) => problem)).toEqual([
     "this is a binary file, or text that is not in UTF-8",
   ]);

@@ -4,9 +4,9 @@ import { clone } from "../../../src/base/index.ts";
 import {
   countHits,
   createReplacement,
-  forgetKey,
+  invalidateKey,
   POLICY_NAMES,
-  requestKey,
+  accessKey,
   type PolicyName,
 } from "../../../src/services/index.ts";
 import { createAround } from "./around.ts";
@@ -22,7 +22,7 @@ type Steps = readonly { key: number; forget: boolean }[];
 function answers(cache: ReturnType<typeof createReplacement<number>>, list: Steps): unknown[] {
   const around = createAround();
   return list.map(({ key, forget }) =>
-    forget ? forgetKey(cache, key) : [requestKey(cache, key, around), cache.evicted],
+    forget ? invalidateKey(cache, key) : [accessKey(cache, key, around), cache.evicted],
   );
 }
 
@@ -54,8 +54,8 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
         const stored = new Set<number>();
         const around = createAround();
         const isRight = ({ key, forget }: Steps[number]): boolean => {
-          if (forget) return forgetKey(cache, key) === stored.delete(key);
-          const isHit = requestKey(cache, key, around) === stored.has(key);
+          if (forget) return invalidateKey(cache, key) === stored.delete(key);
+          const isHit = accessKey(cache, key, around) === stored.has(key);
           const hasLeft = cache.evicted === undefined || stored.delete(cache.evicted);
           return isHit && hasLeft && stored.add(key).size <= entries;
         };

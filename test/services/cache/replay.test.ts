@@ -1,6 +1,6 @@
 // Whole trace files, from bytes to hit counts: third-party traces, and a generated one in the same format.
 import { expect, it } from "vitest";
-import { countHits, createReplacement, readTrace, type PolicyName } from "../../../src/services/index.ts";
+import { countHits, createReplacement, parseKeyTrace, type PolicyName } from "../../../src/services/index.ts";
 import { createDraw } from "../../checkers/random-history.ts";
 import { readCorpusFile } from "../../setup/corpora.ts";
 import { needsCorpora } from "../../setup/skips.ts";
@@ -35,7 +35,7 @@ it.each([50, 500])("gets the hit counts of naive models on a generated trace, ca
 });
 
 function replay(bytes: Buffer, policy: PolicyName, capacity: number): number {
-  const trace = readTrace(bytes, "trace.txt");
+  const trace = parseKeyTrace(bytes, "trace.txt");
   if (!trace.ok) throw new Error("cannot read the trace");
   return countHits(createReplacement<number>(policy, capacity), trace.value.keys, createAround());
 }

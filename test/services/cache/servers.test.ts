@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createReplacement, forgetKey, requestKey, type PolicyName } from "../../../src/services/index.ts";
+import { createReplacement, invalidateKey, accessKey, type PolicyName } from "../../../src/services/index.ts";
 import { createAround } from "./around.ts";
 
 const SECOND = 1_000_000;
@@ -9,7 +9,7 @@ const MINUTE = 60 * SECOND;
 function fullCache(policy: PolicyName) {
   const cache = createReplacement<number>(policy, 100);
   const around = createAround();
-  const request = (...keys: readonly number[]) => keys.map((key) => requestKey(cache, key, around));
+  const request = (...keys: readonly number[]) => keys.map((key) => accessKey(cache, key, around));
   const store = (from: number, count: number) => request(...keysFrom(from, count));
   store(0, 100);
   return {
@@ -18,7 +18,7 @@ function fullCache(policy: PolicyName) {
     at: (timeUs: number) => (around.nowUs = timeUs),
     /** How many of these keys are stored. It empties the cache of them. */
     holds: (from: number, count: number) =>
-      keysFrom(from, count).filter((key) => forgetKey(cache, key)).length,
+      keysFrom(from, count).filter((key) => invalidateKey(cache, key)).length,
   };
 }
 

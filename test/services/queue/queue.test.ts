@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { valueText } from "../../../src/history/index.ts";
+import { toCanonicalJson } from "../../../src/history/index.ts";
 import { createRun, warningsOf, type Run } from "../../../src/scenario/index.ts";
 import { QUEUE_PRESETS } from "../../../src/services/queue/presets.ts";
 import { open } from "../../scenario/open.ts";
@@ -29,7 +29,7 @@ const LOST_RESPONSE = "{ at: 500ms, cut: [s, c], for: 1s }";
 function carriedOut(run: Run): string {
   const bank = run.cluster.nodes.find(({ spec }) => spec.group === "bank")!;
   return bank.program.commands!(bank.state)!
-    .map((command) => (command!.f === "cas" ? "x" : valueText(command!.value)))
+    .map((command) => (command!.f === "cas" ? "x" : toCanonicalJson(command!.value)))
     .join("");
 }
 

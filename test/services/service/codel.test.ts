@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { createCodel, isShed, onEmptyQueue } from "../../../src/services/service/codel.ts";
+import { createCodel, shouldShed, onEmptyQueue } from "../../../src/services/service/codel.ts";
 import { Drawn } from "../../rpc/policy/library-clock.ts";
 import { runOf } from "../answers-of.ts";
 
@@ -74,7 +74,7 @@ describe("CoDel", () => {
         }
         const expected = rfc.dequeue(now);
         let taken = queue.shift();
-        while (taken !== undefined && isShed(codel, policy, now - taken, queue.length, now)) {
+        while (taken !== undefined && shouldShed(codel, policy, now - taken, queue.length, now)) {
           dropped.push(taken);
           taken = queue.shift();
         }

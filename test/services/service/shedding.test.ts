@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { adaptRoom, createRoom, type AdaptiveRoom } from "../../../src/services/service/adaptive-limit.ts";
+import {
+  updateAdaptiveLimit,
+  createAdaptiveLimit,
+  type AdaptiveLimitPolicy,
+} from "../../../src/services/service/adaptive-limit.ts";
 import { runOf } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 
@@ -54,7 +58,7 @@ describe("a queue that sheds by time-outs", () => {
 });
 
 describe("a room that adapts", () => {
-  const netflix: AdaptiveRoom = {
+  const netflix: AdaptiveLimitPolicy = {
     algorithm: "gradient",
     initialLimit: 20,
     minLimit: 20,
@@ -72,9 +76,9 @@ describe("a room that adapts", () => {
   });
 
   it("by gradient grows by a fifth of four a request, and shrinks when requests take longer than lately", () => {
-    const room = createRoom(netflix);
+    const room = createAdaptiveLimit(netflix);
     const sizes = [10, 10, 10, 100, 10].map((ms) => {
-      adaptRoom(room, netflix, ms * 1_000, 20, false);
+      updateAdaptiveLimit(room, netflix, ms * 1_000, 20, false);
       return Math.round(room.size * 100) / 100;
     });
     // Mean 32.5 ms after the fourth: 22.4 · (0.8 + 0.2 · 1.5 · 32.5 / 100 → 0.5) + 0.8.
@@ -82,15 +86,15 @@ describe("a room that adapts", () => {
   });
 
   it("does not grow while less than half of it is used, nor beyond its bounds", () => {
-    const room = createRoom(netflix);
-    adaptRoom(room, netflix, 10_000, 9, false);
+    const room = createAdaptiveLimit(netflix);
+    updateAdaptiveLimit(room, netflix, 10_000, 9, false);
     expect(room.size).toBe(20);
-    for (let request = 0; request < 500; request++) adaptRoom(room, netflix, 10_000, 200, false);
+    for (let request = 0; request < 500; request++) updateAdaptiveLimit(room, netflix, 10_000, 200, false);
     expect(room.size).toBe(200);
     const aimd = { ...netflix, by: "aimd" } as const;
-    adaptRoom(room, aimd, 10_000, 200, true);
+    updateAdaptiveLimit(room, aimd, 10_000, 200, true);
     expect(room.size).toBe(180);
-    for (let request = 0; request < 50; request++) adaptRoom(room, aimd, 6_000_000, 200, false);
+    for (let request = 0; request < 50; request++) updateAdaptiveLimit(room, aimd, 6_000_000, 200, false);
     expect(room.size).toBe(20);
   });
 });

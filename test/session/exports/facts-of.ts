@@ -1,6 +1,6 @@
 import { pendingMessages } from "../../../src/runtime/index.ts";
 import { createRun, ENGINE, parseScenario } from "../../../src/scenario/index.ts";
-import { exportParts, type ExportFacts, type ExportFormat } from "../../../src/session/exports/index.ts";
+import { exportParts, type ExportInput, type ExportFormat } from "../../../src/session/exports/index.ts";
 import { faultSpansOf } from "../../../src/session/index.ts";
 
 /** Loss, a crash and a partition, in four seconds. */
@@ -18,7 +18,7 @@ checks: [linearizable]
 `;
 
 /** A small run computed to its end, as an export gets it. */
-export function factsOf(seed = "7", document = smallScenario): ExportFacts {
+export function factsOf(seed = "7", document = smallScenario): ExportInput {
   const parsed = parseScenario(document, "scenarios/small.yaml");
   if (!parsed.ok) throw new Error(parsed.error.map(({ problem }) => problem).join());
   const run = createRun(parsed.value, { seed, trace: "full" });
@@ -38,6 +38,6 @@ export function factsOf(seed = "7", document = smallScenario): ExportFacts {
 }
 
 /** The whole file. */
-export function exportText(format: ExportFormat, facts: ExportFacts): string {
+export function exportText(format: ExportFormat, facts: ExportInput): string {
   return [...exportParts(format, facts)].join("");
 }

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { checkLinearizable, models } from "../../../src/checkers/index.ts";
 import { readHistory, toOperations, writeJsonLines, type LocatedEntry } from "../../../src/history/index.ts";
-import { check } from "../../../src/judge/index.ts";
+import { checkHistory } from "../../../src/judge/index.ts";
 import { createRun, parseScenario } from "../../../src/scenario/index.ts";
-import { type ExportFacts } from "../../../src/session/exports/index.ts";
+import { type ExportInput } from "../../../src/session/exports/index.ts";
 import { exportText, factsOf, smallScenario } from "./facts-of.ts";
 
 const transactionsScenario = `lightcone: 1
@@ -25,7 +25,7 @@ run: { until: 2s }
 checks: [linearizable]
 `;
 
-function readBack(facts: ExportFacts): LocatedEntry[] {
+function readBack(facts: ExportInput): LocatedEntry[] {
   const read = readHistory(exportText("jepsen", facts), "run.edn");
   if (!read.ok) throw new Error(read.error.map(({ problem }) => problem).join());
   return read.value;
@@ -111,7 +111,7 @@ clients:
 run: { until: 1s }
 `;
     // A single node that serializes its transactions is strictly serializable.
-    expect(check(exportText("jepsen", factsOf("1", text))).verdict).toBe("valid");
+    expect(checkHistory(exportText("jepsen", factsOf("1", text))).verdict).toBe("valid");
   });
 
   it("has no operations if no system keeps data", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { EventKind, isDrop } from "../../../src/runtime/index.ts";
-import type { ExportFacts } from "../../../src/session/exports/index.ts";
+import type { ExportInput } from "../../../src/session/exports/index.ts";
 import { exportText, factsOf, smallScenario } from "./facts-of.ts";
 
 interface Span {
@@ -32,12 +32,12 @@ const isOperation = (span: Span): boolean => span.kind === 3;
 const isMessage = (span: Span): boolean =>
   span.kind === 4 && !span.attributes.some(({ key }) => key === "lightcone.pending");
 
-function resourcesOf(of: ExportFacts): readonly Resource[] {
+function resourcesOf(of: ExportInput): readonly Resource[] {
   const file = JSON.parse(exportText("otlp", of)) as { readonly resourceSpans: readonly Resource[] };
   return file.resourceSpans;
 }
 
-function spansOf(of: ExportFacts): readonly Span[] {
+function spansOf(of: ExportInput): readonly Span[] {
   return resourcesOf(of).flatMap(({ scopeSpans }) => scopeSpans.flatMap((scope) => scope.spans));
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { EventKind, isDrop } from "../../../src/runtime/index.ts";
-import type { ExportFacts } from "../../../src/session/exports/index.ts";
+import type { ExportInput } from "../../../src/session/exports/index.ts";
 import { exportText, factsOf, smallScenario } from "./facts-of.ts";
 
 interface TraceEvent {
@@ -22,7 +22,7 @@ const events = file.traceEvents;
 const of = (ph: string): TraceEvent[] => events.filter((event) => event.ph === ph);
 const records = Array.from({ length: trace.length }, (_, index) => index);
 
-function fileOf(run: ExportFacts): {
+function fileOf(run: ExportInput): {
   readonly traceEvents: readonly TraceEvent[];
   readonly otherData: Readonly<Record<string, string>>;
 } {

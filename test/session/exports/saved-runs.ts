@@ -1,10 +1,10 @@
 import fc from "fast-check";
-import { seedProblem } from "../../../src/base/index.ts";
+import { validateSeed } from "../../../src/base/index.ts";
 import type { Change, SavedRun } from "../../../src/session/index.ts";
 import { anyText } from "../../any-text.ts";
 
 const text = anyText();
-const seed = text.filter((one) => seedProblem(one) === undefined);
+const seed = text.filter((one) => validateSeed(one) === undefined);
 const atUs = fc.nat();
 const fault = fc.nat(20);
 

@@ -1,7 +1,7 @@
 import type { Budget } from "../../budget.ts";
 import { CausalOrder } from "./causal-order.ts";
 import { causalPath } from "./causal-paths.ts";
-import { findIn, missingWrites } from "./causal.ts";
+import { findCausalViolationInOrder, missingWrites } from "./causal.ts";
 import { Graph, PROCESS_ORDER, READS_FROM, type Step } from "../graph.ts";
 import type { ObservedHistory } from "../observed-history.ts";
 import { findThinAir, type Violation } from "../violation.ts";
@@ -20,17 +20,17 @@ export function findConvergenceViolation(history: ObservedHistory, budget: Budge
   if (thinAir !== undefined) return thinAir;
   const order = CausalOrder.of(history, budget);
   if (order === undefined) return undefined;
-  const weaker = findIn(history, order, budget);
+  const weaker = findCausalViolationInOrder(history, order, budget);
   if (weaker !== undefined || budget.exceeded !== undefined) return weaker;
   const graph = new Graph(history);
   if (!addEdges(graph, history, order, budget)) return undefined;
   const { cyclic } = graph.sort();
   if (cyclic.length === 0) return undefined;
-  return toViolation(history, order, graph.findShortestCycle(cyclic, budget.aside(MOST_STEPS)));
+  return toViolation(history, order, graph.findShortestCycle(cyclic, budget.child(MAX_CYCLE_SEARCH_STEPS)));
 }
 
 /** The step limit for finding a shorter cycle. */
-const MOST_STEPS = 2_000_000;
+const MAX_CYCLE_SEARCH_STEPS = 2_000_000;
 
 /**
  * Adds reads-from and conflict edges, labeling each conflict with the read that implies it. Returns false if the budget

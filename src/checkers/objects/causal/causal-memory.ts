@@ -1,6 +1,6 @@
 import type { Budget } from "../../budget.ts";
 import { CausalOrder } from "./causal-order.ts";
-import { findIn } from "./causal.ts";
+import { findCausalViolationInOrder } from "./causal.ts";
 import { NOTHING, type ObservedHistory } from "../observed-history.ts";
 import { Saturation } from "../saturation.ts";
 import { findThinAir, type Violation } from "../violation.ts";
@@ -16,7 +16,7 @@ export function findMemoryViolation(history: ObservedHistory, budget: Budget): V
   if (thinAir !== undefined) return thinAir;
   const order = CausalOrder.of(history, budget);
   if (order === undefined) return undefined;
-  const weaker = findIn(history, order, budget);
+  const weaker = findCausalViolationInOrder(history, order, budget);
   if (weaker !== undefined) return weaker;
   for (const operations of history.layout.byProcess) {
     if (budget.exceeded !== undefined) return undefined;
@@ -38,5 +38,5 @@ function findForProcess(
   const saturation = new Saturation(history, budget);
   saturation.addPast(last, order);
   for (const reader of readers) saturation.addReadsFrom(reader);
-  return saturation.grow(readers, { cyclic: "CyclicHB", initial: "WriteHBInitRead" });
+  return saturation.saturate(readers, { cyclic: "CyclicHB", initial: "WriteHBInitRead" });
 }

@@ -21,13 +21,13 @@ export class CausalOrder {
     this.#history = history;
     this.processes = layout.processes;
     this.#clocks = new Int32Array(layout.operations.length * layout.processes);
-    this.blocked = this.#advance(budget);
+    this.blocked = this.#assignClocks(budget);
   }
 
   /** Computes the causal order, or returns undefined if the budget is exhausted. */
   static of(history: ObservedHistory, budget: Budget): CausalOrder | undefined {
     const { operations, processes } = history.layout;
-    if (!budget.hold(4 * operations.length * processes)) return undefined;
+    if (!budget.reserveMemory(4 * operations.length * processes)) return undefined;
     const order = new CausalOrder(history, budget);
     return budget.exceeded === undefined ? order : undefined;
   }
@@ -52,7 +52,7 @@ export class CausalOrder {
   }
 
   /** Assigns clocks in causal order and returns the operations that remain blocked. */
-  #advance(budget: Budget): number[] {
+  #assignClocks(budget: Budget): number[] {
     const { byProcess, process, position } = this.#history.layout;
     const done = new Int32Array(this.processes);
     const waitingFor = new Map<number, number[]>();

@@ -22,21 +22,25 @@ export function findCausalViolation(history: ObservedHistory, budget: Budget): V
   const thinAir = findThinAir(history);
   if (thinAir !== undefined) return thinAir;
   const order = CausalOrder.of(history, budget);
-  return order === undefined ? undefined : findIn(history, order, budget);
+  return order === undefined ? undefined : findCausalViolationInOrder(history, order, budget);
 }
 
 /** Finds a CC violation using a precomputed causal order. */
-export function findIn(history: ObservedHistory, order: CausalOrder, budget: Budget): Violation | undefined {
+export function findCausalViolationInOrder(
+  history: ObservedHistory,
+  order: CausalOrder,
+  budget: Budget,
+): Violation | undefined {
   if (order.blocked.length > 0) return cyclicOrder(history, order);
   const { layout, reads } = history;
   const checked = new Set<number>();
   for (let read = 0; read < reads.length; read++) {
     const version = reads[read]!;
     if (version === NOTHING) continue;
-    const turned = findTurned(history, order, version, checked);
-    if (turned !== undefined) return turnedViolation(history, order, read, turned);
+    const inversion = findInversion(history, order, version, checked);
+    if (inversion !== undefined) return inversionViolation(history, order, read, inversion);
     for (const missing of missingWrites(history, order, read)) {
-      const after = findBefore(history, order, version, missing);
+      const after = findOverwritten(history, order, version, missing);
       if (after !== undefined) return staleViolation(history, order, read, missing, after);
     }
     if (!budget.spend(layout.processes)) return undefined;
@@ -68,7 +72,7 @@ export function missingWrites(
  * Returns a write in `version` that causally precedes the missing write, -1 for the initial value, or undefined if
  * there is none.
  */
-function findBefore(
+function findOverwritten(
   { layout, versions }: ObservedHistory,
   order: CausalOrder,
   version: number,
@@ -87,7 +91,7 @@ function findBefore(
  * Returns two writes that appear in a version in the reverse of their causal order. `checked` holds the versions
  * already verified.
  */
-function findTurned(
+function findInversion(
   { layout, versions }: ObservedHistory,
   order: CausalOrder,
   version: number,
@@ -115,7 +119,7 @@ function cyclicOrder(history: ObservedHistory, order: CausalOrder): Violation {
   };
 }
 
-function turnedViolation(
+function inversionViolation(
   history: ObservedHistory,
   order: CausalOrder,
   read: number,
@@ -138,7 +142,7 @@ function staleViolation(
   before: number,
 ): Violation {
   const path = causalPath(history, order, missing, read);
-  const knows = (name: (operation: number) => string): string =>
+  const formatVia = (name: (operation: number) => string): string =>
     path.length === 2 ? "" : `, by way of ${path.slice(1, -1).map(name).join(" and ")}`;
   if (before < 0)
     return {
@@ -146,7 +150,7 @@ function staleViolation(
       operations: path,
       arrows: [{ from: missing, to: read, kind: "causal" }],
       explain: (name) =>
-        `${name(read)} misses ${name(missing)}, which is in its causal past${knows(name)}: what it shows goes on from the initial value without it.`,
+        `${name(read)} misses ${name(missing)}, which is in its causal past${formatVia(name)}: what it shows goes on from the initial value without it.`,
     };
   return {
     pattern: "WriteCORead",
@@ -156,6 +160,6 @@ function staleViolation(
       { from: missing, to: read, kind: "causal" },
     ],
     explain: (name) =>
-      `${name(read)} finds what ${name(before)} left, although ${name(missing)} comes after that and before the read causally${knows(name)}.`,
+      `${name(read)} finds what ${name(before)} left, although ${name(missing)} comes after that and before the read causally${formatVia(name)}.`,
   };
 }

@@ -33,7 +33,7 @@ export class CausalitySearch {
   readonly #isObserver: readonly boolean[];
   /** Transitions for the operations with their results, followed by the same operations with their results hidden. */
   readonly #transitions: Transitions;
-  readonly #atFirst: readonly number[];
+  readonly #initialStates: readonly number[];
   /** The causal past of each scheduled operation, including the operation itself. */
   readonly #seen: Past[] = [];
   readonly #order: number[] = [];
@@ -57,29 +57,29 @@ export class CausalitySearch {
     );
     const hidden = counted.map((one): Operation => ({ ...one, type: "info", output: null }));
     this.#transitions = new Transitions(model, [...counted, ...hidden]);
-    this.#atFirst = keys.map(() => this.#transitions.initial);
+    this.#initialStates = keys.map(() => this.#transitions.initial);
   }
 
   run(): "found" | "exhausted" | "running" {
-    const isFound = this.#goOn();
+    const isFound = this.#search();
     if (this.#budget.exceeded !== undefined) return "running";
     return isFound ? "found" : "exhausted";
   }
 
   /** Returns whether all remaining operations can be scheduled. */
-  #goOn(): boolean {
+  #search(): boolean {
     const next = this.#next();
     if (next.every((operation) => this.#operations[operation]!.type === "info")) return true;
-    const name = this.#nameHere();
+    const name = this.#memoKey();
     if (this.#exhausted.has(name)) return false;
     for (const operation of next) {
       const least = this.#leastPast(operation);
       // Deferring the operation cannot help unless its position in the global order matters.
       const isFree = this.#level !== "causal-convergence" || this.#isObserver[operation] === true;
-      if (isFree && this.#explains(operation, least)) return this.#take(operation, least);
+      if (isFree && this.#explains(operation, least)) return this.#schedule(operation, least);
     }
     for (const operation of next)
-      for (const past of this.#pastsOf(operation)) if (this.#take(operation, past)) return true;
+      for (const past of this.#pastsOf(operation)) if (this.#schedule(operation, past)) return true;
     this.#exhausted.add(name);
     return false;
   }
@@ -97,18 +97,18 @@ export class CausalitySearch {
       .sort((a, b) => rankOf(a) - rankOf(b));
   }
 
-  #take(operation: number, past: Past): boolean {
+  #schedule(operation: number, past: Past): boolean {
     // Charge for building the memoization key.
     if (!this.#budget.spend(this.#order.length + 1)) return false;
     const process = this.#processOf[operation]!;
     this.#seen[operation] = past.with(process, past[process]! + 1);
     this.#order.push(operation);
-    if (this.#goOn()) return true;
+    if (this.#search()) return true;
     this.#order.pop();
     return false;
   }
 
-  #nameHere(): string {
+  #memoKey(): string {
     const isOrdered = this.#level === "causal-convergence";
     const order = isOrdered ? this.#order : this.#order.toSorted((a, b) => a - b);
     return order.map((operation) => `${operation}:${this.#seen[operation]!.join()}`).join(" ");
@@ -117,8 +117,8 @@ export class CausalitySearch {
   /** Returns the past that an operation inherits from its own process. */
   #leastPast(operation: number): Past {
     const own = this.#byProcess[this.#processOf[operation]!]!;
-    const place = own.indexOf(operation);
-    return place === 0 ? this.#byProcess.map(() => 0) : this.#seen[own[place - 1]!]!;
+    const position = own.indexOf(operation);
+    return position === 0 ? this.#byProcess.map(() => 0) : this.#seen[own[position - 1]!]!;
   }
 
   /** Returns the minimal pasts that explain the operation's result. */
@@ -154,48 +154,54 @@ export class CausalitySearch {
         operation,
         past,
         this.#byProcess.map(() => 0),
-        this.#atFirst,
+        this.#initialStates,
         new Set(),
       );
     if (!this.#budget.spend(this.#order.length)) return false;
-    const states = [...this.#atFirst];
+    const states = [...this.#initialStates];
     for (const other of this.#order) {
       const process = this.#processOf[other]!;
       const key = this.#keyOf[other]!;
       if (this.#seen[other]![process]! <= past[process]!) states[key] = this.#stepHidden(states[key]!, other);
     }
-    return this.#answers(states, operation);
+    return this.#matchesResult(states, operation);
   }
 
   /**
    * Returns whether the rest of `past` can be ordered to produce the operation's result. `done` and `states` describe
    * the prefix ordered so far.
    */
-  #hasOrder(operation: number, past: Past, done: Past, states: readonly number[], met: Set<string>): boolean {
+  #hasOrder(
+    operation: number,
+    past: Past,
+    done: Past,
+    states: readonly number[],
+    visited: Set<string>,
+  ): boolean {
     if (!this.#budget.spend(1)) return false;
     const name = `${done.join()};${states.join()}`;
-    if (met.has(name)) return false;
-    met.add(name);
-    if (isWithin(past, done)) return this.#answers(states, operation);
+    if (visited.has(name)) return false;
+    visited.add(name);
+    if (isWithin(past, done)) return this.#matchesResult(states, operation);
     for (const [process, own] of this.#byProcess.entries()) {
       const next = own[done[process]!];
       if (next === undefined || done[process]! >= past[process]!) continue;
       const after = done.with(process, done[process]! + 1);
       if (!isWithin(this.#seen[next]!, after)) continue;
       const key = this.#keyOf[next]!;
-      const isAsked = this.#level === "causal-memory" && process === this.#processOf[operation];
-      const state = isAsked
+      const checksResult = this.#level === "causal-memory" && process === this.#processOf[operation];
+      const state = checksResult
         ? this.#transitions.step(states[key]!, next)
         : this.#stepHidden(states[key]!, next);
       if (state < 0) continue;
-      const isRight = this.#hasOrder(operation, past, after, states.with(key, state), met);
+      const isValid = this.#hasOrder(operation, past, after, states.with(key, state), visited);
       // It is always safe to schedule an observer as early as possible.
-      if (isRight || this.#isObserver[next] === true) return isRight;
+      if (isValid || this.#isObserver[next] === true) return isValid;
     }
     return false;
   }
 
-  #answers(states: readonly number[], operation: number): boolean {
+  #matchesResult(states: readonly number[], operation: number): boolean {
     const { type } = this.#operations[operation]!;
     return type === "info" || this.#transitions.step(states[this.#keyOf[operation]!]!, operation) >= 0;
   }

@@ -16,7 +16,7 @@ export function findMonotonicReadsViolation(history: ObservedHistory, budget: Bu
       const key = history.layout.key[read]!;
       const seen = keys.get(key) ?? { last: -1, readers: new Map<number, number>(), newest: new Map() };
       keys.set(key, seen);
-      const violation = findTwice(history, read, seen) ?? findBackwards(history, read, seen);
+      const violation = findRevisitedVersion(history, read, seen) ?? findOlderRead(history, read, seen);
       if (violation !== undefined) return violation;
       remember(history, read, seen);
       if (!budget.spend(1 + seen.newest.size)) return undefined;
@@ -44,7 +44,7 @@ function remember({ versions, reads }: ObservedHistory, read: number, seen: Seen
   }
 }
 
-function findTwice(
+function findRevisitedVersion(
   { reads }: ObservedHistory,
   read: number,
   { last, readers }: SeenOfKey,
@@ -60,7 +60,7 @@ function findTwice(
   };
 }
 
-function findBackwards(history: ObservedHistory, read: number, { newest }: SeenOfKey): Violation | undefined {
+function findOlderRead(history: ObservedHistory, read: number, { newest }: SeenOfKey): Violation | undefined {
   for (const [process, { rank, read: before }] of newest) {
     const write = findOlder(history, read, process, rank);
     if (write === undefined) continue;

@@ -43,7 +43,7 @@ function findEarlier(
   { process, write }: Observation,
 ): number | undefined {
   const { layout, versions, reads } = history;
-  if (layout.key[read] !== layout.key[write] || versions.holds(reads[read]!, write)) return undefined;
+  if (layout.key[read] !== layout.key[write] || versions.contains(reads[read]!, write)) return undefined;
   const span = versions.spansOf(reads[read]!).find((one) => one.process === process);
   if (span === undefined || span.oldest > layout.rank[write]!) return undefined;
   return layout.writesOf(process, layout.key[read]!)[span.oldest];

@@ -102,15 +102,15 @@ function findMissing(
   const newest = past.newestBy(process, layout.key[read]!, layout.position[write]!);
   if (newest === undefined) return undefined;
   budget.spend(newest.size);
-  for (const [author, { rank, read: question }] of newest) {
+  for (const [author, { rank, read: earlierRead }] of newest) {
     const missing = findOlder(history, read, author, rank);
     if (missing === undefined) continue;
     return {
       pattern: "writes-follow-reads",
-      operations: [missing, question, write, observer, read],
+      operations: [missing, earlierRead, write, observer, read],
       arrows: [],
       explain: (name) =>
-        `After ${name(question)} the same process made ${name(write)}. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value older than ${name(missing)}.`,
+        `After ${name(earlierRead)} the same process made ${name(write)}. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value older than ${name(missing)}.`,
     };
   }
   return undefined;

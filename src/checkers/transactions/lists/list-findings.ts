@@ -34,12 +34,12 @@ export class ListFindings {
     const { shownBy, elements } = orders.appends.longest[key]!;
     const start = orders.starts[key]! + 1;
     let [late, repeated, aborted, over] = [NONE, NONE, NONE, NONE];
-    for (let place = start; place < orders.endOfRead(key); place++) {
-      const append = orders.appendAt(place);
-      this.#judgeElement(append, elements[place - start]!, shownBy, key);
+    for (let slot = start; slot < orders.endOfRead(key); slot++) {
+      const append = orders.appendAt(slot);
+      this.#checkElement(append, elements[slot - start]!, shownBy, key);
       if (append === NONE) continue;
-      if (late === NONE && isBehind(orders, orders.before(append), place)) late = append;
-      if (repeated === NONE && orders.placeOf(append) !== place) repeated = place;
+      if (late === NONE && isBehind(orders, orders.before(append), slot)) late = append;
+      if (repeated === NONE && orders.slotOf(append) !== slot) repeated = slot;
       const type = orders.typeOf(append);
       if (aborted === NONE && type === "fail") aborted = append;
       if (aborted !== NONE && over === NONE && type === "ok") over = append;
@@ -68,7 +68,7 @@ export class ListFindings {
       const id = identity(value);
       if (elements.has(id)) this.#addRepeated(reader, key, value);
       elements.add(id);
-      this.#judgeElement(this.#orders.find(key, value), value, reader, key);
+      this.#checkElement(this.#orders.find(key, value), value, reader, key);
     }
   }
 
@@ -86,7 +86,7 @@ export class ListFindings {
     this.#findings.addInternal(reader, this.#orders.appends.keys[key]!, list, expected);
   }
 
-  #judgeElement(append: number, element: Value, reader: number, key: number): void {
+  #checkElement(append: number, element: Value, reader: number, key: number): void {
     const name = this.#orders.appends.keys[key]!;
     if (append === NONE) return this.#findings.addGarbageRead(reader, name, element);
     const writer = this.#orders.operationOf(append);
@@ -133,8 +133,8 @@ export class ListFindings {
 }
 
 /** Returns whether an append is missing from the order or appears after the given slot. */
-function isBehind(orders: ListOrders, append: number, place: number): boolean {
+function isBehind(orders: ListOrders, append: number, slot: number): boolean {
   if (append === NONE) return false;
-  const own = orders.placeOf(append);
-  return own === NONE || own > place;
+  const own = orders.slotOf(append);
+  return own === NONE || own > slot;
 }

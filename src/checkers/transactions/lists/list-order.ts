@@ -22,7 +22,7 @@ export class ListOrders {
   hasRepeatedAppends = false;
   readonly #operations: readonly Operation[];
   readonly #appendAt = new IntList();
-  readonly #placeOf: Int32Array;
+  readonly #slotOf: Int32Array;
   /** For each append, the same transaction's previous append to the key, or `NONE`. */
   readonly #before: Int32Array;
   /** 1 for each append whose transaction appends to the key again. */
@@ -34,7 +34,7 @@ export class ListOrders {
     this.#operations = operations;
     this.appends = collectAppends(operations);
     const { keys, values } = this.appends;
-    this.#placeOf = new Int32Array(values.length).fill(NONE);
+    this.#slotOf = new Int32Array(values.length).fill(NONE);
     this.#before = new Int32Array(values.length).fill(NONE);
     this.#isFollowed = new Uint8Array(values.length);
     this.starts = new Int32Array(keys.length + 1);
@@ -52,12 +52,12 @@ export class ListOrders {
   }
 
   /** Returns the append in a slot, or `NONE`. */
-  appendAt(place: number): number {
-    return this.#appendAt.data[place]!;
+  appendAt(slot: number): number {
+    return this.#appendAt.data[slot]!;
   }
 
-  placeOf(append: number): number {
-    return this.#placeOf[append]!;
+  slotOf(append: number): number {
+    return this.#slotOf[append]!;
   }
 
   before(append: number): number {
@@ -89,8 +89,8 @@ export class ListOrders {
 
   #indexElements(key: number): ReadonlyMap<unknown, number> {
     const appends = new Map<unknown, number>();
-    for (let place = this.starts[key]! + 1; place < this.starts[key + 1]!; place++) {
-      const append = this.appendAt(place);
+    for (let slot = this.starts[key]! + 1; slot < this.starts[key + 1]!; slot++) {
+      const append = this.appendAt(slot);
       const id = append === NONE ? undefined : identity(this.appends.values[append]!);
       if (id !== undefined && !appends.has(id)) appends.set(id, append);
     }
@@ -102,13 +102,13 @@ export class ListOrders {
     const { elements, length } = this.appends.longest[key]!;
     this.#appendAt.push(NONE);
     for (let position = 0; position < length; position++)
-      this.#place(byElement.get(identity(elements[position]!)) ?? NONE);
-    for (const append of byElement.values()) if (this.#placeOf[append] === NONE) this.#place(append);
-    for (const append of replaced) this.#place(append);
+      this.#addSlot(byElement.get(identity(elements[position]!)) ?? NONE);
+    for (const append of byElement.values()) if (this.#slotOf[append] === NONE) this.#addSlot(append);
+    for (const append of replaced) this.#addSlot(append);
   }
 
-  #place(append: number): void {
-    if (append !== NONE && this.#placeOf[append] === NONE) this.#placeOf[append] = this.#appendAt.length;
+  #addSlot(append: number): void {
+    if (append !== NONE && this.#slotOf[append] === NONE) this.#slotOf[append] = this.#appendAt.length;
     this.#appendAt.push(append);
   }
 
@@ -144,11 +144,11 @@ export class ListOrders {
 
 /** Returns whether `list` starts with the first `length` elements of `part`. */
 export function beginsWith(list: readonly Value[], part: readonly Value[], length: number): boolean {
-  return list === part || standsAt(part, length, list, 0);
+  return list === part || matchesAt(part, length, list, 0);
 }
 
 /** Returns whether the first `length` elements of `part` appear in `list` at offset `start`. */
-export function standsAt(
+export function matchesAt(
   part: readonly Value[],
   length: number,
   list: readonly Value[],

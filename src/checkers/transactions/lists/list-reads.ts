@@ -2,13 +2,13 @@ import { IntList } from "../../../base/index.ts";
 import { visitSteps, type Operation, type Value } from "../../../history/index.ts";
 import { describeValue } from "../../describe.ts";
 import type { ListFindings } from "./list-findings.ts";
-import { beginsWith, NONE, standsAt, type ListOrders } from "./list-order.ts";
+import { beginsWith, NONE, matchesAt, type ListOrders } from "./list-order.ts";
 import { identity } from "../steps.ts";
 
 type List = readonly Value[];
 
 /** The slots that transactions read externally. Each operation's entries begin at `starts[operation]`. */
-export interface OutsidePlaces {
+export interface ExternalReadSlots {
   readonly starts: Int32Array;
   readonly places: Int32Array;
 }
@@ -35,9 +35,9 @@ export class ListReads {
   readonly #orders: ListOrders;
   readonly #findings: ListFindings;
   readonly #expected: readonly Expected[];
-  readonly #places = new IntList();
+  readonly #slots = new IntList();
   /** The last operation recorded as reading each slot. */
-  readonly #notedFor: Int32Array;
+  readonly #lastReader: Int32Array;
   #operation = 0;
   /** The index of the next append, in step order. */
   #append = 0;
@@ -47,10 +47,10 @@ export class ListReads {
     this.#orders = orders;
     this.#findings = findings;
     this.#expected = orders.appends.keys.map(() => new Expected());
-    this.#notedFor = new Int32Array(orders.starts.at(-1)!).fill(NONE);
+    this.#lastReader = new Int32Array(orders.starts.at(-1)!).fill(NONE);
   }
 
-  read(): OutsidePlaces {
+  read(): ExternalReadSlots {
     const starts = new Int32Array(this.#operations.length + 1);
     const { keyNumbers } = this.#orders.appends;
     for (const [number, operation] of this.#operations.entries()) {
@@ -58,12 +58,12 @@ export class ListReads {
       const isOk = operation.type === "ok";
       visitSteps(operation, (f, name, value, length) => {
         const key = keyNumbers.numberOf(name);
-        if (f !== "r") this.#noteAppend(key, value);
-        else if (isOk) this.#noteRead(key, (value ?? []) as List, length);
+        if (f !== "r") this.#recordAppend(key, value);
+        else if (isOk) this.#recordRead(key, (value ?? []) as List, length);
       });
-      starts[number + 1] = this.#places.length;
+      starts[number + 1] = this.#slots.length;
     }
-    return { starts, places: this.#places.data };
+    return { starts, places: this.#slots.data };
   }
 
   #expectedOf(key: number): Expected {
@@ -76,21 +76,21 @@ export class ListReads {
     return expected;
   }
 
-  #noteAppend(key: number, element: Value): void {
+  #recordAppend(key: number, element: Value): void {
     const append = this.#append++;
     const expected = this.#expectedOf(key);
     expected.own.push(element);
     if (expected.base === undefined) return;
     const orders = this.#orders;
-    const known = orders.placeOf(append);
-    const place = known === NONE ? orders.placeOf(orders.find(key, element)) : known;
-    const position = place - orders.starts[key]! - 1;
-    const isKnown = position < expected.longestOuter && place < orders.endOfRead(key);
+    const known = orders.slotOf(append);
+    const slot = known === NONE ? orders.slotOf(orders.find(key, element)) : known;
+    const position = slot - orders.starts[key]! - 1;
+    const isKnown = position < expected.longestOuter && slot < orders.endOfRead(key);
     if (isKnown && identity(expected.longestBase[position]!) === identity(element))
       this.#findings.addFuture(this.#operation, key, element);
   }
 
-  #noteRead(key: number, list: List, length: number): void {
+  #recordRead(key: number, list: List, length: number): void {
     const longest = this.#orders.appends.longest[key]!;
     const isInOrder = length <= longest.length && beginsWith(longest.elements, list, length);
     if (!isInOrder) this.#findings.addIncompatible(this.#operation, key, list.slice(0, length));
@@ -98,7 +98,7 @@ export class ListReads {
     const { base, own } = expected;
     const outer = length - own.length;
     const isBase = base === undefined || (outer === expected.outer && beginsWith(list, base, outer));
-    const fits = isBase && outer >= 0 && standsAt(own, own.length, list, outer);
+    const fits = isBase && outer >= 0 && matchesAt(own, own.length, list, outer);
     if (fits && base !== undefined) return;
     if (!fits) this.#addInternal(key, list.slice(0, length), expected);
     expected.base = list;
@@ -108,23 +108,23 @@ export class ListReads {
       expected.longestBase = list;
       expected.longestOuter = expected.outer;
     }
-    this.#noteOutside(key, list, expected.outer, isInOrder);
+    this.#recordExternalRead(key, list, expected.outer, isInOrder);
   }
 
-  #noteOutside(key: number, list: List, length: number, isInOrder: boolean): void {
+  #recordExternalRead(key: number, list: List, length: number, isInOrder: boolean): void {
     const orders = this.#orders;
     const start = orders.starts[key]!;
-    if (length === 0) return this.#notePlace(start);
+    if (length === 0) return this.#recordSlot(start);
     const append = isInOrder ? orders.appendAt(start + length) : orders.find(key, list[length - 1]!);
     if (append === NONE || orders.operationOf(append) === this.#operation) return;
-    this.#notePlace(orders.placeOf(append));
+    this.#recordSlot(orders.slotOf(append));
     if (!orders.isLast(append)) this.#findings.addIntermediate(this.#operation, append);
   }
 
-  #notePlace(place: number): void {
-    if (this.#notedFor[place] === this.#operation) return;
-    this.#notedFor[place] = this.#operation;
-    this.#places.push(place);
+  #recordSlot(slot: number): void {
+    if (this.#lastReader[slot] === this.#operation) return;
+    this.#lastReader[slot] = this.#operation;
+    this.#slots.push(slot);
   }
 
   #addInternal(key: number, list: List, { base, outer, own }: Expected): void {

@@ -1,10 +1,10 @@
 import { withItem } from "../../../base/index.ts";
 import { INITIAL, type Inference, type Version } from "../inference.ts";
 import { NONE, type ListOrders } from "./list-order.ts";
-import type { OutsidePlaces } from "./list-reads.ts";
+import type { ExternalReadSlots } from "./list-reads.ts";
 
 /** An empty array shared by all versions and transactions that have no entries. */
-const NOBODY_ELSE: number[] = [];
+const NO_TRANSACTIONS: number[] = [];
 const NO_VERSIONS: Version[] = [];
 
 type Joined = Pick<Inference, "versions" | "reads" | "writes">;
@@ -17,13 +17,13 @@ export class ListVersions implements Iterable<Version> {
   readonly #orders: ListOrders;
   /** Each operation's index among the committed transactions. */
   readonly #numbers: Int32Array;
-  readonly #reads: OutsidePlaces;
+  readonly #reads: ExternalReadSlots;
   /** The offset in `#readers` of the transactions that read each slot. */
   readonly #readersFrom: Int32Array;
   readonly #readers: Int32Array;
   #joined: Joined | undefined;
 
-  constructor(orders: ListOrders, numbers: Int32Array, reads: OutsidePlaces) {
+  constructor(orders: ListOrders, numbers: Int32Array, reads: ExternalReadSlots) {
     this.#orders = orders;
     this.#numbers = numbers;
     this.#reads = reads;
@@ -32,7 +32,7 @@ export class ListVersions implements Iterable<Version> {
     this.#readersFrom = new Int32Array(count + 1);
     const total = starts.at(-1)!;
     for (let at = 0; at < total; at++) this.#readersFrom[places[at]! + 1]!++;
-    for (let place = 0; place < count; place++) this.#readersFrom[place + 1]! += this.#readersFrom[place]!;
+    for (let slot = 0; slot < count; slot++) this.#readersFrom[slot + 1]! += this.#readersFrom[slot]!;
     const next = this.#readersFrom.slice();
     this.#readers = new Int32Array(total);
     for (let operation = 0; operation < numbers.length; operation++)
@@ -42,7 +42,7 @@ export class ListVersions implements Iterable<Version> {
 
   *[Symbol.iterator](): Generator<Version> {
     for (let key = 0; key < this.#orders.appends.keys.length; key++)
-      for (const version of this.#versionsOf(key, this.#placesOf(key))) yield version;
+      for (const version of this.#versionsOf(key, this.#slotsOf(key))) yield version;
   }
 
   get joined(): Joined {
@@ -51,14 +51,14 @@ export class ListVersions implements Iterable<Version> {
   }
 
   /** Returns the slots of a key that are versions: the empty list and the appends that were read or committed. */
-  #placesOf(key: number): readonly number[] {
+  #slotsOf(key: number): readonly number[] {
     const { starts } = this.#orders;
     const end = this.#orders.endOfRead(key);
     const places = [starts[key]!];
-    for (let place = starts[key]! + 1; place < starts[key + 1]!; place++) {
-      const append = this.#orders.appendAt(place);
-      if (append === NONE || this.#orders.placeOf(append) !== place) continue;
-      if (place < end || this.#writerOf(place) >= 0) places.push(place);
+    for (let slot = starts[key]! + 1; slot < starts[key + 1]!; slot++) {
+      const append = this.#orders.appendAt(slot);
+      if (append === NONE || this.#orders.slotOf(append) !== slot) continue;
+      if (slot < end || this.#writerOf(slot) >= 0) places.push(slot);
     }
     return places;
   }
@@ -67,7 +67,7 @@ export class ListVersions implements Iterable<Version> {
   #versionsOf(key: number, places: readonly number[]): readonly Version[] {
     const start = this.#orders.starts[key]!;
     const end = this.#orders.endOfRead(key);
-    const unread = places.filter((place) => place >= end).map((place) => this.#writerOf(place));
+    const unread = places.filter((slot) => slot >= end).map((slot) => this.#writerOf(slot));
     let later = unread.length < 2 ? unread : [...new Set(unread)];
     const versions: Version[] = [];
     for (let at = places.length - 1; at >= 0; at--) {
@@ -80,22 +80,22 @@ export class ListVersions implements Iterable<Version> {
         writer,
         position: isRead ? place - start - 1 : undefined,
         readers: this.#readersOf(place),
-        later: isRead ? later : NOBODY_ELSE,
+        later: isRead ? later : NO_TRANSACTIONS,
       });
       if (isRead && writer >= 0) later = [writer];
     }
     return versions.reverse();
   }
 
-  #writerOf(place: number): number {
-    const append = this.#orders.appendAt(place);
+  #writerOf(slot: number): number {
+    const append = this.#orders.appendAt(slot);
     return append === NONE ? INITIAL : this.#numbers[this.#orders.operationOf(append)]!;
   }
 
-  #readersOf(place: number): number[] {
-    const end = this.#readersFrom[place + 1]!;
-    let at = this.#readersFrom[place]!;
-    if (at === end) return NOBODY_ELSE;
+  #readersOf(slot: number): number[] {
+    const end = this.#readersFrom[slot + 1]!;
+    let at = this.#readersFrom[slot]!;
+    if (at === end) return NO_TRANSACTIONS;
     const readers = [this.#readers[at]!];
     while (++at < end) readers.push(this.#readers[at]!);
     return readers;
@@ -103,30 +103,30 @@ export class ListVersions implements Iterable<Version> {
 
   #join(): Joined {
     const versions: Version[] = [];
-    const byPlace: (Version | undefined)[] = [];
+    const bySlot: (Version | undefined)[] = [];
     const count = this.#numbers.reduce((most, number) => Math.max(most, number), -1) + 1;
     const writes = Array.from({ length: count }, () => NO_VERSIONS);
     for (let key = 0; key < this.#orders.appends.keys.length; key++) {
-      const places = this.#placesOf(key);
+      const places = this.#slotsOf(key);
       for (const [at, version] of this.#versionsOf(key, places).entries()) {
-        const place = places[at]!;
+        const slot = places[at]!;
         const { writer } = version;
         versions.push(version);
-        while (byPlace.length < place) byPlace.push(undefined);
-        byPlace.push(version);
-        if (writer >= 0 && this.#orders.isLast(this.#orders.appendAt(place)))
+        while (bySlot.length < slot) bySlot.push(undefined);
+        bySlot.push(version);
+        if (writer >= 0 && this.#orders.isLast(this.#orders.appendAt(slot)))
           writes[writer] = withItem(writes[writer]!, version);
       }
     }
-    return { versions, writes, reads: this.#joinReads(byPlace, count) };
+    return { versions, writes, reads: this.#joinReads(bySlot, count) };
   }
 
-  #joinReads(byPlace: readonly (Version | undefined)[], count: number): Version[][] {
+  #joinReads(bySlot: readonly (Version | undefined)[], count: number): Version[][] {
     const { starts, places } = this.#reads;
     const reads = Array.from({ length: count }, () => NO_VERSIONS);
     for (const [operation, number] of this.#numbers.entries()) {
       for (let at = starts[operation]!; at < starts[operation + 1]!; at++) {
-        const version = byPlace[places[at]!];
+        const version = bySlot[places[at]!];
         if (version !== undefined) reads[number] = withItem(reads[number]!, version);
       }
     }

@@ -47,7 +47,7 @@ export class ChoiceSolver {
     const conflict = this.#propagate();
     if (conflict !== undefined) {
       if (!decisions.learn(conflict)) return "impossible";
-      this.#takeBack(decisions.taken.length - 1);
+      this.#backtrack(decisions.taken.length - 1);
       if (++this.#conflicts >= RESTART_AFTER * luby(this.#restarts)) this.#restart();
       return "running";
     }
@@ -61,7 +61,7 @@ export class ChoiceSolver {
     this.#conflicts = 0;
     this.#restarts++;
     this.#decisions.restart();
-    this.#takeBack(this.#decisions.taken.length);
+    this.#backtrack(this.#decisions.taken.length);
   }
 
   /** Returns the side whose first edge agrees with the current order. */
@@ -73,7 +73,7 @@ export class ChoiceSolver {
   #propagate(): readonly number[] | undefined {
     const { taken } = this.#decisions;
     for (;;) {
-      const conflict = this.#decisions.conclude();
+      const conflict = this.#decisions.propagate();
       if (conflict !== undefined || this.#lengths.length === taken.length) return conflict;
       const cycle = this.#insert(taken[this.#lengths.length]!);
       if (cycle !== undefined) return cycle;
@@ -95,10 +95,10 @@ export class ChoiceSolver {
   }
 
   /** Removes the edges of all literals except the first `count`. */
-  #takeBack(kept: number): void {
-    if (this.#lengths.length <= kept) return;
-    this.order.truncate(this.#lengths[kept]!);
-    this.#lengths.length = kept;
+  #backtrack(count: number): void {
+    if (this.#lengths.length <= count) return;
+    this.order.truncate(this.#lengths[count]!);
+    this.#lengths.length = count;
   }
 }
 

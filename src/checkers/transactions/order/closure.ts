@@ -1,14 +1,14 @@
 import type { Graph } from "../graph.ts";
 
 /** Returns a topological order, or undefined if the graph has a cycle (Kahn, CACM 1962). */
-export function sortGraph({ nodes, starts, targets }: Graph): Int32Array | undefined {
+export function topologicalSort({ nodes, starts, targets }: Graph): Int32Array | undefined {
   const missing = new Int32Array(nodes);
   for (const target of targets) missing[target]!++;
   const order = new Int32Array(nodes);
   let length = 0;
   for (let node = 0; node < nodes; node++) if (missing[node] === 0) order[length++] = node;
-  for (let place = 0; place < length; place++) {
-    const node = order[place]!;
+  for (let index = 0; index < length; index++) {
+    const node = order[index]!;
     for (let edge = starts[node]!; edge < starts[node + 1]!; edge++)
       if (--missing[targets[edge]!]! === 0) order[length++] = targets[edge]!;
   }
@@ -33,10 +33,10 @@ export class Closure {
     this.position = new Int32Array(nodes);
     this.#offsets = new Int32Array(nodes);
     let size = 0;
-    for (let place = 0; place < nodes; place++) {
-      this.position[order[place]!] = place;
-      this.#offsets[place] = size - (place >> 5);
-      size += words - (place >> 5);
+    for (let index = 0; index < nodes; index++) {
+      this.position[order[index]!] = index;
+      this.#offsets[index] = size - (index >> 5);
+      size += words - (index >> 5);
     }
     this.#rows = new Uint32Array(size);
     let steps = 0;
@@ -62,11 +62,11 @@ export class Closure {
       (target) => this.position[target]!,
     ).sort();
     let steps = 1;
-    for (const place of next) {
-      const first = place >> 5;
-      const bit = 1 << (place & 31);
+    for (const index of next) {
+      const first = index >> 5;
+      const bit = 1 << (index & 31);
       if ((rows[row + first]! & bit) !== 0) continue;
-      const other = this.#offsets[place]!;
+      const other = this.#offsets[index]!;
       for (let word = first; word < words; word++) rows[row + word]! |= rows[other + word]!;
       rows[row + first]! |= bit;
       steps += 1 + ((words - first) >> 4);

@@ -5,7 +5,7 @@ import type { OrderForm } from "./problem.ts";
 import { restrict } from "./restrict.ts";
 
 /** The step limit for testing whether a subset is still unsatisfiable. Subsets that need more are skipped. */
-const STEPS = 100_000;
+const MAX_SUBSET_STEPS = 100_000;
 
 /**
  * Finds an unsatisfiable core of a history that has no valid order. The core is usually minimal: removing any
@@ -22,12 +22,12 @@ export function findCore(
     let refuted: readonly number[] | undefined;
     for (let next = some; refuted === undefined || next.length < refuted.length;) {
       if (budget.exceeded !== undefined) break;
-      const aside = budget.aside(STEPS + 100 * next.length);
-      const answer = findOrder(restrict(inference, next), form(next.length), aside);
-      budget.absorb(aside);
-      if (budget.exceeded !== undefined || typeof answer === "string") break;
+      const childBudget = budget.child(MAX_SUBSET_STEPS + 100 * next.length);
+      const result = findOrder(restrict(inference, next), form(next.length), childBudget);
+      budget.absorb(childBudget);
+      if (budget.exceeded !== undefined || typeof result === "string") break;
       refuted = next;
-      next = answer.map((one) => refuted![one]!);
+      next = result.map((one) => refuted![one]!);
     }
     return refuted;
   };

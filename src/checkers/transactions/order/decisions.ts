@@ -1,4 +1,4 @@
-import { RecentFirst } from "./recent-first.ts";
+import { DecisionQueue } from "./recent-first.ts";
 
 /** A disjunction of literals. The first two are watched. */
 interface Clause {
@@ -8,10 +8,10 @@ interface Clause {
   isDropped: boolean;
 }
 
-const OPEN = -1;
-const FIRST_CLEANING = 2000;
+const UNASSIGNED = -1;
+const FIRST_REDUCTION = 2000;
 /** Clauses with at most this many decision levels are never deleted. */
-const LASTING = 2;
+const MAX_GLUE_LEVELS = 2;
 
 /**
  * The variable assignment and learned clauses of a CDCL solver (Eén & Sörensson, SAT 2003). A literal is twice its
@@ -27,15 +27,15 @@ export class Decisions {
   readonly #reasons: (Clause | undefined)[] = [];
   readonly #watches: Clause[][] = [];
   readonly #marks: boolean[] = [];
-  readonly #queue = new RecentFirst();
+  readonly #queue = new DecisionQueue();
   /** The offset in `taken` at which each decision level starts. */
   readonly #starts: number[] = [];
   #concluded = 0;
   #learned: Clause[] = [];
-  #nextCleaning = FIRST_CLEANING;
+  #nextCleaning = FIRST_REDUCTION;
 
   addVariable(): void {
-    this.#values.push(OPEN, OPEN);
+    this.#values.push(UNASSIGNED, UNASSIGNED);
     this.#levels.push(0);
     this.#reasons.push(undefined);
     this.#watches.push([], []);
@@ -46,18 +46,18 @@ export class Decisions {
 
   /** Returns an unassigned variable, or -1. */
   findOpen(): number {
-    return this.#queue.findOpen((one) => this.#values[2 * one] === OPEN);
+    return this.#queue.findOpen((one) => this.#values[2 * one] === UNASSIGNED);
   }
 
   decide(literal: number): void {
     this.#starts.push(this.taken.length);
-    this.#take(literal, undefined);
+    this.#assign(literal, undefined);
   }
 
   /** Runs unit propagation. Returns the literals of a conflicting clause, if any. */
-  conclude(): readonly number[] | undefined {
+  propagate(): readonly number[] | undefined {
     while (this.#concluded < this.taken.length) {
-      const conflict = this.#concludeFrom(this.taken[this.#concluded++]! ^ 1);
+      const conflict = this.#propagateFrom(this.taken[this.#concluded++]! ^ 1);
       if (conflict !== undefined) return conflict;
     }
     return undefined;
@@ -70,8 +70,8 @@ export class Decisions {
   learn(conflict: readonly number[]): boolean {
     const level = Math.max(0, ...conflict.map((literal) => this.#levels[literal >> 1]!));
     if (level === 0) return false;
-    this.#backTo(level);
-    const literals = this.#findCause(conflict, level);
+    this.#backtrack(level);
+    const literals = this.#analyzeConflict(conflict, level);
     const levels = new Set(literals.map((literal) => this.#levels[literal >> 1]!));
     const clause = { literals, worth: levels.size, isDropped: false };
     if (literals.length > 1) {
@@ -80,26 +80,26 @@ export class Decisions {
         1,
       );
       [literals[1], literals[second]] = [literals[second]!, literals[1]!];
-      this.#backTo(this.#levels[literals[1] >> 1]!);
+      this.#backtrack(this.#levels[literals[1] >> 1]!);
       for (const literal of literals.slice(0, 2)) this.#watches[literal]!.push(clause);
       this.#learned.push(clause);
       this.bytes += 64 + 8 * literals.length;
-    } else this.#backTo(0);
-    this.#take(literals[0]!, literals.length > 1 ? clause : undefined);
-    if (this.#learned.length > this.#nextCleaning) this.#clean();
+    } else this.#backtrack(0);
+    this.#assign(literals[0]!, literals.length > 1 ? clause : undefined);
+    if (this.#learned.length > this.#nextCleaning) this.#reduceClauses();
     return true;
   }
 
   /** Undoes all decisions but retains the learned clauses. */
   restart(): void {
-    this.#backTo(0);
+    this.#backtrack(0);
   }
 
   #isLater(one: number, other: number): boolean {
     return this.#levels[one >> 1]! > this.#levels[other >> 1]!;
   }
 
-  #take(literal: number, reason: Clause | undefined): void {
+  #assign(literal: number, reason: Clause | undefined): void {
     this.#values[literal] = 1;
     this.#values[literal ^ 1] = 0;
     this.#levels[literal >> 1] = this.#starts.length;
@@ -107,18 +107,18 @@ export class Decisions {
     this.taken.push(literal);
   }
 
-  #concludeFrom(refused: number): readonly number[] | undefined {
-    const watching = this.#watches[refused]!;
+  #propagateFrom(falseLiteral: number): readonly number[] | undefined {
+    const watching = this.#watches[falseLiteral]!;
     let conflict: readonly number[] | undefined;
     let kept = 0;
     for (const clause of watching) {
       if (clause.isDropped) continue;
-      if (conflict !== undefined || !this.#watchOther(clause, refused)) watching[kept++] = clause;
+      if (conflict !== undefined || !this.#watchOther(clause, falseLiteral)) watching[kept++] = clause;
       else continue;
       const first = clause.literals[0]!;
       if (conflict !== undefined || this.#values[first] === 1) continue;
       if (this.#values[first] === 0) conflict = clause.literals;
-      else this.#take(first, clause);
+      else this.#assign(first, clause);
     }
     this.steps += 1 + (watching.length >> 2);
     watching.length = kept;
@@ -129,18 +129,18 @@ export class Decisions {
    * Replaces a false watched literal with another. Returns false if it is not replaced, leaving the false literal in
    * second position.
    */
-  #watchOther(clause: Clause, refused: number): boolean {
+  #watchOther(clause: Clause, falseLiteral: number): boolean {
     const { literals } = clause;
-    if (literals[0] === refused) {
+    if (literals[0] === falseLiteral) {
       literals[0] = literals[1]!;
-      literals[1] = refused;
+      literals[1] = falseLiteral;
     }
     if (this.#values[literals[0]!] === 1) return false;
     for (let at = 2; at < literals.length; at++) {
       const literal = literals[at]!;
       if (this.#values[literal] === 0) continue;
       literals[1] = literal;
-      literals[at] = refused;
+      literals[at] = falseLiteral;
       this.#watches[literal]!.push(clause);
       return true;
     }
@@ -151,7 +151,7 @@ export class Decisions {
    * Derives the learned clause, with the first unique implication point first, followed by the literals from earlier
    * levels.
    */
-  #findCause(conflict: readonly number[], level: number): number[] {
+  #analyzeConflict(conflict: readonly number[], level: number): number[] {
     const earlier: number[] = [];
     const marked: number[] = [];
     let open = 0;
@@ -187,12 +187,12 @@ export class Decisions {
     );
   }
 
-  #backTo(level: number): void {
+  #backtrack(level: number): void {
     if (level >= this.#starts.length) return;
     const start = this.#starts[level]!;
     while (this.taken.length > start) {
       const literal = this.taken.pop()!;
-      this.#values[literal] = this.#values[literal ^ 1] = OPEN;
+      this.#values[literal] = this.#values[literal ^ 1] = UNASSIGNED;
       this.#reasons[literal >> 1] = undefined;
       this.#queue.reopen(literal >> 1);
     }
@@ -201,12 +201,12 @@ export class Decisions {
   }
 
   /** Deletes the worse half of the learned clauses, except those that are the reason for a current assignment. */
-  #clean(): void {
+  #reduceClauses(): void {
     const inUse = new Set(this.taken.map((literal) => this.#reasons[literal >> 1]));
     const sorted = this.#learned.toSorted((a, b) => a.worth - b.worth);
     const dropped = sorted
       .slice(sorted.length >> 1)
-      .filter((clause) => clause.worth > LASTING && !inUse.has(clause));
+      .filter((clause) => clause.worth > MAX_GLUE_LEVELS && !inUse.has(clause));
     for (const clause of dropped) {
       clause.isDropped = true;
       this.bytes -= 64 + 8 * clause.literals.length;

@@ -1,11 +1,11 @@
 import type { Budget } from "../../budget.ts";
-import type { Case, Reasoned } from "../explain.ts";
+import type { CycleCase, ExplainedDependency } from "../explain.ts";
 import { KIND } from "../edge-list.ts";
 import type { Inference, Version } from "../inference.ts";
 import { restrict } from "./restrict.ts";
 
 /** The maximum history size for which pairs of writers are searched. */
-const MOST_TRANSACTIONS = 60;
+const MAX_TRANSACTIONS = 60;
 
 /**
  * Finds two writers of a key such that either order of them produces a cycle. Used when the known dependencies alone
@@ -13,25 +13,26 @@ const MOST_TRANSACTIONS = 60;
  */
 export function findEitherOrder(
   inference: Inference,
-  findCycle: (assumed: Inference) => readonly Reasoned[] | undefined,
+  findCycle: (assumed: Inference) => readonly ExplainedDependency[] | undefined,
   budget: Budget,
-): readonly Case[] | undefined {
-  if (inference.transactions.length > MOST_TRANSACTIONS) return undefined;
-  const assume = (before: Version, after: Version, isFirst: boolean): Case | undefined => {
+): readonly CycleCase[] | undefined {
+  if (inference.transactions.length > MAX_TRANSACTIONS) return undefined;
+  const assume = (before: Version, after: Version, isFirst: boolean): CycleCase | undefined => {
     const cycle = findCycle(assumeOrder(inference, before, after));
     if (cycle === undefined) return undefined;
-    const isAssumed = ({ from, to, kind }: Reasoned): boolean =>
+    const isAssumed = ({ from, to, kind }: ExplainedDependency): boolean =>
       from === before.writer && to === after.writer && kind === KIND.ww;
     return {
-      assumed: (names) => `${isFirst ? tellEither(before, after, names) : ""}If ${names(before.writer)} did`,
+      assumed: (names) =>
+        `${isFirst ? formatEither(before, after, names) : ""}If ${names(before.writer)} did`,
       cycle: cycle.map((edge) => (isAssumed(edge) ? { ...edge, tell: () => "so it is assumed" } : edge)),
     };
   };
-  const tellEither = (one: Version, other: Version, names: (transaction: number) => string): string =>
+  const formatEither = (one: Version, other: Version, names: (transaction: number) => string): string =>
     `Whichever of ${names(one.writer)} and ${names(other.writer)} wrote ${inference.keys[one.key]!} first, there is a cycle. `;
   const versions = inference.writes.flat();
-  for (const [place, one] of versions.entries()) {
-    for (const other of versions.slice(place + 1)) {
+  for (const [index, one] of versions.entries()) {
+    for (const other of versions.slice(index + 1)) {
       if (budget.exceeded !== undefined) return undefined;
       if (other.key !== one.key) continue;
       const first = assume(one, other, true);

@@ -2,12 +2,12 @@ import { KIND, type EdgeList } from "../edge-list.ts";
 import { findComponents, Graph } from "../graph.ts";
 import { INITIAL, type Inference } from "../inference.ts";
 import type { OrderProblem } from "./problem.ts";
-import type { Conclusion, Pruning } from "./prune.ts";
+import type { InferredOrder, Pruning } from "./prune.ts";
 
 /** The maximum number of inferences to trace back. */
-const MOST_FOLLOWED = 2000;
+const MAX_TRACED_INFERENCES = 2000;
 /** For blocks with more writers than this, only the first and last are included. */
-const LONG = 100;
+const MAX_BLOCK_WRITERS = 100;
 
 /** Returns the transactions from which pruning inferred that no order exists. */
 export function findEvidence(
@@ -44,8 +44,8 @@ class Evidence {
     };
     if (contradiction === undefined) follow(this.#findCycle());
     for (const conclusion of queue) {
-      if (queue.size > MOST_FOLLOWED) break;
-      follow(this.#findWay(conclusion));
+      if (queue.size > MAX_TRACED_INFERENCES) break;
+      follow(this.#findPath(conclusion));
     }
     this.#transactions.delete(INITIAL);
     return [...this.#transactions].sort((a, b) => a - b);
@@ -62,9 +62,9 @@ class Evidence {
   }
 
   /** Returns the path that rules out the opposite of an inference. */
-  #findWay({ before, after, edges }: Conclusion): readonly number[] {
+  #findPath({ before, after, edges }: InferredOrder): readonly number[] {
     for (const { writers } of [before, after])
-      for (const writer of writers.length > LONG ? [writers[0]!, writers.at(-1)!] : writers)
+      for (const writer of writers.length > MAX_BLOCK_WRITERS ? [writers[0]!, writers.at(-1)!] : writers)
         this.#transactions.add(writer);
     return (
       this.#search(before.end, after.gate, edges) ??
@@ -83,12 +83,12 @@ class Evidence {
         if (edge < edges && !via.has(known.from(edge))) via.set(known.from(edge), edge);
     }
     if (!via.has(from)) return undefined;
-    const way: number[] = [];
-    for (let node = from; ; node = known.to(way.at(-1)!)) {
+    const path: number[] = [];
+    for (let node = from; ; node = known.to(path.at(-1)!)) {
       this.#transactions.add(this.#transactionOf(node));
-      if (node === to) return way;
-      way.push(via.get(node)!);
-      this.#addOverwritten(this.#transactionOf(node), this.#transactionOf(known.to(way.at(-1)!)));
+      if (node === to) return path;
+      path.push(via.get(node)!);
+      this.#addOverwritten(this.#transactionOf(node), this.#transactionOf(known.to(path.at(-1)!)));
     }
   }
 

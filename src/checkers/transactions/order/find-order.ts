@@ -14,7 +14,7 @@ const SEARCH_STEPS = 50;
  * `found`, `running` if the budget ran out, or, if no order exists, a set of transactions that is usually unsatisfiable
  * on its own.
  */
-export type OrderAnswer = "found" | "running" | readonly number[];
+export type OrderResult = "found" | "running" | readonly number[];
 
 /**
  * Searches for a total order of transactions, or of their snapshots and commits if those are split, in which every read
@@ -22,19 +22,19 @@ export type OrderAnswer = "found" | "running" | readonly number[];
  * problem (Biswas & Enea, OOPSLA 2019, §5). Search and pruning alternate: search is fast if an order exists, and
  * pruning is fast if none does.
  */
-export function findOrder(inference: Inference, form: OrderForm, budget: Budget): OrderAnswer {
+export function findOrder(inference: Inference, form: OrderForm, budget: Budget): OrderResult {
   if (form.time !== "none") return decide(inference, form, budget).answer;
   // Try with session order first. It leaves far fewer orders, and most stores preserve it, or nearly so.
-  const share = budget.aside(Math.floor((budget.maxSteps - budget.steps) / 2));
-  const strong = decide(inference, { ...form, time: "sessions" }, share);
-  budget.absorb(share);
+  const childBudget = budget.child(Math.floor((budget.maxSteps - budget.steps) / 2));
+  const strong = decide(inference, { ...form, time: "sessions" }, childBudget);
+  budget.absorb(childBudget);
   if (strong.answer === "found") return "found";
   return budget.exceeded?.kind === "stopped"
     ? "running"
     : decide(inference, form, budget, strong.order).answer;
 }
 
-function decide(inference: Inference, form: OrderForm, budget: Budget, start?: Int32Array): Found {
+function decide(inference: Inference, form: OrderForm, budget: Budget, start?: Int32Array): SearchResult {
   const problem = createProblem(inference, form);
   const pruning = new Pruning(problem);
   let order = start;
@@ -50,8 +50,8 @@ function decide(inference: Inference, form: OrderForm, budget: Budget, start?: I
   }
 }
 
-interface Found {
-  readonly answer: OrderAnswer;
+interface SearchResult {
+  readonly answer: OrderResult;
   /** The order at which the search ended. */
   readonly order: Int32Array | undefined;
 }
@@ -63,7 +63,7 @@ function search(
   budget: Budget,
   steps: number,
   start = guessOrder(inference, problem.form, new Graph(problem.nodes, problem.known)),
-): Found {
+): SearchResult {
   if (start === undefined) return { answer: [...inference.transactions.keys()], order: undefined };
   const work = new PolygraphSearch(problem, start);
   const answer = budget.run(work, steps);

@@ -50,13 +50,13 @@ class Guess {
     const { transactions } = this.#inference;
     const priority = new Float64Array(this.#graph.nodes).fill(-1);
     const { begin, end } = this.#form.layout;
-    const places = new Map<number, number>();
+    const sessionLengths = new Map<number, number>();
     const isTimed = hasClock(transactions);
     for (const [index, { process, type, invokeEntry, completeEntry }] of transactions.entries()) {
-      const place = places.get(process) ?? 0;
-      places.set(process, place + 1);
-      priority[begin(index)] = isTimed ? invokeEntry : place;
-      priority[end(index)] = !isTimed ? place : type === "ok" ? completeEntry : Infinity;
+      const offset = sessionLengths.get(process) ?? 0;
+      sessionLengths.set(process, offset + 1);
+      priority[begin(index)] = isTimed ? invokeEntry : offset;
+      priority[end(index)] = !isTimed ? offset : type === "ok" ? completeEntry : Infinity;
     }
     return priority;
   }
@@ -64,11 +64,11 @@ class Guess {
   run(): Int32Array | undefined {
     const order = new Int32Array(this.#graph.nodes);
     for (const [node, missing] of this.#missing.entries()) if (missing === 0) this.#offer(node);
-    for (let place = 0; place < order.length; place++) {
+    for (let offset = 0; offset < order.length; offset++) {
       const node = this.#next();
       if (node === undefined) return undefined;
-      order[place] = node;
-      this.#happen(node);
+      order[offset] = node;
+      this.#schedule(node);
     }
     return order;
   }
@@ -119,7 +119,7 @@ class Guess {
     })?.key;
   }
 
-  #happen(node: number): void {
+  #schedule(node: number): void {
     const { starts, targets } = this.#graph;
     for (let edge = starts[node]!; edge < starts[node + 1]!; edge++)
       if (--this.#missing[targets[edge]!]! === 0) this.#offer(targets[edge]!);

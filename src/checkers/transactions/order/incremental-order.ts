@@ -26,7 +26,7 @@ export class IncrementalOrder {
   constructor(order: Int32Array) {
     const nodes = order.length;
     this.position = new Int32Array(nodes);
-    for (let place = 0; place < nodes; place++) this.position[order[place]!] = place;
+    for (let rank = 0; rank < nodes; rank++) this.position[order[rank]!] = rank;
     this.#out = new Int32Array(nodes).fill(-1);
     this.#in = new Int32Array(nodes).fill(-1);
     this.#visited = new Int32Array(nodes);
@@ -42,7 +42,7 @@ export class IncrementalOrder {
    * excluding -1.
    */
   add(from: number, to: number, label: number): boolean {
-    if (this.position[from]! >= this.position[to]! && !this.#makeRoom(from, to)) return false;
+    if (this.position[from]! >= this.position[to]! && !this.#reorder(from, to)) return false;
     if (this.length === this.#from.length) this.#grow();
     const edge = this.length++;
     this.#from[edge] = from;
@@ -67,14 +67,14 @@ export class IncrementalOrder {
   /**
    * Moves the ancestors of `from` before the descendants of `to`. Returns false if there is a path from `to` to `from`.
    */
-  #makeRoom(from: number, to: number): boolean {
+  #reorder(from: number, to: number): boolean {
     const later = this.#visitLater(to, from);
     if (later === undefined) return false;
     const earlier = this.#visitEarlier(from, this.position[to]!);
     const byPosition = (a: number, b: number): number => this.position[a]! - this.position[b]!;
     const nodes = [...earlier.sort(byPosition), ...later.sort(byPosition)];
-    const places = Int32Array.from(nodes, (node) => this.position[node]!).sort();
-    for (const [index, node] of nodes.entries()) this.position[node] = places[index]!;
+    const positions = Int32Array.from(nodes, (node) => this.position[node]!).sort();
+    for (const [index, node] of nodes.entries()) this.position[node] = positions[index]!;
     this.steps += nodes.length;
     return true;
   }
@@ -91,24 +91,24 @@ export class IncrementalOrder {
     let now = [start];
     let edges: number[] = [];
     while (now.length > 0) {
-      const labelled: number[] = [];
+      const labeled: number[] = [];
       for (const node of now) {
         if (this.#visited[node] === round) continue;
         this.#visited[node] = round;
-        if (node === end) return this.#refuse(start, end);
+        if (node === end) return this.#recordCycle(start, end);
         found.push(node);
         for (let edge = this.#out[node]!; edge >= 0; edge = this.#nextOut[edge]!) {
           this.steps++;
           const next = this.#to[edge]!;
           if (this.#visited[next] === round || this.position[next]! > limit) continue;
-          if (this.#label[edge]! >= 0) labelled.push(edge);
+          if (this.#label[edge]! >= 0) labeled.push(edge);
           else {
             this.#via[next] = edge;
             now.push(next);
           }
         }
       }
-      edges = labelled;
+      edges = labeled;
       now = [];
       for (const edge of edges) {
         const next = this.#to[edge]!;
@@ -120,7 +120,7 @@ export class IncrementalOrder {
     return found;
   }
 
-  #refuse(start: number, end: number): undefined {
+  #recordCycle(start: number, end: number): undefined {
     const labels = new Set<number>();
     this.cycle.length = 0;
     for (let node = end; ; node = this.#from[this.#via[node]!]!) {

@@ -4,7 +4,7 @@ import { IncrementalOrder } from "./incremental-order.ts";
 import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 
 /** The maximum number of choices added per block in one scan. */
-const MOST_AFTER_ONE = 8;
+const MAX_CHOICES_PER_BLOCK = 8;
 
 /**
  * Solves an `OrderProblem` lazily, starting from a guessed order. A choice is created only for two blocks that overlap
@@ -42,7 +42,7 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
   get order(): Int32Array {
     const { position } = this.#solver.order;
     const order = new Int32Array(position.length);
-    for (const [node, place] of position.entries()) order[place] = node;
+    for (const [node, index] of position.entries()) order[index] = node;
     return order;
   }
 
@@ -62,9 +62,9 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
     if (!this.#isPossible) return "impossible";
     const end = this.steps + steps;
     while (this.steps < end) {
-      const answer = this.#solver.advance();
-      if (answer === "impossible") return answer;
-      if (answer === "decided" && !this.#addChoices()) return "found";
+      const result = this.#solver.advance();
+      if (result === "impossible") return result;
+      if (result === "decided" && !this.#addChoices()) return "found";
     }
     return "running";
   }
@@ -76,14 +76,14 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
     let isNew = false;
     for (const blocks of this.#blocks) {
       blocks.sort((a, b) => position[a.end]! - position[b.end]!);
-      for (let place = 0; place < blocks.length; place++) {
-        const block = blocks[place]!;
+      for (let index = 0; index < blocks.length; index++) {
+        const block = blocks[index]!;
         let until = position[block.last]!;
         for (const reader of block.readers) until = Math.max(until, position[reader]!);
-        const last = Math.min(blocks.length - 1, place + MOST_AFTER_ONE);
-        for (let next = place + 1; next <= last; next++) {
+        const last = Math.min(blocks.length - 1, index + MAX_CHOICES_PER_BLOCK);
+        for (let next = index + 1; next <= last; next++) {
           const other = blocks[next]!;
-          if (!this.#isMixed(block, until, other)) break;
+          if (!this.#overlaps(block, until, other)) break;
           this.#solver.add([this.#toSide(block, other), this.#toSide(other, block)]);
           isNew = true;
         }
@@ -92,7 +92,7 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
     return isNew;
   }
 
-  #isMixed(block: Block, until: number, other: Block): boolean {
+  #overlaps(block: Block, until: number, other: Block): boolean {
     const { position } = this.#solver.order;
     return (
       position[other.end]! < until ||

@@ -1,16 +1,16 @@
-import { visitTime, type Layout, type Time } from "../dependencies.ts";
+import { visitTimeOrder, type NodeLayout, type TimeOrder } from "../dependencies.ts";
 import { EdgeList, KIND } from "../edge-list.ts";
 import { INITIAL, type Inference, type Version } from "../inference.ts";
 
 /** The constraints on the order being searched for. */
 export interface OrderForm {
-  readonly layout: Layout;
+  readonly layout: NodeLayout;
   /**
    * Whether no other write to a key may commit between the snapshot and commit of a transaction that writes it
    * (snapshot isolation).
    */
   readonly isExclusive: boolean;
-  readonly time: Time;
+  readonly time: TimeOrder;
 }
 
 /**
@@ -93,7 +93,9 @@ class Builder {
     for (const version of versions)
       if (version.writer === INITIAL) this.#addInitial(version, blocks[version.key]!);
     for (const written of writes) for (const version of written) this.#addLater(version);
-    visitTime(transactions, time, (before, after) => this.#link(layout.end(before), layout.begin(after)));
+    visitTimeOrder(transactions, time, (before, after) =>
+      this.#link(layout.end(before), layout.begin(after)),
+    );
     return {
       form: this.#form,
       nodes: layout.nodes + this.#gateWriters.length,

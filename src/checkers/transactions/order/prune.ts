@@ -1,14 +1,14 @@
 import type { Budget } from "../../budget.ts";
 import { KIND } from "../edge-list.ts";
 import { Graph } from "../graph.ts";
-import { Closure, sortGraph } from "./closure.ts";
+import { Closure, topologicalSort } from "./closure.ts";
 import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 
 /**
  * An inferred order of two blocks. The first `edges` edges of the graph contain a path that rules out the opposite
  * order.
  */
-export interface Conclusion {
+export interface InferredOrder {
   readonly before: Block;
   readonly after: Block;
   readonly edges: number;
@@ -21,12 +21,12 @@ export interface Conclusion {
 export class Pruning {
   readonly #problem: OrderProblem;
   /** The inference that produced each added edge. */
-  readonly conclusions: Conclusion[] = [];
+  readonly conclusions: InferredOrder[] = [];
   /**
    * The two orders of a pair of blocks for which neither is possible. Undefined if the inferences of one round only
    * form a cycle together.
    */
-  contradiction: readonly Conclusion[] | undefined;
+  contradiction: readonly InferredOrder[] | undefined;
 
   constructor(problem: OrderProblem) {
     this.#problem = problem;
@@ -35,9 +35,9 @@ export class Pruning {
   /** Runs one round of pruning. Returns `more` if another round may infer more edges. */
   run(budget: Budget): "impossible" | "running" | "done" | "more" {
     const { nodes, known, blocks } = this.#problem;
-    if (!budget.aside(Infinity).hold(Closure.bytesFor(nodes))) return "done";
+    if (!budget.child(Infinity).reserveMemory(Closure.bytesFor(nodes))) return "done";
     const graph = new Graph(nodes, known);
-    const order = sortGraph(graph);
+    const order = topologicalSort(graph);
     if (order === undefined) return "impossible";
     const closure = new Closure(graph, order);
     if (!budget.spend(closure.steps)) return "running";
@@ -51,15 +51,15 @@ export class Pruning {
   }
 
   /** Infers the forced orders among one key's blocks. If a pair can go in neither order, returns both orders. */
-  #decide(blocks: readonly Block[], closure: Closure, edges: number): readonly Conclusion[] | undefined {
+  #decide(blocks: readonly Block[], closure: Closure, edges: number): readonly InferredOrder[] | undefined {
     const { isExclusive } = this.#problem.form;
-    const places = placeBlocks(blocks, closure.position);
-    const { sorted, begin, end, last, gate } = places;
+    const positions = sortBlocks(blocks, closure.position);
+    const { sorted, begin, end, last, gate } = positions;
     const isBefore = (one: number, other: number): boolean =>
       closure.has(gate[one]!, end[other]!) && (!isExclusive || closure.has(last[one]!, begin[other]!));
     // An order adds an edge to the other block's commit and, under snapshot isolation, one to its snapshot. Either can
     // close a cycle.
-    const isRefused = (one: number, other: number): boolean =>
+    const isImpossible = (one: number, other: number): boolean =>
       end[other] === gate[one] ||
       closure.has(end[other]!, gate[one]!) ||
       (isExclusive && closure.has(begin[other]!, last[one]!));
@@ -71,8 +71,8 @@ export class Pruning {
           next = other;
           continue;
         }
-        const isLate = isRefused(one, other);
-        const isEarly = isRefused(other, one);
+        const isLate = isImpossible(one, other);
+        const isEarly = isImpossible(other, one);
         const [a, b] = [sorted[one]!, sorted[other]!];
         if (isLate && isEarly)
           return [
@@ -88,7 +88,7 @@ export class Pruning {
     return undefined;
   }
 
-  #conclude(conclusion: Conclusion): void {
+  #conclude(conclusion: InferredOrder): void {
     const { form, known } = this.#problem;
     visitChoice(form, conclusion.before, conclusion.after, (from, to) => {
       known.add(from, to, KIND.gate);
@@ -98,7 +98,7 @@ export class Pruning {
 }
 
 /** Sorts blocks by the position of their first commit and returns the positions of their nodes. */
-function placeBlocks(
+function sortBlocks(
   blocks: readonly Block[],
   position: Int32Array,
 ): {

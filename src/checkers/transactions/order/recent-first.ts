@@ -2,7 +2,7 @@
  * The variable move-to-front (VMTF) decision queue of SAT solvers (Ryan 2004; Biere & Fröhlich, SAT 2015). Variables
  * are ordered by when they were last moved to the front, and a cursor tracks the first unassigned one.
  */
-export class RecentFirst {
+export class DecisionQueue {
   readonly #newer: number[] = [];
   readonly #older: number[] = [];
   readonly #moved: number[] = [];
@@ -12,28 +12,28 @@ export class RecentFirst {
 
   /** Adds the next variable at the front, unassigned. */
   add(): void {
-    const one = this.#newer.length;
+    const variable = this.#newer.length;
     this.#newer.push(-1);
     this.#older.push(-1);
     this.#moved.push(0);
-    this.#putInFront(one);
-    this.#cursor = one;
+    this.#putInFront(variable);
+    this.#cursor = variable;
   }
 
   /** Moves an assigned variable to the front. */
-  moveToFront(one: number): void {
-    if (one === this.#front) return;
-    const newer = this.#newer[one]!;
-    const older = this.#older[one]!;
-    if (this.#cursor === one) this.#cursor = older;
+  moveToFront(variable: number): void {
+    if (variable === this.#front) return;
+    const newer = this.#newer[variable]!;
+    const older = this.#older[variable]!;
+    if (this.#cursor === variable) this.#cursor = older;
     this.#older[newer] = older;
     if (older >= 0) this.#newer[older] = newer;
-    this.#putInFront(one);
+    this.#putInFront(variable);
   }
 
   /** Marks a variable as unassigned again. */
-  reopen(one: number): void {
-    if (this.#cursor < 0 || this.#moved[one]! > this.#moved[this.#cursor]!) this.#cursor = one;
+  reopen(variable: number): void {
+    if (this.#cursor < 0 || this.#moved[variable]! > this.#moved[this.#cursor]!) this.#cursor = variable;
   }
 
   /** Returns the first unassigned variable, or -1. */
@@ -42,11 +42,11 @@ export class RecentFirst {
     return this.#cursor;
   }
 
-  #putInFront(one: number): void {
-    this.#moved[one] = ++this.#moves;
-    this.#older[one] = this.#front;
-    this.#newer[one] = -1;
-    if (this.#front >= 0) this.#newer[this.#front] = one;
-    this.#front = one;
+  #putInFront(variable: number): void {
+    this.#moved[variable] = ++this.#moves;
+    this.#older[variable] = this.#front;
+    this.#newer[variable] = -1;
+    if (this.#front >= 0) this.#newer[this.#front] = variable;
+    this.#front = variable;
   }
 }

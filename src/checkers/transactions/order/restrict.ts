@@ -1,8 +1,8 @@
 import type { Inference, Version } from "../inference.ts";
 
 /** Restricts an inference to the given transactions. Reads from removed transactions are dropped. */
-export function restrict(inference: Inference, kept: readonly number[]): Inference {
-  const numbers = new Map(kept.map((one, number) => [one, number]));
+export function restrict(inference: Inference, retained: readonly number[]): Inference {
+  const numbers = new Map(retained.map((one, number) => [one, number]));
   const renumber = (some: readonly number[]): number[] => some.flatMap((one) => numbers.get(one) ?? []);
   const versions = new Map<Version, Version>();
   const keep = (version: Version): void => {
@@ -12,18 +12,18 @@ export function restrict(inference: Inference, kept: readonly number[]): Inferen
     versions.set(version, { ...version, writer, readers: renumber(readers), later: renumber(later) });
   };
   for (const version of inference.versions) if (version.writer < 0) keep(version);
-  for (const one of kept) for (const version of inference.writes[one]!) keep(version);
-  for (const one of kept) for (const version of inference.reads[one]!) keep(version);
+  for (const one of retained) for (const version of inference.writes[one]!) keep(version);
+  for (const one of retained) for (const version of inference.reads[one]!) keep(version);
   const pick = (some: readonly Version[]): Version[] =>
     some.flatMap((version) => versions.get(version) ?? []);
   const all = Array.from(versions.values());
   return {
     ...inference,
-    transactions: kept.map((one) => inference.transactions[one]!),
+    transactions: retained.map((one) => inference.transactions[one]!),
     versions: all,
     links: all,
-    reads: kept.map((one) => pick(inference.reads[one]!)),
-    writes: kept.map((one) => pick(inference.writes[one]!)),
+    reads: retained.map((one) => pick(inference.reads[one]!)),
+    writes: retained.map((one) => pick(inference.writes[one]!)),
     shownBy: inference.shownBy.map((one) => (one === undefined ? undefined : numbers.get(one))),
   };
 }

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { counted, nearestName, parseRate, seedProblem, toPercent } from "../../../base/index.ts";
-import { POLICY_NAMES, readTrace, type KeyTrace, type PolicyName } from "../../../services/index.ts";
+import { pluralize, nearestName, parseRate, validateSeed, toPercent } from "../../../base/index.ts";
+import { POLICY_NAMES, parseKeyTrace, type KeyTrace, type PolicyName } from "../../../services/index.ts";
 import { ENDED_TEXT, startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { readInput } from "../../files.ts";
@@ -73,7 +73,7 @@ async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
   const { column, svg, json = false } = options;
   const trace = await startUp(() => {
     const bytes = readInput(file);
-    return bytes.ok ? readTrace(bytes.value, file, column) : bytes;
+    return bytes.ok ? parseKeyTrace(bytes.value, file, column) : bytes;
   });
   if (!trace.ok) return printInputErrors(trace.error, json);
   const unwritable = svg === undefined ? undefined : Target.check("--svg", svg);
@@ -100,7 +100,7 @@ function remarksOn({ first, passedOver }: KeyTrace, column: string | number = 0)
       `The first request is for "${first}". Where that is the name of the column, \`--column "${first}"\` leaves it out.`,
     );
   if (passedOver > 0)
-    remarks.push(`Passed over: ${counted(passedOver, "line")} without a key in column ${column}.`);
+    remarks.push(`Passed over: ${pluralize(passedOver, "line")} without a key in column ${column}.`);
   return remarks;
 }
 
@@ -154,7 +154,7 @@ function report(
     return capacity.length > SIZES_WITH_HITS ? ratio : `${ratio} (${thousands(hits)})`;
   };
   return [
-    `${file}: ${counted(keys.length, "request")} for ${counted(distinct, "key")}`,
+    `${file}: ${pluralize(keys.length, "request")} for ${pluralize(distinct, "key")}`,
     "",
     ...table([
       ["capacity", ...capacity.map(thousands)],
@@ -194,7 +194,7 @@ function parseArrivals(text: string): number {
 }
 
 function parseSeed(text: string): string {
-  const problem = seedProblem(text);
+  const problem = validateSeed(text);
   if (problem === undefined) return text;
   throw new InvalidArgumentError(problem);
 }

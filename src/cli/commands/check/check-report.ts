@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { writeReport, type Judgement } from "../../../judge/index.ts";
+import { writeReport, type CheckReport } from "../../../judge/index.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { fileProblem } from "../../io-error.ts";
 import { printInputErrors } from "../../output/print.ts";
@@ -7,7 +7,7 @@ import { printInputErrors } from "../../output/print.ts";
 /** Writes the page that shows these judgements by itself. */
 export async function writeReportFile(
   file: string,
-  judgements: readonly Judgement[],
+  judgements: readonly CheckReport[],
   json: boolean,
 ): Promise<ExitCode> {
   const { default: template } = await import("virtual:report");

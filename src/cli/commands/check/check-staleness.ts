@@ -1,14 +1,20 @@
-import { counted, formatDuration, parseDuration, type InputError, type Result } from "../../../base/index.ts";
+import {
+  pluralize,
+  formatDuration,
+  parseDuration,
+  type InputError,
+  type Result,
+} from "../../../base/index.ts";
 import type { StalenessBound } from "../../../checkers/index.ts";
 import type { StalenessReport } from "../../../judge/index.ts";
 import { thousands } from "../../output/print.ts";
 
 /** For people: one line. */
 export function describeStaleness({ reads, stale, versions, us }: StalenessReport): string {
-  if (stale === 0) return `  staleness: none of ${counted(reads, "read")} certainly stale`;
+  if (stale === 0) return `  staleness: none of ${pluralize(reads, "read")} certainly stale`;
   const late = us === undefined ? "" : ` and ${formatDuration(Math.round(us.max))}`;
-  const behind = counted(versions.max, "version");
-  return `  staleness: ${thousands(stale)} of ${counted(reads, "read")} certainly stale, by up to ${behind}${late}`;
+  const behind = pluralize(versions.max, "version");
+  return `  staleness: ${thousands(stale)} of ${pluralize(reads, "read")} certainly stale, by up to ${behind}${late}`;
 }
 
 /** `2` is versions, `50ms` time. */

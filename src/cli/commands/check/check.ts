@@ -1,7 +1,12 @@
-import { counted, shorten, type InputError, type Result } from "../../../base/index.ts";
+import { pluralize, shorten, type InputError, type Result } from "../../../base/index.ts";
 import type { Command } from "commander";
 import { levelsOf, modelNames, parseInitial } from "../../../checkers/index.ts";
-import { compareJudgements, findMistakes, type Judgement, type Question } from "../../../judge/index.ts";
+import {
+  compareCheckReports,
+  validateCheckOptions,
+  type CheckReport,
+  type HistoryCheckOptions,
+} from "../../../judge/index.ts";
 import { describeComparison } from "./describe-comparison.ts";
 import { readBound } from "./check-staleness.ts";
 import { describeCheck } from "./describe-check.ts";
@@ -66,7 +71,7 @@ export function defineCheck(command: Command, exit: (code: ExitCode) => void): v
 }
 
 /** Checks one history. Resolves to undefined after a termination signal, unless a violation has been found by then. */
-type Checker = (file: string, question: Question) => Promise<CheckResult | undefined>;
+type Checker = (file: string, question: HistoryCheckOptions) => Promise<CheckResult | undefined>;
 
 /** Calls `work` with a checker that runs in a worker thread, which a termination signal stops at any point. */
 function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitCode> {
@@ -108,7 +113,7 @@ async function checkAll(files: readonly string[], options: CheckOptions, check: 
   const question = readQuestion(options);
   const json = options.json === true;
   if (!question.ok) return printInputErrors(question.error, json);
-  const judged: Judgement[] = [];
+  const judged: CheckReport[] = [];
   const asked = options.report === undefined ? question.value : drawn(question.value, files.length);
   const code =
     options.compare === true
@@ -121,9 +126,9 @@ async function checkAll(files: readonly string[], options: CheckOptions, check: 
 /** Checks each file and prints a tally if there are several. A violation decides the exit code even if another file is unreadable. */
 async function checkFiles(
   files: readonly string[],
-  question: Question,
+  question: HistoryCheckOptions,
   json: boolean,
-  all: Judgement[],
+  all: CheckReport[],
   check: Checker,
 ): Promise<ExitCode> {
   const codes: ExitCode[] = files.map(() => EXIT.unknown);
@@ -141,18 +146,18 @@ async function checkFiles(
 
 function formatTally(codes: readonly ExitCode[]): string {
   const count = (wanted: ExitCode): number => codes.filter((code) => code === wanted).length;
-  return `${counted(codes.length, "file")}: ${count(EXIT.valid)} valid, ${count(EXIT.invalid)} invalid, ${count(EXIT.unknown)} unknown, ${counted(count(EXIT.input), "input error")}`;
+  return `${pluralize(codes.length, "file")}: ${count(EXIT.valid)} valid, ${count(EXIT.invalid)} invalid, ${count(EXIT.unknown)} unknown, ${pluralize(count(EXIT.input), "input error")}`;
 }
 
 function reportSkipped(files: readonly string[], json: boolean): void {
   const why = `not checked: stopped ${ENDED_TEXT.interrupted}`;
   if (json) for (const file of files) printJson({ file, verdict: "unknown", why });
   else if (files.length > 0)
-    tell(`${verdictMark("unknown")}  ${counted(files.length, "more file")} ${why}`, false);
+    tell(`${verdictMark("unknown")}  ${pluralize(files.length, "more file")} ${why}`, false);
 }
 
 /** A report draws its histories: each has a share of what a browser opens quickly. */
-function drawn(question: Question, files: number): Question {
+function drawn(question: HistoryCheckOptions, files: number): HistoryCheckOptions {
   return { ...question, operations: Math.floor(MOST_DRAWN / Math.max(4, files)) };
 }
 
@@ -163,11 +168,11 @@ function readQuestion({
   initial,
   independent,
   timeLimit,
-}: CheckOptions): Result<Question, InputError[]> {
+}: CheckOptions): Result<HistoryCheckOptions, InputError[]> {
   const timeUs = readPositive("--time-limit", timeLimit);
   const bound = maxStaleness === undefined ? undefined : readBound(maxStaleness);
   const held = initial === undefined ? undefined : parseInitial(initial);
-  const question: Question = {
+  const question: HistoryCheckOptions = {
     ...(model === undefined ? {} : { model }),
     ...(consistency === undefined ? {} : { level: consistency }),
     ...(held?.ok === true ? { initial: held.value } : {}),
@@ -175,7 +180,7 @@ function readQuestion({
     ...(bound?.ok === true ? { staleBy: bound.value } : {}),
     ...(timeUs.ok ? { timeUs: timeUs.value } : {}),
   };
-  const errors = findMistakes(question);
+  const errors = validateCheckOptions(question);
   if (!timeUs.ok) errors.push(timeUs.error);
   if (bound?.ok === false) errors.push(bound.error);
   if (held?.ok === false) errors.push(held.error);
@@ -185,9 +190,9 @@ function readQuestion({
 /** `all` gains the judgement, for a report. Returns undefined after Ctrl+C. */
 async function checkFile(
   file: string,
-  question: Question,
+  question: HistoryCheckOptions,
   json: boolean,
-  all: Judgement[],
+  all: CheckReport[],
   check: Checker,
 ): Promise<ExitCode | undefined> {
   const judged = await judge(file, question, json, check);
@@ -202,7 +207,7 @@ async function checkFile(
 /** After Ctrl+C, reports the verdict of the file as unknown and returns undefined. */
 async function judge(
   file: string,
-  question: Question,
+  question: HistoryCheckOptions,
   json: boolean,
   check: Checker,
 ): Promise<CheckResult | undefined> {
@@ -215,15 +220,15 @@ async function judge(
 }
 
 /** With linearizability asked for alone, what was found of it stands on top. The list of operations is for reports. */
-function toJson({ linearization, ...judgement }: Judgement): object {
+function toJson({ linearization, ...judgement }: CheckReport): object {
   return { ...linearization, ...judgement, operations: linearization?.operations };
 }
 
 async function compare(
   files: readonly string[],
-  question: Question,
+  question: HistoryCheckOptions,
   json: boolean,
-  all: Judgement[],
+  all: CheckReport[],
   check: Checker,
 ): Promise<ExitCode> {
   const [a, b, ...more] = files;
@@ -238,7 +243,7 @@ async function compare(
   if (other === undefined) return EXIT.unknown;
   if (!other.ok) return refuse(b, other.error, json);
   all.push(one.value, other.value);
-  const comparison = compareJudgements(one.value, other.value);
+  const comparison = compareCheckReports(one.value, other.value);
   if (json) printJson({ files: [a, b], ...comparison });
   else tellPeople(describeComparison([one.value, other.value], comparison));
   return { same: EXIT.valid, different: EXIT.invalid, unknown: EXIT.unknown }[comparison.verdict];

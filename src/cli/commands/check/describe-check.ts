@@ -1,9 +1,9 @@
 import {
-  patternText,
-  type JudgedLevel,
-  type JudgedWitness,
-  type Judgement,
-  type RightAnswer,
+  formatAnomalyPattern,
+  type ReportedLevel,
+  type ReportedWitness,
+  type CheckReport,
+  type ExpectedReadResult,
   type WitnessOperation,
 } from "../../../judge/index.ts";
 import { describeFacts } from "./describe-facts.ts";
@@ -17,7 +17,7 @@ const MOST_SHOWN = 12;
 const MOST_ANSWERS = 3;
 
 /** For people: the verdict, the reading of the file, a line for each level, and a witness for each that does not hold. */
-export function describeCheck(judgement: Judgement): string {
+export function describeCheck(judgement: CheckReport): string {
   const { file, verdict, levels, guess, hints, read } = judgement;
   const results = Object.entries(levels);
   const only = results.length === 1 ? `  ${results[0]![0]}` : "";
@@ -30,7 +30,7 @@ export function describeCheck(judgement: Judgement): string {
   return [...lines, ...hints.map((hint) => `  hint: ${hint}`)].join("\n");
 }
 
-function listLevels(results: readonly [string, JudgedLevel][]): string[] {
+function listLevels(results: readonly [string, ReportedLevel][]): string[] {
   const width = results.reduce((most, [name]) => Math.max(most, name.length), 0);
   return results.map(([name, { verdict, follows }]) => {
     const because = follows === undefined ? "" : `  (follows from ${follows})`;
@@ -39,8 +39,8 @@ function listLevels(results: readonly [string, JudgedLevel][]): string[] {
 }
 
 /** The levels that have a reason of their own not to be valid; those with the same one together. */
-function groupByReason(levels: Judgement["levels"]): (readonly [names: string[], result: JudgedLevel])[] {
-  const groups = new Map<string, readonly [names: string[], result: JudgedLevel]>();
+function groupByReason(levels: CheckReport["levels"]): (readonly [names: string[], result: ReportedLevel])[] {
+  const groups = new Map<string, readonly [names: string[], result: ReportedLevel]>();
   for (const [name, result] of Object.entries(levels)) {
     const { verdict, why, follows } = result;
     if (verdict === "valid" || (follows !== undefined && levels[follows] !== undefined)) continue;
@@ -53,7 +53,7 @@ function groupByReason(levels: Judgement["levels"]): (readonly [names: string[],
 
 function explainLevels(
   names: readonly string[],
-  { why, witness, budget }: JudgedLevel,
+  { why, witness, budget }: ReportedLevel,
   startUs: StartUs,
 ): string[] {
   const more = budget?.kind === "stopped" ? " --time-limit gives more." : "";
@@ -63,8 +63,8 @@ function explainLevels(
   ];
 }
 
-function describeWitness({ operations, pattern }: JudgedWitness, startUs: StartUs): string[] {
-  const lines = pattern === undefined ? [] : [`    pattern: ${patternText(pattern)}`];
+function describeWitness({ operations, pattern }: ReportedWitness, startUs: StartUs): string[] {
+  const lines = pattern === undefined ? [] : [`    pattern: ${formatAnomalyPattern(pattern)}`];
   const earlier = operations.length - MOST_SHOWN;
   if (earlier > 0) lines.push(`    … ${earlier} earlier ${earlier === 1 ? "operation" : "operations"}`);
   for (const operation of operations.slice(-MOST_SHOWN)) {
@@ -81,7 +81,7 @@ function describeAnswers({ expected = [] }: WitnessOperation): string[] {
   return lines.map((line, index) => `      ${index === 0 ? "right would be" : "           or"} ${line}`);
 }
 
-function describeAnswer({ key, text, after, isRule }: RightAnswer): string {
+function describeAnswer({ key, text, after, isRule }: ExpectedReadResult): string {
   const answer = key === undefined ? text : `${key} = ${text}`;
   if (isRule) return answer;
   return after === undefined

@@ -1,4 +1,4 @@
-import type { Comparison, Judgement } from "../../../judge/index.ts";
+import type { Comparison, CheckReport } from "../../../judge/index.ts";
 
 const VERDICTS: Readonly<Record<Comparison["verdict"], string>> = {
   same: "✓ the same",
@@ -8,7 +8,7 @@ const VERDICTS: Readonly<Record<Comparison["verdict"], string>> = {
 
 /** For people: whether two histories violate the same, and what only one of them violates. */
 export function describeComparison(
-  [a, b]: readonly [Judgement, Judgement],
+  [a, b]: readonly [CheckReport, CheckReport],
   { verdict, levels, anomalies }: Comparison,
 ): string {
   const violated = Object.keys(a.verdicts).filter((name) => a.verdicts[name] === "invalid");

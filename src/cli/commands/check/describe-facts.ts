@@ -1,11 +1,11 @@
 import type {
   ConvergenceReport,
   Fault,
-  JudgedElement,
-  JudgedElements,
-  JudgedOccurrence,
-  JudgedOperation,
-  Judgement,
+  ReportedElement,
+  ElementsSummary,
+  ReportedOccurrence,
+  ReportedOperation,
+  CheckReport,
 } from "../../../judge/index.ts";
 import { describeStaleness } from "./check-staleness.ts";
 import { endOf, lineAt, type StartUs } from "./describe-location.ts";
@@ -15,7 +15,7 @@ import { thousands } from "../../output/print.ts";
 const MOST_LINES = 5;
 
 /** For people: how often something went wrong and since when, what became of elements, and the faults meanwhile. */
-export function describeFacts(judgement: Judgement): string[] {
+export function describeFacts(judgement: CheckReport): string[] {
   const { anomalies = [], occurrences, staleness, elements, convergence, read } = judgement;
   const { startUs } = read;
   const stale = occurrences.find(({ name }) => name === "stale read");
@@ -33,19 +33,19 @@ export function describeFacts(judgement: Judgement): string[] {
   ];
 }
 
-function describeOccurrence(occurrence: JudgedOccurrence, startUs: StartUs): string {
+function describeOccurrence(occurrence: ReportedOccurrence, startUs: StartUs): string {
   const { name, count, of } = occurrence;
   const times = of === undefined ? thousands(count) : `${thousands(count)} of ${thousands(of)}`;
   return `${name}: ${times}, ${spanOf(occurrence, startUs)}`;
 }
 
-function spanOf({ first, last }: JudgedOccurrence, startUs: StartUs): string {
+function spanOf({ first, last }: ReportedOccurrence, startUs: StartUs): string {
   return last === undefined
     ? `in ${endOf(first, startUs)}`
     : `from ${endOf(first, startUs)} to ${endOf(last, startUs)}`;
 }
 
-function describeElements(report: JudgedElements, startUs: StartUs): string[] {
+function describeElements(report: ElementsSummary, startUs: StartUs): string[] {
   const counts = [
     [report.stable, "stable"],
     [report.taken, "taken"],
@@ -68,10 +68,10 @@ function describeElements(report: JudgedElements, startUs: StartUs): string[] {
 }
 
 function describeElement(
-  { key, text, outcome, add, firstRead, lastRead, lastMissing }: JudgedElement,
+  { key, text, outcome, add, firstRead, lastRead, lastMissing }: ReportedElement,
   startUs: StartUs,
 ): string {
-  const places: readonly (readonly [string, JudgedOperation | undefined])[] =
+  const places: readonly (readonly [string, ReportedOperation | undefined])[] =
     outcome === "lost"
       ? [
           ["added in", add],
@@ -97,7 +97,7 @@ function describeConvergence({ keys, agreeing, disagreements }: ConvergenceRepor
 }
 
 /** The faults that were there while the first witness was made. */
-function describeFaults({ levels, faults }: Judgement, startUs: StartUs): string[] {
+function describeFaults({ levels, faults }: CheckReport, startUs: StartUs): string[] {
   const witness = Object.values(levels).find((level) => level.witness !== undefined)?.witness;
   if (witness === undefined) return [];
   const lines = witness.operations.flatMap((one) => [one.invokeLine, one.completeLine ?? one.invokeLine]);

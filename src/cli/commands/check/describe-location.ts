@@ -1,11 +1,11 @@
-import type { JudgedOperation } from "../../../judge/index.ts";
+import type { ReportedOperation } from "../../../judge/index.ts";
 
 /** Operations are shown with their places in the file, and with times since its first entry, at `startUs`. */
 export type StartUs = number | undefined;
 
 /** The lines on which an operation begins and ends, the numbers of its entries, and its times. */
 export function placeOf(
-  { invokeLine, completeLine, invokeIndex, completeIndex, invokeUs, completeUs }: JudgedOperation,
+  { invokeLine, completeLine, invokeIndex, completeIndex, invokeUs, completeUs }: ReportedOperation,
   startUs: StartUs,
 ): string {
   const isOneLine = completeLine === undefined || completeLine === invokeLine;
@@ -23,7 +23,7 @@ export function placeOf(
 
 /** Where an operation ends, in few words: `line 12 (1.203s)`. */
 export function endOf(
-  { invokeLine, completeLine, invokeUs, completeUs }: JudgedOperation,
+  { invokeLine, completeLine, invokeUs, completeUs }: ReportedOperation,
   startUs: StartUs,
 ): string {
   return lineAt(completeLine ?? invokeLine, completeUs ?? invokeUs, startUs);

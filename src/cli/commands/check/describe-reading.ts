@@ -1,13 +1,13 @@
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import { FORMAT_TITLES } from "../../../history/index.ts";
-import type { ReadingReport } from "../../../judge/index.ts";
+import type { ParseSummary } from "../../../judge/index.ts";
 import { thousands } from "../../output/print.ts";
 
 /** For people: one line, then one for each note. */
-export function describeReading(report: ReadingReport): string[] {
+export function describeReading(report: ParseSummary): string[] {
   const { format, model, operations, ok, fail, unknown, processes, keys, notes } = report;
   const on = keys > 1 ? ` on ${thousands(keys)} keys` : "";
-  const size = `${counted(operations, "operation")} of ${counted(processes, "process", "processes")}${on}`;
+  const size = `${pluralize(operations, "operation")} of ${pluralize(processes, "process", "processes")}${on}`;
   return [
     `  read: ${size} (${thousands(ok)} ok, ${thousands(fail)} failed, ${thousands(unknown)} unknown) from ${FORMAT_TITLES[format]}, as ${model}`,
     ...notes.map((note) => `  note: ${note}`),

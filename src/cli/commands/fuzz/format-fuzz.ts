@@ -1,10 +1,10 @@
-import { counted, formatDuration, toPercent } from "../../../base/index.ts";
+import { pluralize, formatDuration, toPercent } from "../../../base/index.ts";
 import {
-  documentText,
+  formatScenarioYaml,
   whyInconclusive,
   type Failure,
   type FuzzResult,
-  type Subject,
+  type FuzzTarget,
 } from "../../../experiments/index.ts";
 import type { Ended } from "../../cancellation.ts";
 import { thousands } from "../../output/print.ts";
@@ -13,7 +13,7 @@ interface Circumstances {
   readonly title: string;
   readonly seed: string;
   readonly judged: readonly string[];
-  readonly spared: Subject["spared"];
+  readonly spared: FuzzTarget["spared"];
   readonly ended: Ended | undefined;
   readonly wallMs: number;
 }
@@ -26,17 +26,17 @@ export function describeFuzz(result: FuzzResult, circumstances: Circumstances): 
   const inconclusive = whyInconclusive(result, judged);
   const nothingFound =
     ended === "interrupted"
-      ? `Interrupted: no failure in the ${counted(runs, "run")} that finished, but the search is incomplete.`
+      ? `Interrupted: no failure in the ${pluralize(runs, "run")} that finished, but the search is incomplete.`
       : "Nothing found.";
   return [
     title,
     "",
-    `  ${counted(runs, "run")}, ${thousands(events)} events in ${seconds} s with the seed ${seed}${cut}`,
+    `  ${pluralize(runs, "run")}, ${thousands(events)} events in ${seconds} s with the seed ${seed}${cut}`,
     ...describeTried(result),
     `  judged       ${judged.join(", ")}`,
     ...Object.entries(result.tried.undecided)
       .filter(([name]) => judged.includes(name))
-      .map(([name, count]) => `  ${name} gave no verdict in ${counted(count, "run")}`),
+      .map(([name, count]) => `  ${name} gave no verdict in ${pluralize(count, "run")}`),
     ...spared.map(([name, why]) => `  ${name} is not judged: ${why}`),
     ...failures.flatMap(describeFailure),
     ...(unfinished === undefined
@@ -54,7 +54,7 @@ export function describeFailure({ properties, why, atUs, data, isSmallest }: Fai
     `✗ ${properties.join(", ")} at ${formatDuration(atUs)}: ${why}`,
     ...(isSmallest ? [] : ["  Shrinking did not finish, so a smaller scenario may also fail."]),
     "",
-    documentText(data).trimEnd(),
+    formatScenarioYaml(data).trimEnd(),
   ];
 }
 
@@ -68,7 +68,7 @@ function describeTried({ tried, meetings, states }: FuzzResult): string[] {
     `  faults       ${counts.map(([kind, count]) => `${thousands(count)} ${kind}`).join(", ") || "none"}`,
     `  operations   ${thousands(invoke)}, of which ${thousands(ok)} succeeded`,
     ...(leaders === 0 ? [] : [`  leaders      ${thousands(leaders)}`]),
-    `  meetings     ${counted(meetings.length, "pair")} of a kind of fault and a kind of message`,
-    `  states       ${thousands(states.count)}, ${late}% of them first seen in the last ${counted(states.lateRuns, "run")}`,
+    `  meetings     ${pluralize(meetings.length, "pair")} of a kind of fault and a kind of message`,
+    `  states       ${thousands(states.count)}, ${late}% of them first seen in the last ${pluralize(states.lateRuns, "run")}`,
   ];
 }

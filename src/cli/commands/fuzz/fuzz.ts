@@ -1,13 +1,13 @@
 import type { Command } from "commander";
-import { seedProblem, type InputError } from "../../../base/index.ts";
+import { validateSeed, type InputError } from "../../../base/index.ts";
 import {
-  documentText,
-  Fuzz,
+  formatScenarioYaml,
+  Fuzzer,
   MOST_RUNS,
   propertiesToFuzz,
   RESERVED_BY_FUZZ,
   resultRecordOf,
-  subjectOf,
+  fuzzTargetOf,
   whyInconclusive,
   type FuzzResult,
 } from "../../../experiments/index.ts";
@@ -75,10 +75,10 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const timeLimit = options.timeLimit ?? (runs === undefined ? USUAL_TIME : undefined);
   const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
-  const wrongSeed = seedProblem(seed);
+  const wrongSeed = validateSeed(seed);
   if (wrongSeed !== undefined) return printInputErrors([flagError("--seed", wrongSeed)], json);
   const { scenario, source } = opened.value;
-  const subject = subjectOf(scenario);
+  const subject = fuzzTargetOf(scenario);
   const { spared } = subject;
   const properties = propertiesToFuzz(subject);
   if (!properties.ok) return printInputErrors([flagError(scenario.file, properties.error)], json);
@@ -86,7 +86,7 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const target = out === undefined ? undefined : Target.open("--out", out);
   if (target?.ok === false) return printInputErrors([target.error], json);
 
-  const search = new Fuzz({
+  const search = new Fuzzer({
     subject,
     seed,
     keepsGoing: keepGoing,
@@ -103,7 +103,7 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
 }
 
 async function conductSearch(
-  search: Fuzz,
+  search: Fuzzer,
   workers: number,
   timeUs: number | undefined,
   runs: number | undefined,
@@ -132,7 +132,7 @@ function saveFirst(target: Target, { failures, unfinished }: FuzzResult): void {
     target.abandon();
     return;
   }
-  target.write(withEngineComment(documentText(first.data)));
+  target.write(withEngineComment(formatScenarioYaml(first.data)));
   target.finish();
 }
 

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { documentText, MOST_RUNS, resultRecordOf } from "../../../experiments/index.ts";
+import { formatScenarioYaml, MOST_RUNS, resultRecordOf } from "../../../experiments/index.ts";
 import { ENDED_TEXT } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { describeFailure } from "./format-fuzz.ts";
@@ -47,7 +47,7 @@ async function shrinkFile(file: string, options: ShrinkOptions): Promise<ExitCod
     return EXIT.unknown;
   }
   const { title, source, seed, failure } = shrunk;
-  if (out !== undefined) Target.save("--out", out, withEngineComment(documentText(failure.data)));
+  if (out !== undefined) Target.save("--out", out, withEngineComment(formatScenarioYaml(failure.data)));
   if (json) printJson({ ...resultRecordOf(source, options, seed), ...failure, ended });
   else tell([title, ...describeFailure(failure)].join("\n"), false);
   if (ended !== undefined)

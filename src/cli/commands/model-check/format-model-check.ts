@@ -1,5 +1,5 @@
-import { counted } from "../../../base/index.ts";
-import type { ExplorationEnd, ExplorationResult, Property } from "../../../experiments/index.ts";
+import { pluralize } from "../../../base/index.ts";
+import type { ModelCheckEnd, ModelCheckResult, Property } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
 import { thousands } from "../../output/print.ts";
 
@@ -9,7 +9,7 @@ interface Surroundings {
   readonly out: string | undefined;
 }
 
-const ENDS: Readonly<Record<ExplorationEnd, string>> = {
+const ENDS: Readonly<Record<ModelCheckEnd, string>> = {
   complete: "every state within the bounds was seen",
   violation: "the search ends at the first violation",
   states: "the number of states ran out (--max-states)",
@@ -21,7 +21,7 @@ const ENDS: Readonly<Record<ExplorationEnd, string>> = {
 /** An exploration for people. */
 export function describeExploration(
   { title }: Scenario,
-  result: ExplorationResult,
+  result: ModelCheckResult,
   { wallMs, counterExample, out }: Surroundings,
 ): string {
   const { states, transitions, depth, bytes, ended, reached, properties, lucky, ignored } = result;
@@ -46,7 +46,7 @@ export function describeExploration(
 
 function describeProperty({ kind, name, finding, why, steps }: Property): string {
   const mark = { holds: "✓ holds   ", violated: "✗ violated", unknown: "? unknown " }[finding];
-  const after = steps === undefined ? "" : `, after ${counted(steps, "step")}`;
+  const after = steps === undefined ? "" : `, after ${pluralize(steps, "step")}`;
   return `  ${mark}  ${kind === "invariant" ? "" : `${kind} `}${name}${why === undefined ? "" : `: ${why}`}${after}`;
 }
 

@@ -1,10 +1,10 @@
 import { Option, type Command } from "commander";
 import {
-  countOrders,
-  Exploration,
+  countInterleavings,
+  ModelChecker,
   modelCheckVerdict,
   resultRecordOf,
-  type ExplorationEnd,
+  type ModelCheckEnd,
   type ResultRecord,
 } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
@@ -69,7 +69,7 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const { scenario } = opened.value;
   const startMs = performance.now();
-  const exploration = new Exploration(scenario);
+  const exploration = new ModelChecker(scenario);
   const most = { states: options.maxStates, bytes: scenario.limits.memoryBytes };
   const ended = await goOn(exploration, most, forMs);
   const result =
@@ -123,8 +123,8 @@ function countAllOrders(scenario: Scenario): {
   readonly interleavings: number | null;
   readonly why?: string;
 } {
-  const { search } = new Exploration(scenario);
-  const interleavings = countOrders(search, MOST_STEPS);
+  const { search } = new ModelChecker(scenario);
+  const interleavings = countInterleavings(search, MOST_STEPS);
   if (interleavings < 0)
     return {
       interleavings: null,
@@ -137,10 +137,10 @@ function countAllOrders(scenario: Scenario): {
 
 /** Explores until there is nothing left or something runs out. */
 async function goOn(
-  exploration: Exploration,
+  exploration: ModelChecker,
   most: { readonly states: number; readonly bytes: number },
   forMs: number | undefined,
-): Promise<ExplorationEnd> {
+): Promise<ModelCheckEnd> {
   const ending = new Ending(forMs);
   const progress = new Progress();
   try {

@@ -3,7 +3,7 @@ import {
   asMetricErrors,
   CONFIDENCE,
   isPassingSelfCheck,
-  readCombination,
+  parseCombination,
   Replication,
   resultRecordOf,
   sweepColumns,
@@ -59,7 +59,7 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
   if (!asked.ok) return printInputErrors(asMetricErrors(asked.error, metric), json);
   const { file } = asked.value;
   const scenario = await startUp(() =>
-    readCombination(asked.value, [], { readLesson: readLessonBeside(file) }),
+    parseCombination(asked.value, [], { readLesson: readLessonBeside(file) }),
   );
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
   const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);

@@ -12,10 +12,10 @@ import {
   countOperations,
   createRun,
   formatCoverage,
-  missedFaults,
+  findSkippedFaults,
   reportedChecks,
   singleRunRecording,
-  STANDSTILL,
+  LIVELOCK_LIMIT,
   summarizeRun,
   unitOfMetric,
   untriggeredSettings,
@@ -23,8 +23,8 @@ import {
   warningsOf,
   type Advance,
   type CheckResult,
-  type JudgeOptions,
-  type MissedFault,
+  type EvaluateOptions,
+  type SkippedFault,
   type Run,
   type RunOptions as RunSettings,
   type RunResult,
@@ -252,7 +252,7 @@ function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunRe
     metrics: Object.fromEntries(names.map((name) => [name, null])),
     whyUnknown: Object.fromEntries(names.map((name) => [name, why])),
     coverage: {},
-    missedFaults: missedFaults(scenario, seed, cluster),
+    missedFaults: findSkippedFaults(scenario, seed, cluster),
     verdict: isViolated ? "invalid" : "unknown",
     budget: INTERRUPTED,
   };
@@ -321,11 +321,11 @@ function wallMsSince(startMs: number): number {
 /** Computes a run's checks and metrics. After a signal, costly checks are `unknown`; undefined if even that takes too long. */
 export async function evaluate(
   simulation: Run,
-  options: JudgeOptions,
+  options: EvaluateOptions,
   ending: Ending,
 ): Promise<RunResult | undefined> {
   const progress = new Progress();
-  const onProgress: JudgeOptions["onProgress"] = (name, { nowUs, events }, untilUs) =>
+  const onProgress: EvaluateOptions["onProgress"] = (name, { nowUs, events }, untilUs) =>
     progress.say(
       `${name}  ${Math.floor(nowUs / 1e6)} s of ${Math.ceil(untilUs / 1e6)} s  ${thousands(events)} events`,
     );
@@ -344,7 +344,7 @@ export async function evaluate(
 }
 
 /** `! a.yaml:7: crash leader for 3s, at 1ms: nobody leads` */
-function describeMissed({ line, text, timeUs, why, count }: MissedFault, file: string): string {
+function describeMissed({ line, text, timeUs, why, count }: SkippedFault, file: string): string {
   const times = count === 1 ? "" : ` (${count} times)`;
   return `! ${file}:${line}: ${text}, at ${formatDuration(timeUs)}: ${why}${times}`;
 }
@@ -428,7 +428,7 @@ function describeResult(
 /** Says which budget or signal stopped a run. */
 export function stoppedText(budget: string): string {
   if (budget === INTERRUPTED) return ENDED_TEXT.interrupted;
-  if (budget === STANDSTILL)
+  if (budget === LIVELOCK_LIMIT)
     return `virtual time stands still: ${budget}. Something that repeats itself needs a delay above 0`;
   return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time-limit" : "run.limits"})`;
 }

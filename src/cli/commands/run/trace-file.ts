@@ -1,7 +1,7 @@
 import type { InputError } from "../../../base/index.ts";
 import { EventKind } from "../../../runtime/index.ts";
 import { NO_CAUSE, NO_NODE } from "../../../kernel/index.ts";
-import { exportParts, joinedParts, type ExportFacts } from "../../../session/index.ts";
+import { exportParts, joinIntoParts, type ExportInput } from "../../../session/index.ts";
 import type { Ending } from "../../cancellation.ts";
 import { Target } from "../../output/atomic-file.ts";
 import { writeExport, type ExportedRun } from "../../output/write-export.ts";
@@ -33,13 +33,13 @@ export async function writeTrace(
 ): Promise<InputError | undefined> {
   const target = Target.open("--trace", file);
   if (!target.ok) return target.error;
-  const partsOf = (facts: ExportFacts): Generator<string> =>
-    file.endsWith(".json") ? exportParts("perfetto", facts) : joinedParts(traceLines(facts));
+  const partsOf = (facts: ExportInput): Generator<string> =>
+    file.endsWith(".json") ? exportParts("perfetto", facts) : joinIntoParts(traceLines(facts));
   await writeExport(target.value, partsOf, exported, ending);
   return undefined;
 }
 
-function* traceLines(facts: ExportFacts): Generator<string> {
+function* traceLines(facts: ExportInput): Generator<string> {
   const { trace } = facts;
   for (let index = 0; index < trace.length; index++) {
     const cause = trace.cause(index);
@@ -57,13 +57,13 @@ function* traceLines(facts: ExportFacts): Generator<string> {
   }
 }
 
-function wordFor({ cluster, trace }: ExportFacts, index: number): string {
+function wordFor({ cluster, trace }: ExportInput, index: number): string {
   const kind = trace.kind(index);
   if (kind === EventKind.fault)
     return (trace.payload(index) as { text: string } | undefined)?.text ?? "fault";
   return cluster.tagNames[trace.tag(index)] || (KIND_NAMES.get(kind) ?? "");
 }
 
-function nameOf({ cluster }: ExportFacts, node: number): string | null {
+function nameOf({ cluster }: ExportInput, node: number): string | null {
   return node === NO_NODE ? null : cluster.nameOf(node);
 }

@@ -3,7 +3,7 @@ import type { InputError } from "../../../base/index.ts";
 import {
   asMetricErrors,
   CONFIDENCE,
-  readCombination,
+  parseCombination,
   resultRecordOf,
   Sensitivity,
   withMetrics,
@@ -79,7 +79,7 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
   if (!source.ok) return printInputErrors(asMetricErrors(source.error, metric), json);
   const factors = await startUp(() => factorsFor(source.value, vary));
   if (!factors.ok) return printInputErrors(asMetricErrors(factors.error, metric), json);
-  const scenario = await startUp(() => readCombination(source.value, []));
+  const scenario = await startUp(() => parseCombination(source.value, []));
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
   const forMs = readWallTime(options.timeLimit);
   if (!forMs.ok) return printInputErrors([forMs.error], json);

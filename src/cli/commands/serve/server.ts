@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { basename, dirname, join } from "node:path";
 import sirv from "sirv";
 import { err, formatInputError, ok, type InputError, type Result } from "../../../base/index.ts";
-import { dataOf, decodeDocument } from "../../../scenario/index.ts";
+import { dataOf, decodeScenarioFile } from "../../../scenario/index.ts";
 import { readInput, readLessonBeside } from "../../files.ts";
 
 const LOOPBACK = "127.0.0.1";
@@ -75,7 +75,7 @@ function streamScenario(file: string, response: ServerResponse): void {
   const emit = (data: object): void => void response.write(`data: ${JSON.stringify(data)}\n\n`);
   function send(): void {
     const bytes = readInput(file);
-    const text = bytes.ok ? decodeDocument(bytes.value, file) : bytes;
+    const text = bytes.ok ? decodeScenarioFile(bytes.value, file) : bytes;
     if (!text.ok) return emit({ error: text.error.map((error) => formatInputError(error)).join("\n") });
     const lessonPath = dataOf(text.value)["lesson"];
     const lesson = typeof lessonPath === "string" ? readLessonBeside(file)(lessonPath) : undefined;

@@ -1,14 +1,14 @@
-import { counted, formatPercent } from "../../../base/index.ts";
+import { pluralize, formatPercent } from "../../../base/index.ts";
 import {
   CONFIDENCE,
   isPassingSelfCheck,
   type CellResult,
   type MeanDifference,
   type ReadySweep,
-  type ShareOfRuns,
+  type ProportionOfRuns,
   type SweepQuestion,
 } from "../../../experiments/index.ts";
-import { DEADLINE_ADVICE, isYesOrNo, unitOfMetric } from "../../../scenario/index.ts";
+import { DEADLINE_ADVICE, isBooleanMetric, unitOfMetric } from "../../../scenario/index.ts";
 import type { Conducted } from "../../execution/run-experiment.ts";
 import { ENDED_TEXT } from "../../cancellation.ts";
 import {
@@ -55,7 +55,7 @@ export function describeSweep(
     ...describeCensoring(cells),
     ...(cells.length === all.length
       ? []
-      : [`  not run    ${counted(all.length - cells.length, "combination")} of ${thousands(all.length)}`]),
+      : [`  not run    ${pluralize(all.length - cells.length, "combination")} of ${thousands(all.length)}`]),
     ...(options.precision === undefined || !hasMetrics
       ? []
       : [`  precision  ${precisionText(options.precision, all)}`]),
@@ -63,7 +63,7 @@ export function describeSweep(
     ...(steady.length === 0
       ? []
       : [
-          `  always     ${counted(steady.length, "check or claim", "checks and claims")} passed in every run`,
+          `  always     ${pluralize(steady.length, "check or claim", "checks and claims")} passed in every run`,
         ]),
     ...(hasMetrics ? [] : ['  metrics    the scenario names none; --metric "latency mean" adds one']),
     ...(undecided.length === 0 ? [] : [`  undecided  no run could tell about ${undecided.join("; ")}`]),
@@ -75,7 +75,7 @@ export function describeSweep(
           `${name}: ${digits(only, 0)} ${unitOfMetric(name)}`.trimEnd() +
             ` in every run; ${differingText(name, cells)}`,
         ];
-      const what = isYesOrNo(name) ? "share of runs" : "mean over the runs";
+      const what = isBooleanMetric(name) ? "share of runs" : "mean over the runs";
       return section(`${name}: ${what}, ${interval}${baseline}`, cells, (cell) => cellText(name, cell));
     }),
     ...varied.flatMap((name) =>
@@ -95,7 +95,7 @@ function describeCensoring(cells: readonly CellResult[]): string[] {
       (max, { coverage }) => Math.max(max, coverage!.inFlight / coverage!.requests),
       0,
     );
-    return `  censored   "${name}" may be far off in ${counted(censored.length, "combination")}: it leaves out up to ${formatPercent(fraction)} of the requests, which were still in flight at the end. ${DEADLINE_ADVICE}.`;
+    return `  censored   "${name}" may be far off in ${pluralize(censored.length, "combination")}: it leaves out up to ${formatPercent(fraction)} of the requests, which were still in flight at the end. ${DEADLINE_ADVICE}.`;
   });
 }
 
@@ -150,12 +150,12 @@ function differenceText(
   if (bounded !== undefined && value === undefined)
     return "difference inconclusive: some runs give only a lower bound";
   if (value === undefined || pairs < 2)
-    return `too few to compare: ${counted(pairs, "seed")} gave a number in both`;
+    return `too few to compare: ${pluralize(pairs, "seed")} gave a number in both`;
   if (low === undefined || high === undefined) {
     const size = `${value > 0 ? "+" : ""}${digits(value, 0)} ${unitOfMetric(name)}`.trimEnd();
     return `${value === 0 ? "no difference" : size} with each of ${thousands(pairs)} seeds`;
   }
-  const [scale, unit] = isYesOrNo(name) ? [100, " points"] : [1, ` ${unitOfMetric(name)}`.trimEnd()];
+  const [scale, unit] = isBooleanMetric(name) ? [100, " points"] : [1, ` ${unitOfMetric(name)}`.trimEnd()];
   const signed = (number: number): string =>
     `${number > 0 ? "+" : ""}${digits(scale * number, (scale * (high - low)) / 2)}`;
   const ends = endsText(scale * low, scale * high, (end) => (Number(end) > 0 ? `+${end}` : end));
@@ -188,7 +188,7 @@ export function explainExitCode(
 ): string[] {
   const missing = expected.flatMap((name) => {
     const passed = cells.reduce((sum, { checks }) => sum + (checks[name]?.passed ?? 0), 0);
-    return passed === 0 ? [] : [`✗ Expected violation did not occur in ${counted(passed, "run")}: ${name}`];
+    return passed === 0 ? [] : [`✗ Expected violation did not occur in ${pluralize(passed, "run")}: ${name}`];
   });
   const runs = cells.reduce((sum, cell) => sum + cell.runs, 0);
   const vacuous = cells.reduce((sum, cell) => sum + (cell.vacuous ?? 0), 0);
@@ -196,11 +196,11 @@ export function explainExitCode(
     ? missing
     : [
         ...missing,
-        `? No verdict in ${thousands(vacuous)} of ${counted(runs, "run")}: no request was sent, or no check applied`,
+        `? No verdict in ${thousands(vacuous)} of ${pluralize(runs, "run")}: no request was sent, or no check applied`,
       ];
 }
 
-function sharesOf({ checks, claims }: CellResult): Readonly<Record<string, ShareOfRuns>> {
+function sharesOf({ checks, claims }: CellResult): Readonly<Record<string, ProportionOfRuns>> {
   return { ...checks, ...claims };
 }
 

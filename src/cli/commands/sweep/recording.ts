@@ -1,5 +1,5 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
-import { counted, err, ok, type InputError, type Result } from "../../../base/index.ts";
+import { pluralize, err, ok, type InputError, type Result } from "../../../base/index.ts";
 import { ROWS_PER_BATCH, type ReadySweep, type SweepRow } from "../../../experiments/index.ts";
 import { ENDED_TEXT, Ending } from "../../cancellation.ts";
 import { markPartial, refusePartial, unmarkPartial } from "../../output/partial-result.ts";
@@ -92,7 +92,7 @@ export class Recording {
     const refusal = refusePartial(out) ?? (await this.tabulate(sweep));
     if (refusal !== undefined) return refusal;
     markPartial(out);
-    return `${out} has the rows of the ${counted(this.runs, "run")} that finished.`;
+    return `${out} has the rows of the ${pluralize(this.runs, "run")} that finished.`;
   }
 
   /** Removes the recorded rows. Files that this sweep has neither written nor resumed belong to another one, and stay. */
@@ -106,7 +106,7 @@ export class Recording {
   get left(): string | undefined {
     const rows = this.runs;
     if (rows === 0) return undefined;
-    return `${fileOf(this.#out)} keeps ${counted(rows, "run")}: the same command with --resume goes on after them`;
+    return `${fileOf(this.#out)} keeps ${pluralize(rows, "run")}: the same command with --resume goes on after them`;
   }
 
   /** The number of rows that are there. */

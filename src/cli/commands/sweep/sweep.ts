@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { counted, type InputError } from "../../../base/index.ts";
+import { pluralize, type InputError } from "../../../base/index.ts";
 import {
   MOST_RUNS,
   readySweep,
@@ -195,7 +195,7 @@ function endShard(
   if (ended === undefined) recording.finish();
   const what = `part ${shard!.number} of ${shard!.of}`;
   if (json) printJson({ shard, runs, ...(ended === undefined ? { out } : { ended }), wallMs });
-  else if (ended === undefined) tell(`${out!}: ${what}, ${counted(runs, "run")}`, false);
+  else if (ended === undefined) tell(`${out!}: ${what}, ${pluralize(runs, "run")}`, false);
   if (ended === undefined) return EXIT.valid;
   tell(recording.left ?? `${what} has no runs yet`, true);
   return EXIT.unknown;

@@ -1,4 +1,4 @@
-import { counted, formatPercent } from "../../../base/index.ts";
+import { pluralize, formatPercent } from "../../../base/index.ts";
 import {
   COUNTING_NOTE,
   formatBacklogWarning,
@@ -8,10 +8,10 @@ import {
   formatPassed,
   formatScope,
   rangeValue,
-  readCondition,
+  parseSearchCondition,
   safeProbability,
-  USUAL_SHARE,
-  type BoundaryResult,
+  DEFAULT_THRESHOLD_PROBABILITY,
+  type ThresholdResult,
   type Trials,
 } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
@@ -31,7 +31,7 @@ interface Circumstances {
 
 export function describeBoundary(
   options: BoundaryOptions,
-  result: BoundaryResult,
+  result: ThresholdResult,
   { scenario, isWhole, ended, wallMs, command }: Circumstances,
 ): string {
   const { trials, runs, undecided, undecidedReason, extended } = result;
@@ -50,7 +50,9 @@ export function describeBoundary(
     "",
     `  condition  ${options.condition}`,
     `  runs       ${thousands(runs)}, each with a seed of its own, in ${Math.round(wallMs / 100) / 10} s`,
-    ...(readCondition(options.condition).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
+    ...(parseSearchCondition(options.condition).kind === "expression"
+      ? [`  counting   ${COUNTING_NOTE}`]
+      : []),
     ...(undecided === 0
       ? []
       : [
@@ -59,7 +61,7 @@ export function describeBoundary(
     ...(extended === 0
       ? []
       : [
-          `  extended   ${counted(extended, "run")} repeated with a later end, because recovery was still in progress or the run ended in a transient`,
+          `  extended   ${pluralize(extended, "run")} repeated with a later end, because recovery was still in progress or the run ended in a transient`,
         ]),
     ...(ended === undefined
       ? []
@@ -73,8 +75,8 @@ export function describeBoundary(
 }
 
 function safeFinding(
-  { vary: [parameter, range], probability = USUAL_SHARE }: BoundaryOptions,
-  result: BoundaryResult,
+  { vary: [parameter, range], probability = DEFAULT_THRESHOLD_PROBABILITY }: BoundaryOptions,
+  result: ThresholdResult,
 ): string[] {
   const { safe, noSafeValue, holds, confidence, untilUs } = result;
   const often = `at least ${formatPercent(safeProbability(probability))} of runs`;
@@ -96,14 +98,14 @@ function safeFinding(
 
 function backlogWarning(
   { vary: [parameter, range] }: BoundaryOptions,
-  { growingBacklog }: BoundaryResult,
+  { growingBacklog }: ThresholdResult,
 ): string[] {
   if (growingBacklog === undefined) return [];
   const { at, description } = growingBacklog;
   return [formatBacklogWarning(`${parameter} = ${rangeValue(range, at)}`, description)];
 }
 
-function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: BoundaryResult): string[] {
+function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: ThresholdResult): string[] {
   // Of several rejected safe values, the one nearest to the safe side says the most.
   const fromSafeSide = result.holds === "up-to" ? result.contradictions : result.contradictions.toReversed();
   const shown = ["fails-later", "fails-early"].flatMap(
@@ -114,8 +116,8 @@ function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: B
 
 /** The answer, in a sentence or two. */
 function findings(
-  { vary, probability = USUAL_SHARE, precision }: BoundaryOptions,
-  result: BoundaryResult,
+  { vary, probability = DEFAULT_THRESHOLD_PROBABILITY, precision }: BoundaryOptions,
+  result: ThresholdResult,
   isWhole: boolean,
 ): string[] {
   const [parameter, range] = vary;
@@ -157,7 +159,7 @@ function findings(
       const isOpen = low === undefined || high === undefined;
       const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${place}`;
       return [
-        `${probability === USUAL_SHARE ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
+        `${probability === DEFAULT_THRESHOLD_PROBABILITY ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
         ...(isOpen ? ["The runs do not rule out that there is no threshold in the range."] : []),
         ...(result.assumes === "logistic"
           ? ["The interval assumes a logistic response near it, which the runs do not contradict."]

@@ -2,21 +2,21 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { type InputError } from "../../../base/index.ts";
 import {
   asThresholdErrors,
-  boundaryCommand,
-  BoundarySearch,
-  boundaryTable,
+  formatThresholdCommand,
+  ThresholdSearch,
+  formatThresholdCsv,
   conditionSettings,
   MOST_RUNS,
   parseRange,
   planThreshold,
   RANGE_FORMS,
-  readCondition,
+  parseSearchCondition,
   RESERVED_BY_CONDITION,
   resultRecordOf,
-  USUAL_PRECISION,
-  USUAL_RUNS,
-  USUAL_SHARE,
-  type BoundaryQuestion,
+  DEFAULT_THRESHOLD_PRECISION,
+  DEFAULT_THRESHOLD_RUNS,
+  DEFAULT_THRESHOLD_PROBABILITY,
+  type ThresholdArguments,
   type ResultRecord,
   type ValueRange,
 } from "../../../experiments/index.ts";
@@ -40,7 +40,7 @@ import { Target } from "../../output/atomic-file.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 import { writeSidecar, type Invoked } from "../../results/result-record.ts";
 
-export interface BoundaryOptions extends BoundaryQuestion, Invoked {
+export interface BoundaryOptions extends ThresholdArguments, Invoked {
   readonly timeLimit?: string;
   readonly workers: number;
   readonly json?: boolean;
@@ -69,7 +69,7 @@ export function defineThreshold(command: Command, exit: (code: ExitCode) => void
     .addOption(
       new Option("--probability <percent>", "Fraction of runs in which the condition holds at the threshold")
         .argParser(parseShare)
-        .default(USUAL_SHARE, "50%"),
+        .default(DEFAULT_THRESHOLD_PROBABILITY, "50%"),
     )
     .addOption(
       new Option(
@@ -77,10 +77,10 @@ export function defineThreshold(command: Command, exit: (code: ExitCode) => void
         "Maximum half-width of the confidence interval, relative to the threshold",
       )
         .argParser(parsePrecision)
-        .default(USUAL_PRECISION, "2%"),
+        .default(DEFAULT_THRESHOLD_PRECISION, "2%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "Maximum number of runs", wholeNumber(MOST_RUNS), USUAL_RUNS)
+    .option("--max-runs <n>", "Maximum number of runs", wholeNumber(MOST_RUNS), DEFAULT_THRESHOLD_RUNS)
     .addOption(timeLimitOption())
     .addOption(workersOption())
     .option("--out <file>", "Write the number of passing runs at each value to a .csv file")
@@ -94,7 +94,7 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
     readSource(name, options.set, { varied: [options.vary[0]], reserved: RESERVED_BY_CONDITION }),
   );
   if (!asked.ok) return printInputErrors(asked.error, json);
-  const condition = readCondition(options.condition);
+  const condition = parseSearchCondition(options.condition);
   const source = { ...asked.value, set: [...options.set, ...conditionSettings(condition)] };
   const plan = await startUp(() => planThreshold(source, condition, options));
   if (!plan.ok) return printInputErrors(asThresholdErrors(plan.error, options, condition), json);
@@ -102,16 +102,16 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const unwritable = out === undefined ? undefined : checkTable(out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
-  const search = new BoundarySearch(plan.value.plan);
+  const search = new ThresholdSearch(plan.value.plan);
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
   const { errors, ended, wallMs, missedFaultRuns } = await conduct(search, source, { workers, forMs });
   if (errors !== undefined) return printInputErrors(asThresholdErrors(errors, options, condition), json);
   const result = search.result();
   const record = resultRecordOf(asked.value, options, `1 to ${result.runs}, each used once`);
-  const command = boundaryCommand(name, options);
+  const command = formatThresholdCommand(name, options);
   if (out !== undefined && result.runs === 0) tell(`No run finished; ${out} was not written.`, true);
   else if (out !== undefined)
-    saveTable(out, boundaryTable(options.vary, result), record, ended === undefined);
+    saveTable(out, formatThresholdCsv(options.vary, result), record, ended === undefined);
   const { scenario } = plan.value;
   if (json)
     printJson({

@@ -23,18 +23,18 @@ export function readEtcdHistory(calls: readonly RecordedCall[]): EtcdHistory {
     if (typeof revision === "number") revisions.set(revisionName(revision, key), value);
   };
   for (const { input, output } of calls) {
-    const { Txn: answer, Range: range, Revision: revision } = toFields(output);
-    const asked = toFields(toFields(input).Txn);
-    const hasFailed = toFields(answer).Failure === true;
-    const isKnown = answer !== null && answer !== undefined && errorOf(output) === undefined;
-    for (const step of toList(hasFailed ? asked.OperationsOnFailure : asked.OperationsOnSuccess).map(
+    const { Txn: response, Range: range, Revision: revision } = toFields(output);
+    const request = toFields(toFields(input).Txn);
+    const hasFailed = toFields(response).Failure === true;
+    const isKnown = response !== null && response !== undefined && errorOf(output) === undefined;
+    for (const step of toList(hasFailed ? request.OperationsOnFailure : request.OperationsOnSuccess).map(
       toFields,
     ))
       if (step.Type !== "range-operation") add(isKnown ? revision : undefined, keyOf(step), writtenBy(step));
-    for (const found of [toFields(range), ...toList(toFields(answer).Results).map(toFields)])
+    for (const found of [toFields(range), ...toList(toFields(response).Results).map(toFields)])
       for (const { Key: key, Value: value, ModRevision: written } of toList(found.KVs).map(toFields))
         add(written, key, textOf(value));
-    for (const { Put: put } of toList(asked.OperationsOnSuccess).map(toFields)) {
+    for (const { Put: put } of toList(request.OperationsOnSuccess).map(toFields)) {
       const { LeaseID: lease = 0, Key: key, Value: value } = toFields(put);
       if (lease === 0 || typeof key !== "string") continue;
       addToGroup(leased, lease, [key, textOf(value)]);

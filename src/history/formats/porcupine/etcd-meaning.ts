@@ -1,16 +1,16 @@
-import { keyText, type Value } from "../../value.ts";
+import { toKeyString, type Value } from "../../value.ts";
 import { readEtcdHistory, revisionName, type EtcdHistory } from "./etcd-history.ts";
 import { errorOf, keyOf, textOf, toFields, toList, writtenBy, type Fields } from "./etcd-request.ts";
-import type { Meaning, RecordedCall } from "./recorded-call.ts";
+import type { CallInterpretation, RecordedCall } from "./recorded-call.ts";
 
 /** A call and one operation derived from it. A call may yield several key-value operations, or none. */
-export interface Meant {
+export interface InterpretedCall {
   readonly call: RecordedCall;
-  readonly meaning: Meaning;
+  readonly meaning: CallInterpretation;
 }
 
-export interface EtcdMeanings {
-  readonly meant: readonly Meant[];
+export interface EtcdInterpretation {
+  readonly meant: readonly InterpretedCall[];
   /** The number of requests omitted because they reveal nothing about current values. */
   readonly left: number;
   /** The number of multi-key requests. */
@@ -25,14 +25,14 @@ export interface EtcdMeanings {
  * A multi-key request becomes one operation per key. This is sound because linearizability is local: if the whole
  * history is linearizable, so is each key's. The atomicity of such requests is not checked.
  */
-export function etcdMeanings(calls: readonly RecordedCall[]): EtcdMeanings {
+export function interpretEtcdCalls(calls: readonly RecordedCall[]): EtcdInterpretation {
   const history = readEtcdHistory(calls);
-  const meant: Meant[] = [];
+  const meant: InterpretedCall[] = [];
   let left = 0;
   let joint = 0;
   for (const call of calls) {
     const isRevocation = toFields(call.input).Type === "leaseRevoke";
-    const meanings = meaningsOf(call, history);
+    const meanings = interpretCall(call, history);
     if (meanings.length === 0) left++;
     if (meanings.length > 1 && !isRevocation) joint++;
     for (const [part, meaning] of meanings.entries())
@@ -50,10 +50,10 @@ function openCall(call: RecordedCall): RecordedCall {
 
 /** Assigns each part of a call after the first to its own client, because the parts are concurrent. */
 function partOfCall(call: RecordedCall, part: number): RecordedCall {
-  return part === 0 ? call : { ...call, client: `${keyText(call.client)}.${part + 1}` };
+  return part === 0 ? call : { ...call, client: `${toKeyString(call.client)}.${part + 1}` };
 }
 
-function meaningsOf(call: RecordedCall, history: EtcdHistory): readonly Meaning[] {
+function interpretCall(call: RecordedCall, history: EtcdHistory): readonly CallInterpretation[] {
   const { Type: type, Range: range, Txn: txn, LeaseRevoke: revoke } = toFields(call.input);
   if (type === "range") return readsOf(toFields(range), call, history);
   if (type === "txn") return transactionOf(toFields(txn), call, history);
@@ -63,7 +63,11 @@ function meaningsOf(call: RecordedCall, history: EtcdHistory): readonly Meaning[
 }
 
 /** Converts a range request to one read per key. Reads at an old revision are omitted. */
-function readsOf(range: Fields, { output }: RecordedCall, { keys }: EtcdHistory): readonly Meaning[] {
+function readsOf(
+  range: Fields,
+  { output }: RecordedCall,
+  { keys }: EtcdHistory,
+): readonly CallInterpretation[] {
   const { Start: key, End: end = "", Revision: revision = 0 } = range;
   if (typeof key !== "string" || revision !== 0) return [];
   const error = errorOf(output);
@@ -87,9 +91,9 @@ function foundIn(
   const values = new Map(found.map(({ Key: key, Value: value }) => [key, textOf(value)]));
   const isWhole = typeof count !== "number" || count <= found.length;
   const last = isWhole ? undefined : (found.at(-1)?.Key ?? "");
-  const isAsked = (key: string): boolean =>
+  const isInRange = (key: string): boolean =>
     key >= start && (end === "\0" || key < end) && (typeof last !== "string" || key <= last);
-  return keys.filter(isAsked).map((key) => [key, values.get(key) ?? null]);
+  return keys.filter(isInRange).map((key) => [key, values.get(key) ?? null]);
 }
 
 /** The values that a transaction observed at a key and wrote to it. Each is undefined if unknown. */
@@ -102,35 +106,42 @@ function transactionOf(
   { Conditions: conditions, OperationsOnSuccess: onSuccess, OperationsOnFailure: onFailure }: Fields,
   { output }: RecordedCall,
   history: EtcdHistory,
-): readonly Meaning[] {
+): readonly CallInterpretation[] {
   const { Failure: hasFailed, Results: results } = toFields(toFields(output).Txn);
   const error = errorOf(output);
-  const isRefused = hasFailed === true && error === undefined;
+  const isConditionFalse = hasFailed === true && error === undefined;
   const expected = toList(conditions).map(toFields);
   const effects = new Map<string, Effect>();
   const see = (key: Value | undefined, found: Value | undefined): void => {
     if (typeof key === "string" && found !== undefined && !effects.has(key)) effects.set(key, { found });
   };
-  if (!isRefused) for (const condition of expected) see(condition.Key, expectedValue(condition, history));
-  for (const [at, step] of toList(isRefused ? onFailure : onSuccess)
+  if (!isConditionFalse)
+    for (const condition of expected) see(condition.Key, expectedValue(condition, history));
+  for (const [at, step] of toList(isConditionFalse ? onFailure : onSuccess)
     .map(toFields)
     .entries()) {
-    const answer = toFields(toList(results)[at]);
+    const response = toFields(toList(results)[at]);
     const key = keyOf(step);
     if (step.Type === "range-operation") {
       if (error !== undefined) continue;
-      for (const [one, value] of foundIn(toFields(step.Range), answer, history.keys)) see(one, value);
-    } else if (step.Type === "delete-operation" && error === undefined && answer.Deleted === 0) {
+      for (const [one, value] of foundIn(toFields(step.Range), response, history.keys)) see(one, value);
+    } else if (step.Type === "delete-operation" && error === undefined && response.Deleted === 0) {
       see(key, null);
     } else if (typeof key === "string") {
       effects.set(key, { ...effects.get(key), left: writtenBy(step) });
     }
   }
-  const told = Array.from(effects).flatMap(([key, effect]) => meaningOf(key, effect, error));
-  return isRefused && told.length === 0 ? refusalOf(expected, toList(onSuccess), history) : told;
+  const interpreted = Array.from(effects).flatMap(([key, effect]) => interpretEffect(key, effect, error));
+  return isConditionFalse && interpreted.length === 0
+    ? toFailedCas(expected, toList(onSuccess), history)
+    : interpreted;
 }
 
-function meaningOf(key: string, { found, left }: Effect, error: string | undefined): Meaning[] {
+function interpretEffect(
+  key: string,
+  { found, left }: Effect,
+  error: string | undefined,
+): CallInterpretation[] {
   if (left === undefined) return found === undefined || error !== undefined ? [] : [readOf(key, found)];
   const type = error === undefined ? "ok" : "info";
   const meaning =
@@ -141,11 +152,11 @@ function meaningOf(key: string, { found, left }: Effect, error: string | undefin
 }
 
 /** Converts a transaction whose only condition did not hold to a failed cas. */
-function refusalOf(
+function toFailedCas(
   expected: readonly Fields[],
   onSuccess: readonly Value[],
   history: EtcdHistory,
-): readonly Meaning[] {
+): readonly CallInterpretation[] {
   const [condition] = expected;
   const key = condition?.Key;
   const old = condition === undefined ? undefined : expectedValue(condition, history);
@@ -156,11 +167,11 @@ function refusalOf(
   return [casOf(key, old, write === undefined ? old : writtenBy(write), "fail")];
 }
 
-function readOf(key: string, value: Value): Meaning {
+function readOf(key: string, value: Value): CallInterpretation {
   return { f: "read", key, input: null, type: "ok", output: value };
 }
 
-function casOf(key: string, old: Value, value: Value, type: Meaning["type"]): Meaning {
+function casOf(key: string, old: Value, value: Value, type: CallInterpretation["type"]): CallInterpretation {
   return { f: "cas", key, input: [old, value], type, output: [old, value] };
 }
 

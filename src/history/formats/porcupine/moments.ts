@@ -24,7 +24,7 @@ const RETURN = new RegExp(
 );
 
 /** An operation's start or end time, as recorded in the file. */
-export interface Moment extends OtherField {
+export interface TimestampField extends OtherField {
   /**
    * Nanoseconds per unit, if the field name implies a unit through its suffix or by being Porcupine's `Call` or
    * `Return`.
@@ -38,16 +38,23 @@ export interface Moment extends OtherField {
  * Finds an operation's start and end time fields, such as Porcupine's `Call` and `Return`, `start` and `end`, or
  * `invoke_ns` and `complete_ns`.
  */
-export function findMoments(fields: ReadonlyMap<string, OtherField>): { call?: Moment; end?: Moment } {
+export function findTimestampFields(fields: ReadonlyMap<string, OtherField>): {
+  call?: TimestampField;
+  end?: TimestampField;
+} {
   // Entries in other formats may also have such fields.
   if (fields.has("type") && (fields.has("f") || entryTypeOf(fields.get("type")!.value) !== undefined))
     return {};
-  const call = findMoment(fields, "call", CALL);
-  const end = findMoment(fields, "return", RETURN);
+  const call = findTimestampField(fields, "call", CALL);
+  const end = findTimestampField(fields, "return", RETURN);
   return { ...(call === undefined ? {} : { call }), ...(end === undefined ? {} : { end }) };
 }
 
-function findMoment(fields: ReadonlyMap<string, OtherField>, own: string, names: RegExp): Moment | undefined {
+function findTimestampField(
+  fields: ReadonlyMap<string, OtherField>,
+  own: string,
+  names: RegExp,
+): TimestampField | undefined {
   const exact = fields.get(own);
   if (exact !== undefined && isTime(exact)) return { ...exact, unit: 1 };
   for (const [name, written] of fields) {
@@ -64,7 +71,7 @@ function findMoment(fields: ReadonlyMap<string, OtherField>, own: string, names:
 /**
  * Packs a hybrid timestamp with physical and logical parts, such as `{"p": 1700000000000, "l": 3}`, into one integer.
  */
-function fromHybrid(field: OtherField): Moment {
+function fromHybrid(field: OtherField): TimestampField {
   const { value } = field;
   if (typeof value !== "object" || value === null || !("p" in value)) return field;
   const [physical, logical] = [value["p"], value["l"] ?? 0].map(String);

@@ -1,22 +1,27 @@
 import { err, ok, shorten, type InputError, type Result } from "../../../base/index.ts";
 import type { LocatedEntry } from "../../entry.ts";
-import { readJsonLines } from "../json-lines.ts";
+import { parseJsonLines } from "../json-lines.ts";
 import type { OtherField, RawEntry } from "../../normalize/raw-entry.ts";
-import { createPlaces, errorOf, SyntaxProblem, type Places } from "../source.ts";
+import {
+  createSourceLocator,
+  syntaxErrorToInputError,
+  HistorySyntaxError,
+  type SourceLocator,
+} from "../source.ts";
 import { withoutTime } from "../../normalize/transaction-entry.ts";
-import { keyText, valueText, type Value } from "../../value.ts";
-import { etcdMeanings, type Meant } from "./etcd-meaning.ts";
+import { toKeyString, toCanonicalJson, type Value } from "../../value.ts";
+import { interpretEtcdCalls, type InterpretedCall } from "./etcd-meaning.ts";
 import { isEtcdRequest } from "./etcd-request.ts";
-import { findMoments } from "./moments.ts";
-import { findOmitted, isCourseInput, plainMeaning } from "./plain-meaning.ts";
-import { bareName, type RecordedCall } from "./recorded-call.ts";
+import { findTimestampFields } from "./moments.ts";
+import { findOmittedFlags, isCourseInput, interpretPlainCall } from "./plain-meaning.ts";
+import { normalizeFieldName, type RecordedCall } from "./recorded-call.ts";
 import { readTimes } from "./times.ts";
 import { toTimeline } from "./timeline.ts";
-import { readToldOperation } from "./told-operation.ts";
+import { extractOperation } from "./told-operation.ts";
 
 export type PorcupineFormat = "porcupine-operations" | "porcupine-events";
 
-export interface ReadPorcupine {
+export interface ParsedPorcupine {
   readonly format: PorcupineFormat;
   readonly entries: LocatedEntry[];
   readonly notes: readonly string[];
@@ -29,11 +34,11 @@ export interface NamedText {
 }
 
 /** Detects Porcupine `Operation` or `Event` JSON from the field names of the first object. */
-export function findPorcupine(text: string): PorcupineFormat | undefined {
+export function detectPorcupineFormat(text: string): PorcupineFormat | undefined {
   if (!/^\s*\[?\s*\{/.test(text.slice(0, 4096))) return undefined;
   const names = fieldsOfFirst(text);
   const has = (...wanted: readonly string[]): boolean => wanted.every((name) => names.has(name));
-  const { call, end } = findMoments(names);
+  const { call, end } = findTimestampFields(names);
   if (call !== undefined && (end !== undefined || has("input"))) return "porcupine-operations";
   return has("kind", "value", "id") && !has("type") ? "porcupine-events" : undefined;
 }
@@ -43,27 +48,28 @@ export function findPorcupine(text: string): PorcupineFormat | undefined {
  * `Call`, `Output` and `Return`, or an `Event` with `Kind` (true for a return), `Value` and `Id`. Multiple files, such
  * as one per client, are merged into one history.
  */
-export function readPorcupine(
+export function parsePorcupine(
   files: readonly NamedText[],
   format: PorcupineFormat,
-): Result<ReadPorcupine, InputError[]> {
+): Result<ParsedPorcupine, InputError[]> {
   const calls: RecordedCall[] = [];
   const errors: InputError[] = [];
   let isTimed = true;
   for (const { name, text } of files) {
-    const places = createPlaces(name, text);
+    const locations = createSourceLocator(name, text);
     try {
       const raws = readObjects(text);
-      const read = format === "porcupine-events" ? joinEvents(raws, places) : readOperations(raws, places);
+      const read =
+        format === "porcupine-events" ? joinEvents(raws, locations) : readOperations(raws, locations);
       isTimed &&= read.hasTimes;
       for (const call of read.calls) calls.push(call);
     } catch (problem) {
-      if (!(problem instanceof SyntaxProblem)) throw problem;
-      errors.push(errorOf(problem, places, text));
+      if (!(problem instanceof HistorySyntaxError)) throw problem;
+      errors.push(syntaxErrorToInputError(problem, locations, text));
     }
   }
   if (errors.length > 0) return err(errors);
-  const meaning = findMeanings(calls, files[0]!.name);
+  const meaning = interpretCalls(calls, files[0]!.name);
   if (!meaning.ok) return meaning;
   const { entries, overlapping } = toTimeline(meaning.value.meant);
   const notes = [...meaning.value.notes, ...overlapping.flatMap(describeOverlapping)];
@@ -75,61 +81,66 @@ export function readPorcupine(
 function describeOverlapping(client: Value): string[] {
   if (client === null) return [];
   return [
-    `Client ${shorten(keyText(client))} has several operations at once: each counts as made by a process of its own.`,
+    `Client ${shorten(toKeyString(client))} has several operations at once: each counts as made by a process of its own.`,
   ];
 }
 
-interface ReadCalls {
+interface ParsedCalls {
   readonly calls: RecordedCall[];
   /** Whether the times are real timestamps rather than only an order. */
   readonly hasTimes: boolean;
 }
 
-interface Meanings {
-  readonly meant: readonly Meant[];
+interface InterpretedCalls {
+  readonly meant: readonly InterpretedCall[];
   readonly notes: readonly string[];
 }
 
-function findMeanings(calls: readonly RecordedCall[], file: string): Result<Meanings, InputError[]> {
+function interpretCalls(
+  calls: readonly RecordedCall[],
+  file: string,
+): Result<InterpretedCalls, InputError[]> {
   if (calls.some(({ input }) => isEtcdRequest(input))) {
-    const { meant, left, joint } = etcdMeanings(calls);
+    const { meant, left, joint } = interpretEtcdCalls(calls);
     const notes = [
       `${left} requests are left out that say nothing about present values, such as those of leases and of old revisions.`,
       `${joint} requests over several keys are judged key by key, and not whether they took effect at once.`,
     ];
     return ok({ meant, notes: notes.filter((_, at) => [left, joint][at]! > 0) });
   }
-  const meant: Meant[] = [];
-  const omitted = findOmitted(calls);
+  const meant: InterpretedCall[] = [];
+  const omitted = findOmittedFlags(calls);
   for (const call of calls) {
-    const meaning = plainMeaning(call, omitted);
+    const meaning = interpretPlainCall(call, omitted);
     if (meaning === undefined)
-      return err([misfitOf(call, file, "this operation does not tell what was asked, or what was answered")]);
+      return err([
+        invalidCallError(call, file, "this operation does not tell what was asked, or what was answered"),
+      ]);
     meant.push({ call, meaning });
   }
   return ok({ meant, notes: [] });
 }
 
-function misfitOf({ input, line, column }: RecordedCall, file: string, problem: string): InputError {
+function invalidCallError({ input, line, column }: RecordedCall, file: string, problem: string): InputError {
   const accepted = ['"Input": {"f": "write", "key": "x", "value": 1}', '"Input": {"f": "read", "key": "x"}'];
-  return { file, line, column, problem, found: shorten(valueText(input)), accepted };
+  return { file, line, column, problem, found: shorten(toCanonicalJson(input)), accepted };
 }
 
 type Fields = ReadonlyMap<string, OtherField>;
 
-interface ReadObject {
+interface ParsedObject {
   readonly offset: number;
   readonly fields: Fields;
 }
 
-function readObjects(text: string): ReadObject[] {
-  const objects: ReadObject[] = [];
-  readJsonLines(text, (raw) => objects.push({ offset: raw.offset, fields: fieldsOfRaw(raw) }));
+function readObjects(text: string): ParsedObject[] {
+  const objects: ParsedObject[] = [];
+  parseJsonLines(text, (raw) => objects.push({ offset: raw.offset, fields: fieldsOfRaw(raw) }));
   return objects;
 }
 
 function fieldsOfRaw({ fields, offsets, others }: RawEntry): Fields {
-  const found = new Map(others.map((field) => [bareName(field.name), field]));
+  const found = new Map(others.map((field) => [normalizeFieldName(field.name), field]));
   for (const name of ["type", "process", "f", "key", "value", "time", "error"] as const) {
     const value = fields[name];
     if (value !== undefined) found.set(name, { name, value, offset: offsets[name] });
@@ -141,46 +152,46 @@ function fieldsOfRaw({ fields, offsets, others }: RawEntry): Fields {
 function fieldsOfFirst(text: string): Fields {
   let fields: Fields = new Map();
   try {
-    readJsonLines(text, (raw) => {
+    parseJsonLines(text, (raw) => {
       fields = fieldsOfRaw(raw);
-      throw new SyntaxProblem(0, "only the first is wanted");
+      throw new HistorySyntaxError(0, "only the first is wanted");
     });
   } catch (problem) {
-    if (!(problem instanceof SyntaxProblem)) throw problem;
+    if (!(problem instanceof HistorySyntaxError)) throw problem;
   }
   return fields;
 }
 
-function readOperations(objects: readonly ReadObject[], places: Places): ReadCalls {
+function readOperations(objects: readonly ParsedObject[], locations: SourceLocator): ParsedCalls {
   const { times, isUnitless } = readTimes(
-    objects.map(({ offset, fields }) => ({ offset, ...findMoments(fields) })),
+    objects.map(({ offset, fields }) => ({ offset, ...findTimestampFields(fields) })),
   );
   const calls = objects.map(({ offset, fields }, index) => {
     const { calledAt, returnedAt } = times[index]!;
-    const { client, input, output: told } = readToldOperation(fields);
-    const output = returnedAt === undefined ? undefined : told;
-    const { line, column } = places.at(offset);
+    const { client, input, output: recordedOutput } = extractOperation(fields);
+    const output = returnedAt === undefined ? undefined : recordedOutput;
+    const { line, column } = locations.at(offset);
     return { client, input, output, calledAt, returnedAt, line, column };
   });
   return { calls, hasTimes: !isUnitless };
 }
 
 /** Pairs each return event with its call event, using their positions in the file as times. */
-function joinEvents(objects: readonly ReadObject[], places: Places): ReadCalls {
+function joinEvents(objects: readonly ParsedObject[], locations: SourceLocator): ParsedCalls {
   const calls: RecordedCall[] = [];
   const open = new Map<string, number>();
   for (const [at, { offset, fields }] of objects.entries()) {
     const [kind, value, id] = ["kind", "value", "id"].map((name) => fields.get(name)?.value ?? null);
-    const name = valueText(id!);
+    const name = toCanonicalJson(id!);
     const call = open.get(name);
     if (isReturn(kind!, fields.get("kind")?.offset ?? offset)) {
       if (call === undefined)
-        throw new SyntaxProblem(offset, `operation ${name} returns, and was not called`);
+        throw new HistorySyntaxError(offset, `operation ${name} returns, and was not called`);
       calls[call] = { ...calls[call]!, returnedAt: at, output: value! };
       open.delete(name);
     } else {
       if (call !== undefined)
-        throw new SyntaxProblem(offset, `operation ${name} is called again before it returned`);
+        throw new HistorySyntaxError(offset, `operation ${name} is called again before it returned`);
       open.set(name, calls.length);
       const client = fields.get("clientid")?.value ?? 0;
       calls.push({
@@ -189,7 +200,7 @@ function joinEvents(objects: readonly ReadObject[], places: Places): ReadCalls {
         returnedAt: undefined,
         input: value!,
         output: undefined,
-        ...places.at(offset),
+        ...locations.at(offset),
       });
     }
   }
@@ -201,8 +212,8 @@ function isReturn(kind: Value, offset: number): boolean {
   const name = typeof kind === "string" ? kind.toLowerCase().replace(/event$/, "") : kind;
   if (name === true || name === 1 || name === "return") return true;
   if (name === false || name === 0 || name === "call" || name === "invoke") return false;
-  const found = shorten(valueText(kind));
-  throw new SyntaxProblem(
+  const found = shorten(toCanonicalJson(kind));
+  throw new HistorySyntaxError(
     offset,
     `the kind of an event is false for a call and true for a return, not ${found}`,
     {

@@ -17,7 +17,7 @@ export interface RecordedCall {
 }
 
 /** A call interpreted as a history operation. */
-export interface Meaning {
+export interface CallInterpretation {
   readonly f: string;
   readonly key?: string;
   readonly input: Value;
@@ -34,19 +34,19 @@ export function fieldsOf(value: Value | undefined): ReadonlyMap<string, Value> |
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
   const record = value as { readonly [name: string]: Value };
   const fields = new Map<string, Value>();
-  for (const name of Object.keys(record)) fields.set(bareName(name), record[name]!);
+  for (const name of Object.keys(record)) fields.set(normalizeFieldName(name), record[name]!);
   return fields;
 }
 
 /** A cache of normalized names. A history repeats the same few field names on every line. */
-const bareNames = new Map<string, string>();
-const MOST_NAMES = 1000;
+const normalizedNames = new Map<string, string>();
+const MAX_CACHED_NAMES = 1000;
 
-export function bareName(name: string): string {
-  const known = bareNames.get(name);
+export function normalizeFieldName(name: string): string {
+  const known = normalizedNames.get(name);
   if (known !== undefined) return known;
   const bare = name.toLowerCase().replace(/[_-]/g, "");
-  if (bareNames.size < MOST_NAMES) bareNames.set(name, bare);
+  if (normalizedNames.size < MAX_CACHED_NAMES) normalizedNames.set(name, bare);
   return bare;
 }
 

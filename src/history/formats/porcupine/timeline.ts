@@ -1,7 +1,7 @@
 import type { LocatedEntry } from "../../entry.ts";
 import { sortByTime } from "../../normalize/time-order.ts";
-import { keyText, type Value } from "../../value.ts";
-import type { Meant } from "./etcd-meaning.ts";
+import { toKeyString, type Value } from "../../value.ts";
+import type { InterpretedCall } from "./etcd-meaning.ts";
 
 /**
  * Converts calls to history entries in time order. As in Porcupine, intervals that touch are concurrent: a call made at
@@ -10,11 +10,14 @@ import type { Meant } from "./etcd-meaning.ts";
  * Porcupine does not require client IDs, and recorders that omit them report 0 for every call. A client with
  * overlapping calls therefore carries no session information, so each of its calls gets its own process.
  */
-export function toTimeline(meant: readonly Meant[]): { entries: LocatedEntry[]; overlapping: Value[] } {
-  const byClient = new Map<string, Meant[]>();
+export function toTimeline(meant: readonly InterpretedCall[]): {
+  entries: LocatedEntry[];
+  overlapping: Value[];
+} {
+  const byClient = new Map<string, InterpretedCall[]>();
   const sorted = meant.toSorted((a, b) => a.call.calledAt - b.call.calledAt);
   for (const one of sorted) {
-    const name = keyText(one.call.client);
+    const name = toKeyString(one.call.client);
     const calls = byClient.get(name);
     if (calls === undefined) byClient.set(name, [one]);
     else calls.push(one);
@@ -28,7 +31,7 @@ export function toTimeline(meant: readonly Meant[]): { entries: LocatedEntry[]; 
     const isOverlapping = calls.some(({ call }, at) => at > 0 && call.calledAt < endOf(calls[at - 1]!));
     if (isOverlapping) overlapping.push(client);
     const process = isNumber(client) ? client : free++;
-    const name = isNumber(client) || isOverlapping ? {} : { processName: keyText(client) };
+    const name = isNumber(client) || isOverlapping ? {} : { processName: toKeyString(client) };
     for (const [at, one] of calls.entries())
       addEntries(one, { process: isOverlapping && at > 0 ? free++ : process, ...name }, entries);
   }
@@ -39,12 +42,12 @@ function isNumber(client: Value): client is number {
   return typeof client === "number" && Number.isSafeInteger(client) && client >= 0;
 }
 
-function endOf({ call }: Meant): number {
+function endOf({ call }: InterpretedCall): number {
   return call.returnedAt ?? Infinity;
 }
 
 function addEntries(
-  { call, meaning }: Meant,
+  { call, meaning }: InterpretedCall,
   caller: Pick<LocatedEntry, "process" | "processName">,
   entries: LocatedEntry[],
 ): void {

@@ -1,13 +1,13 @@
 import { shorten } from "../../../base/index.ts";
-import { dateUs } from "../../normalize/date-us.ts";
-import { SyntaxProblem } from "../source.ts";
-import { valueText } from "../../value.ts";
-import type { Moment } from "./moments.ts";
+import { parseIsoDateUs } from "../../normalize/date-us.ts";
+import { HistorySyntaxError } from "../source.ts";
+import { toCanonicalJson } from "../../value.ts";
+import type { TimestampField } from "./moments.ts";
 
 interface TimeFields {
   readonly offset: number;
-  readonly call?: Moment;
-  readonly end?: Moment;
+  readonly call?: TimestampField;
+  readonly end?: TimestampField;
 }
 
 interface Times {
@@ -28,9 +28,9 @@ export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUn
   const isLarge = fields.some(({ call }) => typeof call?.value === "string" && /^\d+$/.test(call.value));
   const base = isLarge ? toInteger(fields[0]!.call!) : 0n;
   let isUnitless = false;
-  const toNumber = (field: Moment): number => {
+  const toNumber = (field: TimestampField): number => {
     isUnitless ||= field.isHybrid ?? false;
-    const date = typeof field.value === "string" ? dateUs(field.value) : undefined;
+    const date = typeof field.value === "string" ? parseIsoDateUs(field.value) : undefined;
     if (date !== undefined) return date * 1000;
     if (typeof field.value === "number" && (field.unit ?? 1) > 1) return field.value * field.unit!;
     if (isLarge || typeof field.value !== "number") return Number(toInteger(field) - base);
@@ -39,30 +39,30 @@ export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUn
   };
   const times = fields.map(({ offset, call, end }) => {
     if (call === undefined || call.value === null)
-      throw new SyntaxProblem(offset, "this operation does not say when it was called", {
+      throw new HistorySyntaxError(offset, "this operation does not say when it was called", {
         accepted: ["Call"],
       });
     const calledAt = toNumber(call);
     if (end === undefined || end.value === null || isNever(end)) return { calledAt, returnedAt: undefined };
     const returnedAt = toNumber(end);
     if (returnedAt >= calledAt) return { calledAt, returnedAt };
-    throw new SyntaxProblem(end.offset, "this operation returned before it was called", {
-      found: shorten(valueText(end.value)),
-      accepted: [`a time from ${valueText(call.value)} on`],
+    throw new HistorySyntaxError(end.offset, "this operation returned before it was called", {
+      found: shorten(toCanonicalJson(end.value)),
+      accepted: [`a time from ${toCanonicalJson(call.value)} on`],
     });
   });
   return { times, isUnitless };
 }
 
-function isNever({ value, isHybrid }: Moment): boolean {
+function isNever({ value, isHybrid }: TimestampField): boolean {
   return !isHybrid && typeof value === "string" && /^\d+$/.test(value) && BigInt(value) >= NEVER;
 }
 
-function toInteger({ value, offset }: Moment): bigint {
+function toInteger({ value, offset }: TimestampField): bigint {
   if (typeof value === "number" && Number.isInteger(value)) return BigInt(value);
   if (typeof value === "string" && /^-?\d+$/.test(value)) return BigInt(value);
-  const found = shorten(valueText(value));
-  throw new SyntaxProblem(offset, `a time is a number of nanoseconds, not ${found}`, {
+  const found = shorten(toCanonicalJson(value));
+  throw new HistorySyntaxError(offset, `a time is a number of nanoseconds, not ${found}`, {
     found,
     accepted: ["a number"],
   });

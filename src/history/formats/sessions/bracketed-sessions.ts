@@ -1,5 +1,5 @@
 import { decimalValue } from "../number-text.ts";
-import { excerptOfLine, SyntaxProblem } from "../source.ts";
+import { excerptOfLine, HistorySyntaxError } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
@@ -16,7 +16,7 @@ export function isBracketedLine(line: string): boolean {
  * unwritten key. A trailing `!` marks a transaction that did not commit. A line of dashes separates sessions, and `//`
  * starts a comment.
  */
-export function readBracketedSessions(text: string): SessionHistory {
+export function parseBracketedSessions(text: string): SessionHistory {
   const transactions: SessionTransaction[] = [];
   let session = 1;
   let start = 0;
@@ -29,20 +29,24 @@ export function readBracketedSessions(text: string): SessionHistory {
   return { transactions, initial: 0, notes: [] };
 }
 
-interface Place {
+interface LineLocation {
   readonly session: number;
   readonly line: number;
   readonly start: number;
 }
 
-function readLine(text: string, { session, line, start }: Place, transactions: SessionTransaction[]): void {
+function readLine(
+  text: string,
+  { session, line, start }: LineLocation,
+  transactions: SessionTransaction[],
+): void {
   let offset = 0;
   while (text.slice(offset).trim() !== "") {
     TRANSACTION.lastIndex = offset;
     const match = TRANSACTION.exec(text);
     if (match === null) {
       const at = offset + text.slice(offset).search(/\S/);
-      throw new SyntaxProblem(start + at, "a transaction stands in square brackets", {
+      throw new HistorySyntaxError(start + at, "a transaction stands in square brackets", {
         found: excerptOfLine(text, at),
         accepted: ["[x:=1 y==2]", "[x:=1]! for one that did not commit"],
       });
@@ -61,7 +65,7 @@ function readLine(text: string, { session, line, start }: Place, transactions: S
 function readStep(text: string, offset: number): MicroOperation {
   const match = STEP.exec(text);
   if (match === null)
-    throw new SyntaxProblem(offset, `${text} is neither a read nor a write`, {
+    throw new HistorySyntaxError(offset, `${text} is neither a read nor a write`, {
       found: text,
       accepted: ["x:=1", "x==1", "x==?"],
     });

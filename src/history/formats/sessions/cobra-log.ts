@@ -1,5 +1,5 @@
 import { ByteReader } from "../byte-reader.ts";
-import { SyntaxProblem } from "../source.ts";
+import { HistorySyntaxError } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
@@ -10,7 +10,7 @@ const NUMBER_BYTES = 8;
 /** Sentinel write IDs for a value that predates the test and for a missing value. */
 const NO_WRITER: readonly (number | string)[] = [0xbebeebee, 0xdeadbeef];
 /** Sentinel write IDs that identify no writer: reads of deleted keys and of Cobra's own bookkeeping writes. */
-const UNTOLD: readonly (number | string)[] = [0xabcdefab, 0x23332333, 0x66666666];
+const UNKNOWN_WRITER: readonly (number | string)[] = [0xabcdefab, 0x23332333, 0x66666666];
 
 /** Returns whether the bytes begin with a start record, an optional timestamp, and another record. */
 export function isCobraLog(bytes: Uint8Array): boolean {
@@ -27,28 +27,28 @@ export function readCobraLog(bytes: Uint8Array, session: number | string): Sessi
   const reader = new ByteReader(bytes, "big-endian");
   const times = hasTimes(bytes);
   const transactions: SessionTransaction[] = [];
-  let untold = 0;
+  let omittedReads = 0;
   while (!reader.isAtEnd) {
     const line = transactions.length + 1;
     const { steps, isCommitted, left } = readTransaction(reader, `transaction ${line}`, times);
-    untold += left;
+    omittedReads += left;
     transactions.push({ session, type: isCommitted ? "ok" : "info", steps, line, column: 1 });
   }
   const notes = [
     ...(times ? ["The times in Cobra's logs come from the clients' own clocks, and are not read."] : []),
-    ...(untold === 0 ? [] : [`${untold} reads that do not tell what they saw are left out.`]),
+    ...(omittedReads === 0 ? [] : [`${omittedReads} reads that do not tell what they saw are left out.`]),
   ];
   return { transactions, initial: null, notes };
 }
 
-interface Read {
+interface ParsedTransaction {
   readonly steps: readonly MicroOperation[];
   readonly isCommitted: boolean;
   /** The number of omitted reads. */
   readonly left: number;
 }
 
-function readTransaction(reader: ByteReader, what: string, isTimed: boolean): Read {
+function readTransaction(reader: ByteReader, what: string, isTimed: boolean): ParsedTransaction {
   const steps: MicroOperation[] = [];
   let left = 0;
   const number = readBoundary(reader, RECORD.start, what, isTimed);
@@ -64,7 +64,7 @@ function readTransaction(reader: ByteReader, what: string, isTimed: boolean): Re
       reader.offset = start;
       const committed = readBoundary(reader, RECORD.commit, what, isTimed);
       if (committed === number) return { steps, isCommitted: true, left };
-      throw new SyntaxProblem(start, `${what} has the number ${number}, and ${committed} is committed`);
+      throw new HistorySyntaxError(start, `${what} has the number ${number}, and ${committed} is committed`);
     }
   }
   return { steps, isCommitted: false, left };
@@ -77,7 +77,10 @@ function readBoundary(reader: ByteReader, letter: number, what: string, isTimed:
   if (found !== letter) {
     const accepted = [letter === RECORD.start ? "S" : "R, W or C"];
     const byte = `byte 0x${found.toString(16).padStart(2, "0")}`;
-    throw new SyntaxProblem(start, `in ${what} no record begins with ${byte}`, { found: byte, accepted });
+    throw new HistorySyntaxError(start, `in ${what} no record begins with ${byte}`, {
+      found: byte,
+      accepted,
+    });
   }
   const number = reader.integer(what);
   if (isTimed) reader.integer(what);
@@ -96,7 +99,7 @@ function readRead(reader: ByteReader, what: string): MicroOperation | undefined 
   const write = reader.integer(what);
   const key = reader.integer(what);
   reader.integer(what);
-  if (UNTOLD.includes(write)) return undefined;
+  if (UNKNOWN_WRITER.includes(write)) return undefined;
   return ["r", key, NO_WRITER.includes(write) ? null : write];
 }
 

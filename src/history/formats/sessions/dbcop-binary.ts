@@ -1,5 +1,5 @@
 import { ByteReader } from "../byte-reader.ts";
-import { SyntaxProblem } from "../source.ts";
+import { HistorySyntaxError } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
@@ -13,7 +13,7 @@ export function isDbcopBinary(bytes: Uint8Array): boolean {
     readHead(reader);
     return true;
   } catch (problem) {
-    if (!(problem instanceof SyntaxProblem)) throw problem;
+    if (!(problem instanceof HistorySyntaxError)) throw problem;
     return false;
   }
 }
@@ -34,7 +34,7 @@ export function readDbcopBinary(bytes: Uint8Array): SessionHistory {
       transactions.push({ session, ...readTransaction(reader, line), line, column: 1 });
     }
   }
-  if (!reader.isAtEnd) throw new SyntaxProblem(reader.offset, "something follows the last session");
+  if (!reader.isAtEnd) throw new HistorySyntaxError(reader.offset, "something follows the last session");
   return { transactions, initial: 0, notes: [] };
 }
 
@@ -44,7 +44,7 @@ function readHead(reader: ByteReader): void {
   for (const what of ["the date of the beginning", "the date of the end"]) {
     const start = reader.offset;
     const date = reader.text(what);
-    if (!/^\d{4}-\d\d-\d\dT/.test(date)) throw new SyntaxProblem(start, `${what} is no date`);
+    if (!/^\d{4}-\d\d-\d\dT/.test(date)) throw new HistorySyntaxError(start, `${what} is no date`);
   }
 }
 
@@ -65,5 +65,5 @@ function readTransaction(reader: ByteReader, number: number): Pick<SessionTransa
 function readFlag(reader: ByteReader, what: string): boolean {
   const byte = reader.byte(what);
   if (byte <= 1) return byte === 1;
-  throw new SyntaxProblem(reader.offset - 1, `in ${what} stands ${byte} where 0 or 1 should stand`);
+  throw new HistorySyntaxError(reader.offset - 1, `in ${what} stands ${byte} where 0 or 1 should stand`);
 }

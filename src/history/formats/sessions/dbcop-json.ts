@@ -1,8 +1,8 @@
-import { readJsonValue, type Cursor } from "../json-syntax.ts";
+import { parseJsonValue, type Cursor } from "../json-syntax.ts";
 import { walkArray, walkObject } from "../json-walk.ts";
-import { createPlaces, SyntaxProblem } from "../source.ts";
+import { createSourceLocator, HistorySyntaxError } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
-import { valueText, type Value } from "../../value.ts";
+import { toCanonicalJson, type Value } from "../../value.ts";
 import { shorten } from "../../../base/index.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
@@ -18,28 +18,28 @@ export function isDbcopJson(head: string): boolean {
  * session is an array of transactions such as `{"events": […], "committed": true}`. The event format depends on the
  * dbcop version; see `readEvent`.
  */
-export function readDbcopJson(text: string): SessionHistory {
+export function parseDbcopJson(text: string): SessionHistory {
   const cursor: Cursor = { text, offset: text.search(/\S/) };
   const transactions: SessionTransaction[] = [];
   if (text[cursor.offset] === "[") readSessions(cursor, transactions);
   else
     walkObject(cursor, "the history", (name) => {
       if (name === "data") readSessions(cursor, transactions);
-      else readJsonValue(cursor);
+      else parseJsonValue(cursor);
     });
   const rest = text.slice(cursor.offset).search(/\S/);
-  if (rest >= 0) throw new SyntaxProblem(cursor.offset + rest, "something follows the history");
+  if (rest >= 0) throw new HistorySyntaxError(cursor.offset + rest, "something follows the history");
   return { transactions, initial: 0, notes: [] };
 }
 
 function readSessions(cursor: Cursor, transactions: SessionTransaction[]): void {
-  const places = createPlaces("", cursor.text);
+  const locations = createSourceLocator("", cursor.text);
   let session = 0;
   walkArray(cursor, "the list of sessions", () => {
     session++;
     walkArray(cursor, "a session", () => {
-      const place = places.at(cursor.offset);
-      transactions.push({ session, ...readTransaction(cursor), ...place });
+      const location = locations.at(cursor.offset);
+      transactions.push({ session, ...readTransaction(cursor), ...location });
     });
   });
 }
@@ -50,11 +50,11 @@ function readTransaction(cursor: Cursor): Pick<SessionTransaction, "type" | "ste
   let isCommitted: Value | undefined;
   walkObject(cursor, "a transaction", (name) => {
     if (name === "events") steps = readEvents(cursor);
-    else if (name === "committed" || name === "success") isCommitted = readJsonValue(cursor);
-    else readJsonValue(cursor);
+    else if (name === "committed" || name === "success") isCommitted = parseJsonValue(cursor);
+    else parseJsonValue(cursor);
   });
   if (steps === undefined || typeof isCommitted !== "boolean")
-    throw new SyntaxProblem(start, "a transaction has events, and says whether it committed", {
+    throw new HistorySyntaxError(start, "a transaction has events, and says whether it committed", {
       accepted: ['{"events": […], "committed": true}'],
     });
   return { type: isCommitted ? "ok" : "fail", steps };
@@ -64,11 +64,11 @@ function readEvents(cursor: Cursor): MicroOperation[] {
   const steps: MicroOperation[] = [];
   walkArray(cursor, "the list of events", () => {
     const offset = cursor.offset;
-    const event = readJsonValue(cursor);
+    const event = parseJsonValue(cursor);
     const step = readEvent(event);
     if (step === undefined) {
-      const found = shorten(valueText(event));
-      throw new SyntaxProblem(offset, `${found} is neither a read nor a write`, {
+      const found = shorten(toCanonicalJson(event));
+      throw new HistorySyntaxError(offset, `${found} is neither a read nor a write`, {
         found,
         accepted: ['{"Write": {"variable": 1, "version": 2}}', '["r", 1, 2]'],
       });

@@ -1,13 +1,13 @@
 import { err, ok, type InputError, type Result } from "../../../base/index.ts";
 import type { LocatedEntry } from "../../entry.ts";
-import { createPlaces, errorOf, SyntaxProblem } from "../source.ts";
+import { createSourceLocator, syntaxErrorToInputError, HistorySyntaxError } from "../source.ts";
 import type { Value } from "../../value.ts";
-import { isBracketedLine, readBracketedSessions } from "./bracketed-sessions.ts";
+import { isBracketedLine, parseBracketedSessions } from "./bracketed-sessions.ts";
 import { isCobraLog, readCobraLog } from "./cobra-log.ts";
 import { isDbcopBinary, readDbcopBinary } from "./dbcop-binary.ts";
-import { isDbcopJson, readDbcopJson } from "./dbcop-json.ts";
-import { isReadWriteLine, readReadWriteLines } from "./read-write-lines.ts";
-import { isSeparatedStep, readSeparatedSessions } from "./separated-sessions.ts";
+import { isDbcopJson, parseDbcopJson } from "./dbcop-json.ts";
+import { isReadWriteLine, parseReadWriteLines } from "./read-write-lines.ts";
+import { isSeparatedStep, parseSeparatedSessions } from "./separated-sessions.ts";
 import { toEntries, withInitialZero, withoutInitialSession, type SessionHistory } from "./session-history.ts";
 
 /** Formats that record the order of each session's transactions but no timestamps. */
@@ -19,11 +19,11 @@ interface TextFormat {
   read(text: string): SessionHistory;
 }
 
-const TEXTS = {
-  plume: { matches: isReadWriteLine, read: readReadWriteLines },
-  "awdit-test": { matches: isSeparatedStep, read: readSeparatedSessions },
-  "dbcop-text": { matches: isBracketedLine, read: readBracketedSessions },
-  "dbcop-json": { matches: (_, head) => isDbcopJson(head), read: readDbcopJson },
+const TEXT_FORMATS = {
+  plume: { matches: isReadWriteLine, read: parseReadWriteLines },
+  "awdit-test": { matches: isSeparatedStep, read: parseSeparatedSessions },
+  "dbcop-text": { matches: isBracketedLine, read: parseBracketedSessions },
+  "dbcop-json": { matches: (_, head) => isDbcopJson(head), read: parseDbcopJson },
 } as const satisfies Record<string, TextFormat>;
 
 interface BinaryFormat {
@@ -32,46 +32,46 @@ interface BinaryFormat {
   read(bytes: Uint8Array, name: string): SessionHistory;
 }
 
-const BINARIES = {
+const BINARY_FORMATS = {
   "dbcop-binary": { matches: isDbcopBinary, read: readDbcopBinary },
   cobra: { matches: isCobraLog, read: readCobraLog },
 } as const satisfies Record<string, BinaryFormat>;
 
 /** A parsed history without timestamps. */
-export interface ReadSessions {
+export interface ParsedSessions {
   readonly format: SessionFormat;
   readonly entries: LocatedEntry[];
   readonly initial: Value;
   readonly notes: readonly string[];
 }
 
-export type SessionText = keyof typeof TEXTS;
-export type SessionBinary = keyof typeof BINARIES;
+export type SessionText = keyof typeof TEXT_FORMATS;
+export type SessionBinary = keyof typeof BINARY_FORMATS;
 
 /** Detects which session format a text is in, or returns undefined. */
-export function findSessionText(text: string): SessionText | undefined {
+export function detectSessionTextFormat(text: string): SessionText | undefined {
   const head = text
     .slice(0, 65_536)
     .replace(/^(?:\s*(?:\/\/[^\n]*|-+)?(?:\n|$))+/, "")
     .trimStart();
   const line = head.split("\n", 1)[0]!;
-  return keysOf(TEXTS).find((name) => TEXTS[name].matches(line, head));
+  return keysOf(TEXT_FORMATS).find((name) => TEXT_FORMATS[name].matches(line, head));
 }
 
-export function findSessionBinary(bytes: Uint8Array): SessionBinary | undefined {
-  return keysOf(BINARIES).find((name) => BINARIES[name].matches(bytes));
+export function detectSessionBinaryFormat(bytes: Uint8Array): SessionBinary | undefined {
+  return keysOf(BINARY_FORMATS).find((name) => BINARY_FORMATS[name].matches(bytes));
 }
 
-export function readSessionText(
+export function parseSessionText(
   text: string,
   file: string,
   format: SessionText,
-): Result<ReadSessions, InputError[]> {
+): Result<ParsedSessions, InputError[]> {
   try {
-    return ok(finish(format, TEXTS[format].read(text)));
+    return ok(finish(format, TEXT_FORMATS[format].read(text)));
   } catch (problem) {
-    if (!(problem instanceof SyntaxProblem)) throw problem;
-    return err([errorOf(problem, createPlaces(file, text), text)]);
+    if (!(problem instanceof HistorySyntaxError)) throw problem;
+    return err([syntaxErrorToInputError(problem, createSourceLocator(file, text), text)]);
   }
 }
 
@@ -81,16 +81,16 @@ export function readSessionText(
 export function readSessionBinaries(
   files: readonly { readonly name: string; readonly bytes: Uint8Array }[],
   format: SessionBinary,
-): Result<ReadSessions, InputError[]> {
+): Result<ParsedSessions, InputError[]> {
   const histories: SessionHistory[] = [];
   const errors: InputError[] = [];
   for (const { name, bytes } of files) {
     try {
-      histories.push(BINARIES[format].read(bytes, name.replace(/^.*[/\\]|\.log$/g, "")));
+      histories.push(BINARY_FORMATS[format].read(bytes, name.replace(/^.*[/\\]|\.log$/g, "")));
     } catch (problem) {
-      if (!(problem instanceof SyntaxProblem)) throw problem;
-      const place = `byte ${problem.offset + 1}: ${problem.message}`;
-      errors.push({ file: name, line: 0, column: 0, problem: place, ...problem.details });
+      if (!(problem instanceof HistorySyntaxError)) throw problem;
+      const locatedMessage = `byte ${problem.offset + 1}: ${problem.message}`;
+      errors.push({ file: name, line: 0, column: 0, problem: locatedMessage, ...problem.details });
     }
   }
   if (errors.length > 0) return err(errors);
@@ -99,7 +99,7 @@ export function readSessionBinaries(
   return ok(finish(format, { transactions, initial: histories[0]?.initial ?? null, notes }));
 }
 
-function finish(format: SessionFormat, history: SessionHistory): ReadSessions {
+function finish(format: SessionFormat, history: SessionHistory): ParsedSessions {
   const { transactions, initial, notes } =
     history.initial === 0 ? withInitialZero(withoutInitialSession(history)) : history;
   return { format, entries: toEntries(transactions), initial, notes };

@@ -1,5 +1,5 @@
 import { decimalValue } from "../number-text.ts";
-import { excerptOfLine, SyntaxProblem } from "../source.ts";
+import { excerptOfLine, HistorySyntaxError } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
 import type { Value } from "../../value.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
@@ -17,7 +17,7 @@ export function isReadWriteLine(line: string): boolean {
  * Parses the text format of PolySI, Plume, IsoVista and AWDIT, which has one read or write per line:
  * `r(key,value,session,transaction)`. Every key is initially 0.
  */
-export function readReadWriteLines(text: string): SessionHistory {
+export function parseReadWriteLines(text: string): SessionHistory {
   const transactions: SessionTransaction[] = [];
   const open = new Map<string, MicroOperation[]>();
   let line = 0;
@@ -41,7 +41,7 @@ export function readReadWriteLines(text: string): SessionHistory {
         steps.push(step);
       }
     } else if (text.slice(start, end).trim() !== "") {
-      throw new SyntaxProblem(start, "this line is neither a read nor a write", {
+      throw new HistorySyntaxError(start, "this line is neither a read nor a write", {
         found: excerptOfLine(text, start),
         accepted: ["r(key,value,session,transaction)", "w(key,value,session,transaction)"],
       });

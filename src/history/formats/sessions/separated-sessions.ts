@@ -1,5 +1,5 @@
 import { decimalValue } from "../number-text.ts";
-import { excerptOfLine, SyntaxProblem } from "../source.ts";
+import { excerptOfLine, HistorySyntaxError } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
@@ -13,7 +13,7 @@ export function isSeparatedStep(line: string): boolean {
  * Parses AWDIT's test format: one `r key value` or `w key value` per line, with `-----` between transactions and
  * `=====` between sessions. Every value that is read is also written in the file.
  */
-export function readSeparatedSessions(text: string): SessionHistory {
+export function parseSeparatedSessions(text: string): SessionHistory {
   const transactions: SessionTransaction[] = [];
   let steps: MicroOperation[] | undefined;
   let session = 1;
@@ -32,7 +32,7 @@ export function readSeparatedSessions(text: string): SessionHistory {
     } else if (/^\s*-+\s*$/.test(line)) {
       steps = undefined;
     } else if (line.trim() !== "") {
-      throw new SyntaxProblem(start, "this line is neither a read nor a write, and separates nothing", {
+      throw new HistorySyntaxError(start, "this line is neither a read nor a write, and separates nothing", {
         found: excerptOfLine(text, start),
         accepted: ["r key value", "w key value", "-----", "====="],
       });

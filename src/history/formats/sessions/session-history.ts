@@ -2,7 +2,7 @@ import { numberProcesses } from "../../caller.ts";
 import type { LocatedEntry } from "../../entry.ts";
 import { changeEntry } from "../../normalize/transaction-entry.ts";
 import { TRANSACTION, type MicroOperation } from "../../transaction.ts";
-import { valueText, type Value } from "../../value.ts";
+import { toCanonicalJson, type Value } from "../../value.ts";
 
 /**
  * A transaction from a format that records sessions but no timestamps. `line` and `column` give its source location. In
@@ -31,7 +31,7 @@ export interface SessionHistory {
  * session order. `toOperations` pairs the nth completion of a process with its nth invocation.
  */
 export function toEntries(transactions: readonly SessionTransaction[]): LocatedEntry[] {
-  const completions = inPlausibleOrder(transactions).map(toCompletion);
+  const completions = interleaveSessions(transactions).map(toCompletion);
   return withoutClock(numberProcesses(completions).entries);
 }
 
@@ -48,14 +48,14 @@ export function withoutClock(completions: readonly LocatedEntry[]): LocatedEntry
 export function withInitialZero({ transactions, notes }: SessionHistory): SessionHistory {
   const written = new Set<string>();
   for (const { steps } of transactions)
-    for (const [f, key, value] of steps) if (f === "w" && value === 0) written.add(valueText(key));
+    for (const [f, key, value] of steps) if (f === "w" && value === 0) written.add(toCanonicalJson(key));
   const startsEmpty = transactions.some(({ steps }) =>
-    steps.some(([f, key, value]) => f === "r" && value === null && written.has(valueText(key))),
+    steps.some(([f, key, value]) => f === "r" && value === null && written.has(toCanonicalJson(key))),
   );
   const initial = startsEmpty ? null : 0;
   const isInitial = ([f, key, value]: MicroOperation): boolean =>
-    f === "r" && value !== initial && (value === null || (value === 0 && !written.has(valueText(key))));
-  const settled = transactions.map((transaction) =>
+    f === "r" && value !== initial && (value === null || (value === 0 && !written.has(toCanonicalJson(key))));
+  const normalized = transactions.map((transaction) =>
     transaction.steps.some(isInitial)
       ? {
           ...transaction,
@@ -66,7 +66,7 @@ export function withInitialZero({ transactions, notes }: SessionHistory): Sessio
       : transaction,
   );
   const note = "A key to which 0 is written is also read as empty, so keys start empty instead of at 0.";
-  return { transactions: settled, initial, notes: startsEmpty ? [...notes, note] : notes };
+  return { transactions: normalized, initial, notes: startsEmpty ? [...notes, note] : notes };
 }
 
 /** The session number of the initial transaction, which some tools write into the file. */
@@ -75,10 +75,13 @@ const INITIAL_SESSION = -1;
 /** Removes the initial transaction. A write of the initial value by any other session is an ordinary write. */
 export function withoutInitialSession(history: SessionHistory): SessionHistory {
   const { transactions, initial, notes } = history;
-  const own = transactions.filter(({ session }) => session === INITIAL_SESSION);
-  const isInitial = own.every(({ steps }) => steps.every(([f, , value]) => f === "w" && value === initial));
-  if (!isInitial || own.length === 0 || own.length === transactions.length) return history;
-  const note = `Session ${INITIAL_SESSION} gives every key its initial value ${valueText(initial)}, and is left out.`;
+  const initialTransactions = transactions.filter(({ session }) => session === INITIAL_SESSION);
+  const isInitial = initialTransactions.every(({ steps }) =>
+    steps.every(([f, , value]) => f === "w" && value === initial),
+  );
+  if (!isInitial || initialTransactions.length === 0 || initialTransactions.length === transactions.length)
+    return history;
+  const note = `Session ${INITIAL_SESSION} gives every key its initial value ${toCanonicalJson(initial)}, and is left out.`;
   return {
     transactions: transactions.filter(({ session }) => session !== INITIAL_SESSION),
     initial,
@@ -96,17 +99,17 @@ function toCompletion({ session, type, steps, line, column }: SessionTransaction
  * but the sessions ran concurrently. The interleaved order is probably close to the real one, so a search that tries it
  * first finishes quickly.
  */
-function inPlausibleOrder(transactions: readonly SessionTransaction[]): SessionTransaction[] {
+function interleaveSessions(transactions: readonly SessionTransaction[]): SessionTransaction[] {
   const counts = new Map<number | string, number>();
-  const places = transactions.map(({ session }) => {
-    const place = counts.get(session) ?? 0;
-    counts.set(session, place + 1);
-    return place;
+  const positions = transactions.map(({ session }) => {
+    const position = counts.get(session) ?? 0;
+    counts.set(session, position + 1);
+    return position;
   });
   return transactions
     .map((transaction, index) => ({
       transaction,
-      share: (places[index]! + 0.5) / counts.get(transaction.session)!,
+      share: (positions[index]! + 0.5) / counts.get(transaction.session)!,
     }))
     .sort((a, b) => a.share - b.share)
     .map(({ transaction }) => transaction);

@@ -10,7 +10,7 @@ interface Ghost {
   readonly seen: number[][];
 }
 
-export const sameWrite: Invariant<CausalState, Ghost> = {
+export const logMatching: Invariant<CausalState, Ghost> = {
   name: "log-matching",
   says: "Wherever a write of a replica is on disk under a number, it is the same write.",
   source: "Ladin et al., TOCS 1992: a timestamp names one update",
@@ -21,9 +21,9 @@ export const sameWrite: Invariant<CausalState, Ghost> = {
   check({ first, seen }, state, node, names) {
     for (let origin = 0; origin < state.logs.length; origin++) {
       while (seen[node]![origin]! < state.durable[origin]!) {
-        const place = seen[node]![origin]!++;
-        const write = valueAt(state.logs[origin]!, place)!;
-        const other = valueAt(first[origin]!, place);
+        const position = seen[node]![origin]!++;
+        const write = valueAt(state.logs[origin]!, position)!;
+        const other = valueAt(first[origin]!, position);
         if (other === undefined) pushTo(first[origin]!, write);
         else if (other.session !== write.session || other.id !== write.id)
           return `${names(node)} has another write ${write.number} of ${names(state.replicas[origin]!)} than was there before`;

@@ -17,7 +17,7 @@ interface Ghost {
   readonly cuts: number[];
 }
 
-export const acknowledgedSurvives: Invariant<ChainState, Ghost> = {
+export const durability: Invariant<ChainState, Ghost> = {
   name: "durability",
   says: "Every server that has caught up with its chain has every update acknowledged in that chain or an earlier one.",
   source: "van Renesse & Schneider 2004, §3, §4",

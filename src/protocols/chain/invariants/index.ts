@@ -1,5 +1,5 @@
 import type { Invariant } from "../../../runtime/index.ts";
-import { acknowledgedSurvives } from "./acknowledged-survives.ts";
+import { durability } from "./acknowledged-survives.ts";
 import { logMatching } from "./log-matching.ts";
 import { updatePropagation } from "./update-propagation.ts";
 
@@ -7,4 +7,4 @@ import { updatePropagation } from "./update-propagation.ts";
  * The paper's Update Propagation Invariant (§3), the log matching that it relies on, and the durability that it gives
  * clients.
  */
-export const invariants: readonly Invariant[] = [updatePropagation, logMatching, acknowledgedSurvives];
+export const invariants: readonly Invariant[] = [updatePropagation, logMatching, durability];

@@ -3,7 +3,7 @@ import type { Invariant, NodeNames } from "../../../runtime/index.ts";
 import {
   beginScan,
   createLogScan,
-  forgetScan,
+  resetScan,
   isScanned,
   type LogScan,
 } from "../../replicated-log/log-scan.ts";
@@ -46,10 +46,10 @@ export const updatePropagation: Invariant<ChainState, Ghost> = {
     if (isSameChain && isScanned(ghost.scan, log, log.durable, node)) return undefined;
     if (!isSameChain) ghost.seen[node] = { number: configuration.number, place };
     scanHistory(ghost, state, node);
-    return place < 0 ? undefined : compareWithNeighbours(ghost, state, place, names);
+    return place < 0 ? undefined : compareWithNeighbors(ghost, state, place, names);
   },
   onRestart: ({ scan, seen }, node) => {
-    forgetScan(scan, node);
+    resetScan(scan, node);
     seen[node] = null;
   },
 };
@@ -61,7 +61,7 @@ function scanHistory({ scan, histories }: Ghost, { log }: ServerState, node: num
   for (let index = from; index <= log.durable; index++) pushTo(history, epochAt(log, index));
 }
 
-function compareWithNeighbours(
+function compareWithNeighbors(
   { histories, seen }: Ghost,
   { configuration: { number, members } }: ServerState,
   place: number,

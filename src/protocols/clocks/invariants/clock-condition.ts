@@ -17,21 +17,24 @@ export const clockCondition: Invariant<ClocksState, Ghost> = {
   check(seen, state, node, names) {
     if (state.events === seen[node]) return undefined;
     seen[node] = state.events;
-    return isReceivedLater(state, names(node), names) ?? isLater(state, names(node));
+    return checkReceiveOrder(state, names(node), names) ?? checkLocalOrder(state, names(node));
   },
   onRestart(seen, node) {
     seen[node] = 0;
   },
 };
 
-function isReceivedLater(state: ClocksState, name: string, names: NodeNames): string | undefined {
+function checkReceiveOrder(state: ClocksState, name: string, names: NodeNames): string | undefined {
   const { received, stamp, from, options } = state;
   const clock = CLOCKS[options.clock];
   if (received === null || clock.compare(received, stamp) === "before") return undefined;
   return `${name} received a message at ${clock.text(stamp)} that ${names(from)} had sent at ${clock.text(received)}`;
 }
 
-function isLater({ previous, stamp, events, options }: ClocksState, name: string): string | undefined {
+function checkLocalOrder(
+  { previous, stamp, events, options }: ClocksState,
+  name: string,
+): string | undefined {
   const clock = CLOCKS[options.clock];
   if (events < 2 || clock.compare(previous, stamp) === "before") return undefined;
   return `${name} stamped event ${events} ${clock.text(stamp)}, and the event before it ${clock.text(previous)}`;

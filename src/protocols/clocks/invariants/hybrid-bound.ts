@@ -1,5 +1,5 @@
 import type { Invariant } from "../../../runtime/index.ts";
-import { millisecondsText } from "../clock.ts";
+import { formatClockTime } from "../clock.ts";
 import type { ClocksState } from "../state.ts";
 import type { HybridStamp } from "../../timestamps/hybrid.ts";
 
@@ -22,9 +22,9 @@ export const hybridBound: Invariant<ClocksState, Ghost, ClocksState["options"]> 
     ghost.greatestUs = Math.max(ghost.greatestUs, greatestUs);
     const { l } = stamp as HybridStamp;
     if (l < physicalUs)
-      return `${names(node)} is at ${millisecondsText(l)}, behind its physical clock at ${millisecondsText(physicalUs)}`;
+      return `${names(node)} is at ${formatClockTime(l)}, behind its physical clock at ${formatClockTime(physicalUs)}`;
     if (l > ghost.greatestUs)
-      return `${names(node)} is at ${millisecondsText(l)}, and no physical clock has shown more than ${millisecondsText(ghost.greatestUs)}`;
+      return `${names(node)} is at ${formatClockTime(l)}, and no physical clock has shown more than ${formatClockTime(ghost.greatestUs)}`;
     return undefined;
   },
 };

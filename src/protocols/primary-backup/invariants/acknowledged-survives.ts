@@ -28,7 +28,7 @@ interface Ghost {
  * Checks each primary's log against all entries acknowledged in earlier epochs, including those that a deposed primary
  * acknowledges later. Also checks that no two primaries acknowledge different entries at the same index.
  */
-export const acknowledgedSurvives: Invariant<PrimaryBackupState, Ghost, PrimaryBackupOptions> = {
+export const durability: Invariant<PrimaryBackupState, Ghost, PrimaryBackupOptions> = {
   name: "durability",
   says: "With fencing, and acknowledgements of a majority at least, an acknowledged write is in the log of every later primary.",
   source: "Liskov & Cowling 2012, §4.2, §8.1",

@@ -1,7 +1,7 @@
 import type { Invariant } from "../../../runtime/index.ts";
-import { acknowledgedSurvives } from "./acknowledged-survives.ts";
+import { durability } from "./acknowledged-survives.ts";
 import { logMatching } from "./log-matching.ts";
-import { onePrimaryAnEpoch } from "./one-primary-an-epoch.ts";
+import { onePrimaryPerEpoch } from "./one-primary-an-epoch.ts";
 
 /** The guarantees of fencing and majority acknowledgment, plus log matching, which holds in every mode. */
-export const invariants: readonly Invariant[] = [onePrimaryAnEpoch, logMatching, acknowledgedSurvives];
+export const invariants: readonly Invariant[] = [onePrimaryPerEpoch, logMatching, durability];

@@ -6,7 +6,7 @@ interface Ghost {
   readonly primaries: Map<number, number>;
 }
 
-export const onePrimaryAnEpoch: Invariant<PrimaryBackupState, Ghost> = {
+export const onePrimaryPerEpoch: Invariant<PrimaryBackupState, Ghost> = {
   name: "one-primary-per-epoch",
   says: "No two replicas ever lead the same epoch.",
   source: "Liskov & Cowling 2012, §4.2",

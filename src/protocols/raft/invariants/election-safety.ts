@@ -7,7 +7,7 @@ import {
   type AppendList,
 } from "../../../base/index.ts";
 import type { Invariant } from "../../../runtime/index.ts";
-import { NOBODY, type RaftState } from "../state.ts";
+import { NO_NODE, type RaftState } from "../state.ts";
 
 interface Ghost {
   /** The leader of each term, or -1 if it has none yet. */
@@ -25,8 +25,8 @@ export const electionSafety: Invariant<RaftState, Ghost> = {
     const { currentTerm } = state;
     if (state.role !== "leader" || seen[node] === currentTerm) return undefined;
     seen[node] = currentTerm;
-    const other = valueAt(leaders, currentTerm) ?? NOBODY;
-    if (other === NOBODY) record(leaders, currentTerm, node);
+    const other = valueAt(leaders, currentTerm) ?? NO_NODE;
+    if (other === NO_NODE) record(leaders, currentTerm, node);
     else if (other !== node) return `${names(other)} and ${names(node)} both lead term ${currentTerm}`;
     return undefined;
   },
@@ -36,7 +36,7 @@ export const electionSafety: Invariant<RaftState, Ghost> = {
 function record(leaders: AppendList<number>, term: number, node: number): void {
   const later = valuesOf(leaders, term + 1);
   truncate(leaders, term);
-  while (leaders.length < term) pushTo(leaders, NOBODY);
+  while (leaders.length < term) pushTo(leaders, NO_NODE);
   pushTo(leaders, node);
   for (const leader of later) pushTo(leaders, leader);
 }

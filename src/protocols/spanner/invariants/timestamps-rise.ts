@@ -8,7 +8,7 @@ interface Ghost {
   readonly seen: number[];
 }
 
-export const timestampsRise: Invariant<SpannerState, Ghost> = {
+export const monotonicTimestamps: Invariant<SpannerState, Ghost> = {
   name: "monotonic-timestamps",
   says: "The versions of a key have timestamps that rise in the order in which they are committed.",
   source: "Corbett et al., OSDI 2012, §4.1.2 (monotonicity), §4.2.1",

@@ -6,7 +6,7 @@ interface Ghost {
   timestamp: number;
 }
 
-export const commitsSurvive: Invariant<TransactionalState, Ghost> = {
+export const commitDurability: Invariant<TransactionalState, Ghost> = {
   name: "durability",
   says: "Commit timestamps only rise, over crashes too: no commit is forgotten, and none comes before an older one.",
   source:

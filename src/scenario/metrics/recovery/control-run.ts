@@ -33,7 +33,7 @@ import {
   RunMetrics,
   sumBins,
   truncate,
-  usualDurationUs,
+  typicalMaxDurationUs,
   withoutSeriesTested,
   type ClientGroupEvidence,
   type FaultInterval,
@@ -185,8 +185,8 @@ function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control
  * evidence object if no control run is needed, and a `Stop` if the control run does not finish.
  */
 export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
-  const tailed = withLongTails(run, evidence);
-  const compared = "advice" in tailed ? tailed : withNormalLatencies(run, tailed);
+  const withTails = withLongTails(run, evidence);
+  const compared = "advice" in withTails ? withTails : withNormalLatencies(run, withTails);
   return "advice" in compared ? compared : withBusyControl(run, compared);
 }
 
@@ -453,7 +453,7 @@ export function differsFromControl(
   countsImprovement: boolean,
 ): boolean | Stop {
   const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
-  const marginUs = CONTROL_MARGIN_US + usualDurationUs(evidence);
+  const marginUs = CONTROL_MARGIN_US + typicalMaxDurationUs(evidence);
   // If all clients are already blocked, a fault shows only in the requests that started before it.
   const fromUs = Math.min(first.fromUs, oldestStartUs(evidence.groups, first.fromUs) + WINDOW_US);
   for (const toUs of [first.toUs + WINDOW_US, evidence.endUs]) {
@@ -599,8 +599,8 @@ export function isEverWorse(
         if (exceeds(a.requests - a.succeeded, b === undefined ? 0 : b.requests - b.succeeded)) return true;
         if (other === undefined || a.succeeded === 0) continue;
         // At a low rate, the requests of closed-loop clients fall into different windows in the two runs.
-        const usual = b!.succeeded > 0 ? b! : nearestSuccesses(other, (us + endUs) / 2);
-        if (exceeds(a.latencyUs * usual.succeeded, usual.latencyUs * a.succeeded)) return true;
+        const reference = b!.succeeded > 0 ? b! : nearestSuccesses(other, (us + endUs) / 2);
+        if (exceeds(a.latencyUs * reference.succeeded, reference.latencyUs * a.succeeded)) return true;
       }
       return false;
     }),

@@ -6,7 +6,7 @@
 import { addToGroup, groupBy, rateAt, valuesOf } from "../../../base/index.ts";
 import {
   EventKind,
-  whyMissed,
+  explainSkippedFault,
   type Cluster,
   type Fault,
   type FaultPayload,
@@ -22,7 +22,7 @@ import { findSubgraphs, isIn } from "./outages.ts";
 import { requestLog } from "../request-log.ts";
 
 /** The kinds of `faults` entries that control a run without disturbing the system. */
-export const HARMLESS: ReadonlySet<Fault["do"]> = new Set([
+export const HARMLESS_FAULTS: ReadonlySet<Fault["do"]> = new Set([
   "reseed",
   "operation",
   "deliver",
@@ -185,7 +185,7 @@ function derive(cluster: Cluster): Derived {
     ].toReversed(),
   );
   const started = notes.filter(
-    ({ fault }) => fault !== undefined && fault.missed === undefined && !HARMLESS.has(fault.fault.do),
+    ({ fault }) => fault !== undefined && fault.missed === undefined && !HARMLESS_FAULTS.has(fault.fault.do),
   );
   const isSetting = ({ fault }: Note): boolean =>
     fault!.fault.do === "load" || fault!.fault.do === "reconfigure";
@@ -439,7 +439,7 @@ function hadEffect(note: Note, cluster: Cluster): boolean {
   const { fault, nodes } = note.fault!;
   const isClockFault = fault.do === "clock-step" || fault.do === "clock-drift";
   if (isClockFault && nodes.every((id) => cluster.nodes[id]!.program.ignoresWallClock === true)) return false;
-  return whyMissed(cluster, note) === undefined;
+  return explainSkippedFault(cluster, note) === undefined;
 }
 
 /** A rate per microsecond, or the JSON of any other setting. */
@@ -510,7 +510,7 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
       })
       .sort((a, b) => a.timeUs - b.timeUs);
     const initial = loadOf(node)?.rate?.[0]![1] ?? 0;
-    const inForce: Source[] = [{ fromUs: 0, toUs: 0, perUs: initial }];
+    const activeSources: Source[] = [{ fromUs: 0, toUs: 0, perUs: initial }];
     return events.flatMap(({ source, timeUs, isEnd }): Step[] => {
       const toStep = ({ perUs, toUs }: Source): Step => ({
         cause: `${source.id ?? node.spec.group ?? ""} ${timeUs} ${perUs}`,
@@ -524,11 +524,11 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
         toUs: Math.max(timeUs, toUs),
       });
       if (isUnapplied(node, source.id)) return isEnd ? [] : [{ ...toStep(source), isUnapplied: true }];
-      const before = inForce.at(-1);
-      if (isEnd) inForce.splice(inForce.lastIndexOf(source), 1);
-      else if (source.id === undefined) inForce[0] = source;
-      else inForce.push(source);
-      const current = inForce.at(-1)!;
+      const before = activeSources.at(-1);
+      if (isEnd) activeSources.splice(activeSources.lastIndexOf(source), 1);
+      else if (source.id === undefined) activeSources[0] = source;
+      else activeSources.push(source);
+      const current = activeSources.at(-1)!;
       return current === before ? [] : [toStep(current)];
     });
   });

@@ -3,11 +3,11 @@
  * as the main run.
  */
 import type { Cluster } from "../../../runtime/index.ts";
-import { findExceeded, nextLook, type Budget } from "../../run/limits.ts";
+import { findExceededLimit, nextLimitCheck, type RunLimits } from "../../run/limits.ts";
 
 export interface ExtraRunOptions {
   /** The limits, which apply to each additional run separately. */
-  readonly budget?: Budget;
+  readonly budget?: RunLimits;
   /** Polled every few thousand events. Returning true stops the additional run. */
   readonly shouldStop?: (() => boolean) | undefined;
   /** The name of the limit that `shouldStop` enforces, if the user did not set that limit. */
@@ -48,14 +48,14 @@ export function runExtra(
       return limitName === undefined
         ? stop("was interrupted", "Use `lightcone run` without a time limit")
         : stop(`reached ${limitName}`, "Use `lightcone run`, or reduce the load or run.until");
-    if (cluster.run(untilUs, Math.min(maxEvents, budget?.events ?? Infinity, nextLook(cluster.events))))
+    if (cluster.run(untilUs, Math.min(maxEvents, budget?.events ?? Infinity, nextLimitCheck(cluster.events))))
       return undefined;
-    const exceeded = budget && findExceeded({ limits: budget }, cluster);
-    if (exceeded !== undefined) return stop(`exceeded the budget of ${exceeded}`, RAISE_BUDGET);
+    const exceeded = budget && findExceededLimit({ limits: budget }, cluster);
+    if (exceeded !== undefined) return stop(`exceeded the budget of ${exceeded}`, RAISE_LIMITS_ADVICE);
     if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);
     onProgress?.(name, cluster, untilUs);
   }
 }
 
 /** The advice for an additional run that exceeds the scenario's `run.limits`. */
-export const RAISE_BUDGET = "Raise run.limits, or reduce the load or run.until";
+export const RAISE_LIMITS_ADVICE = "Raise run.limits, or reduce the load or run.until";

@@ -87,7 +87,7 @@ export function followUp(run: RunView, { of, toUs = Infinity }: MetricRequest): 
 function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undefined): FollowUp {
   const { untilUs } = run;
   const groupsAtEnd = clientGroups(run.cluster, Infinity);
-  const asIs = { view: run, endUs: untilUs, groupsAtEnd, groups: groupsAtEnd };
+  const unchanged = { view: run, endUs: untilUs, groupsAtEnd, groups: groupsAtEnd };
   const burst = drainingBurst(run.cluster);
   const systems = sampledSystems(run.cluster);
   const bursts = systems.map((system) => ({ name: system.name, backlog: system.burst }));
@@ -100,7 +100,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
       isNotable(systems, requests) ||
       hangingCalls(run.cluster, 0, 0.9 * untilUs) !== undefined ||
       [...systems, ...bursts, ...inFlightOverTime(groupsAtEnd, untilUs)].some(endsHigh));
-  if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs)) return asIs;
+  if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs)) return unchanged;
 
   const cluster = copyOf(run, MAX_DURATION * untilUs);
   const maxEvents = maxEventsAfter(cluster);
@@ -212,7 +212,7 @@ function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: n
   const names =
     of && new Set(cluster.nodes.filter(({ name }) => of.includes(name)).map(({ spec }) => spec.group ?? ""));
   if (names !== undefined && growingBacklog(cluster, names) !== undefined) return true;
-  const fare = ({ requests, succeeded, latencyUs }: RequestTotals) => ({
+  const summarizeRequests = ({ requests, succeeded, latencyUs }: RequestTotals) => ({
     requests,
     unserved: (requests - succeeded) / Math.max(1, requests),
     meanUs: latencyUs / Math.max(1, succeeded),
@@ -222,8 +222,8 @@ function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: n
     .filter(({ name }) => names?.has(name) !== false)
     .flatMap(({ operations }) => Array.from(operations.values()))
     .some(({ byStart }) => {
-      const during = fare(sumBins(byStart, 0, untilUs));
-      const after = fare(sumBins(byStart, endUs / 2, 0.75 * endUs));
+      const during = summarizeRequests(sumBins(byStart, 0, untilUs));
+      const after = summarizeRequests(sumBins(byStart, endUs / 2, 0.75 * endUs));
       // By Little's law, this many more requests are waiting. That reveals a queue behind a long service time.
       const waiting = ((after.meanUs - during.meanUs) * after.requests) / (endUs / 4);
       return (
@@ -275,8 +275,8 @@ export function formatHorizon(cluster: Cluster, endUs: number): string {
  * the run to show.
  */
 function endsHigh({ backlog }: Backlog): boolean {
-  const usual = mean(backlog);
-  return (backlog.at(-1) ?? 0) > usual + 2 * Math.sqrt(usual) + 2;
+  const average = mean(backlog);
+  return (backlog.at(-1) ?? 0) > average + 2 * Math.sqrt(average) + 2;
 }
 
 /**

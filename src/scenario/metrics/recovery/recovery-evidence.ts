@@ -9,7 +9,7 @@ import {
   formatTime,
   valuesOf,
 } from "../../../base/index.ts";
-import { CALLER_TIMERS, hasTimeout, type CallPolicy } from "../../../rpc/index.ts";
+import { RPC_TIMERS, hasTimeout, type CallPolicy } from "../../../rpc/index.ts";
 import {
   describeFault,
   isUnitFactor,
@@ -55,7 +55,7 @@ import {
   beforeUndo,
   canUndo,
   disturbancesOf,
-  HARMLESS,
+  HARMLESS_FAULTS,
   MIN_BASELINE_US,
   rampsOf,
   scheduledFaults,
@@ -65,7 +65,7 @@ import {
 } from "./disturbances.ts";
 import { loadOf } from "./load-plan.ts";
 import type { RunView } from "../metric.ts";
-import { allDataBehind } from "../../topology/stores.ts";
+import { reachableStores } from "../../topology/stores.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 import { requestLog } from "../request-log.ts";
 
@@ -234,7 +234,12 @@ function collectEvidence(
     ...effects,
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
-    systems: systems(cluster, samples, next === undefined ? abandonedReplicas(cluster) : undefined, names),
+    systems: collectSystemEvidence(
+      cluster,
+      samples,
+      next === undefined ? abandonedReplicas(cluster) : undefined,
+      names,
+    ),
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     cycleUs: nodesIn(cluster.nodes, names)
       .flatMap((node) => cooldownsAt(node, cluster.spec.untilUs))
@@ -347,7 +352,7 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting, held } = one;
   const request = fault?.do === "admin" ? ["to", fault.request] : [];
   const subjects = about.length > 0 ? [`(${formatList(namesOf(about, cluster), " ")})`] : [];
-  const names = linkWords(one, cluster)?.join(" ") ?? formatList(namesOf(nodes, cluster), " ");
+  const names = formatLinkEnds(one, cluster)?.join(" ") ?? formatList(namesOf(nodes, cluster), " ");
   // A `rate` curve or a client group with `from` changes the load without a `load` fault.
   const event =
     kind === "load"
@@ -373,7 +378,7 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
 }
 
 /** Formats the direction of a link fault or the sides of a partition. Returns undefined for other faults. */
-function linkWords({ fault, entries, nodes }: Disturbance, cluster: Cluster): string[] | undefined {
+function formatLinkEnds({ fault, entries, nodes }: Disturbance, cluster: Cluster): string[] | undefined {
   if (fault === undefined || entries === undefined) return undefined;
   const { senders, receivers, groups } = entries[0]!.note.fault!;
   const side = (ids: readonly number[]): string => {
@@ -456,7 +461,7 @@ function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
 /** Returns the spec of a run without the faults, ramps and surges that start at or after `fromUs`. Groups that never stop remain. */
 export function withoutFaults(cluster: Cluster, fromUs: number): Cluster["spec"] {
   return {
-    ...keepingFaults(cluster.spec, ({ atUs }) => atUs < fromUs),
+    ...filterFaults(cluster.spec, ({ atUs }) => atUs < fromUs),
     nodes: withoutRateChanges(
       cluster,
       fromUs,
@@ -467,11 +472,11 @@ export function withoutFaults(cluster: Cluster, fromUs: number): Cluster["spec"]
 
 /** Returns the spec of a run with its load changes, but without its other faults. */
 export function withOnlyLoadChanges({ spec }: Cluster): Cluster["spec"] {
-  return keepingFaults(spec, ({ fault }) => fault.do === "load");
+  return filterFaults(spec, ({ fault }) => fault.do === "load");
 }
 
-function keepingFaults(spec: Cluster["spec"], isWanted: (one: PlannedFault) => boolean): Cluster["spec"] {
-  const isKept = (one: PlannedFault): boolean => isWanted(one) || HARMLESS.has(one.fault.do);
+function filterFaults(spec: Cluster["spec"], isWanted: (one: PlannedFault) => boolean): Cluster["spec"] {
+  const isKept = (one: PlannedFault): boolean => isWanted(one) || HARMLESS_FAULTS.has(one.fault.do);
   return { ...spec, faults: spec.faults.filter(isKept), drawnFaults: spec.drawnFaults?.filter(isKept) ?? [] };
 }
 
@@ -627,7 +632,10 @@ export function growingInFlight(cluster: Cluster): string | undefined {
 export function largeBacklog(cluster: Cluster): string | undefined {
   const taken = valuesOf(cluster.samples.taken);
   if (taken.length === 0) return undefined;
-  return findLargeBacklog(systems(cluster, taken, abandonedReplicas(cluster)), sampleTimes(cluster));
+  return findLargeBacklog(
+    collectSystemEvidence(cluster, taken, abandonedReplicas(cluster)),
+    sampleTimes(cluster),
+  );
 }
 
 /** Describes a rate limit that is consuming its burst allowance in the second half of a finished run, if any. */
@@ -646,7 +654,7 @@ export function fillingCache(cluster: Cluster): string | undefined {
  */
 export function sampledSystems(cluster: Cluster, names?: ReadonlySet<string>): SystemEvidence[] {
   const taken = valuesOf(cluster.samples.taken);
-  return taken.length === 0 ? [] : systems(cluster, taken, undefined, names);
+  return taken.length === 0 ? [] : collectSystemEvidence(cluster, taken, undefined, names);
 }
 
 function sampleTimes({ samples }: Cluster): number[] {
@@ -694,7 +702,7 @@ export function discardsOf(view: RunView): Discards[] {
       name,
       consumerGroups,
       isBroker: program.answersFirst === true,
-      hasStore: byName.get(name)?.hasStore ?? allDataBehind(spec.group, cluster).length > 0,
+      hasStore: byName.get(name)?.hasStore ?? reachableStores(spec.group, cluster).length > 0,
     };
     const fates = { ...byName.get(name)?.fates };
     const values = measureNode(node, untilUs);
@@ -736,7 +744,7 @@ function abandonedReplicas(cluster: Cluster): Map<number, number> {
   return rows;
 }
 
-function systems(
+function collectSystemEvidence(
   { nodes, samples, network }: Cluster,
   taken: readonly Sample[],
   abandoned?: ReadonlyMap<number, number>,
@@ -1095,7 +1103,7 @@ export function pendingTimer(
     const node = nodes[queue.node[one]!]!;
     const name = tagNames[queue.tag[one]!]!;
     // The other timers of a client generate its load.
-    if (!node.isReplica && !CALLER_TIMERS.includes(name)) return false;
+    if (!node.isReplica && !RPC_TIMERS.includes(name)) return false;
     return isIn(node, names) && matches(queue.since[one]!, name, node);
   });
   const byName = new Map<string, string>();
@@ -1165,7 +1173,7 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
   return hangingCalls(
     cluster,
     fromUs,
-    Math.min(beforeUs, untilUs - 1.5 * usualLatencyUs(cluster, fromUs, names)),
+    Math.min(beforeUs, untilUs - 1.5 * maxMeanLatencyUs(cluster, fromUs, names)),
     names,
   );
 }
@@ -1174,7 +1182,7 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
  * Returns the highest mean latency of any operation and client group, over the successful requests that started after
  * `fromUs`.
  */
-function usualLatencyUs(cluster: Cluster, fromUs: number, names?: ReadonlySet<string>): number {
+function maxMeanLatencyUs(cluster: Cluster, fromUs: number, names?: ReadonlySet<string>): number {
   return poolGroups(cluster, clientGroups(cluster, Infinity, names))
     .flatMap(({ operations }) => Array.from(operations.values()))
     .map(({ byStart }) => sumBins(byStart, fromUs, Infinity))

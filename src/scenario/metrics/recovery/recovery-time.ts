@@ -12,7 +12,7 @@ import {
   mergeOverlapping,
   normalSince,
   timeRecoveries,
-  usualDurationUs,
+  typicalMaxDurationUs,
   type FaultInterval,
   type Incident,
   type Recovery,
@@ -296,7 +296,7 @@ function withSustainingFaults(
 
 /** Returns the time span of a control run that must show the state of an incident at `toUs`. */
 function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: number): RecoveryEvidence {
-  return { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + usualDurationUs(stage)) };
+  return { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + typicalMaxDurationUs(stage)) };
 }
 
 function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {

@@ -311,7 +311,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       results.push(subgraphs.length > 1 ? withScope(verdict, subgraph) : verdict);
     const compared = withRandomPeaks(run, subgraph);
     if ("advice" in compared) {
-      add(unchecked(subgraph, analyzeRecovery(subgraph), compared));
+      add(withdrawUnchecked(subgraph, analyzeRecovery(subgraph), compared));
       continue;
     }
     // A time span with `from` also measures a degradation that no fault causes.
@@ -436,7 +436,7 @@ function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Rec
   const low = needsBaseline ? findLowBaseline(evidence, normalUsOf(verdict)) : undefined;
   if (low !== undefined) return inconclusive(evidence, low, LATER_FAULT);
   const hidden = harmAfterRecovery(run, evidence, verdict.lastRecoveryUs ?? normalUsOf(verdict));
-  if (typeof hidden === "object") return unchecked(evidence, verdict, hidden);
+  if (typeof hidden === "object") return withdrawUnchecked(evidence, verdict, hidden);
   if (hidden !== undefined)
     return evidence.isLoadRaised
       ? inconclusive(evidence, `${hidden}, but the baseline has a different load`, CONSTANT_LOAD)
@@ -448,7 +448,7 @@ function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Rec
   const bounded = withBusyPeriod(evidence, withSamplingBound(evidence, verdict));
   if (bounded.kind !== "recovered") return bounded;
   const checked = withRandomFailures(run, evidence, bounded);
-  return "advice" in checked ? unchecked(evidence, bounded, checked) : checked;
+  return "advice" in checked ? withdrawUnchecked(evidence, bounded, checked) : checked;
 }
 
 /**
@@ -473,7 +473,7 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
   const { lookahead, ...recovery } = verdict;
   const harmful =
     lookahead === undefined && !verdict.isWithoutEffect ? withoutHarmlessFaults(run, evidence) : evidence;
-  if ("advice" in harmful) return unchecked(evidence, verdict, harmful);
+  if ("advice" in harmful) return withdrawUnchecked(evidence, verdict, harmful);
   const signals = harmful === evidence ? undefined : analyzeRecovery(harmful);
   const now =
     signals?.kind === "recovered"
@@ -483,7 +483,7 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
           recoveryTimeUs: signals.recoveryTimeUs,
         })
       : withLongestRecovery(run, evidence, recovery);
-  if ("advice" in now) return unchecked(evidence, verdict, now);
+  if ("advice" in now) return withdrawUnchecked(evidence, verdict, now);
   if (now.recoveryTimeUs === 0 && (now.lastRecoveryUs ?? 0) > verdict.faultEndUs && !now.coversLastFaultOnly)
     return inconclusive(
       evidence,
@@ -502,7 +502,7 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
     { ...recovery, recoveryTimeUs: lookahead.recoveryTimeUs },
     true,
   );
-  if ("advice" in later) return unchecked(evidence, verdict, later);
+  if ("advice" in later) return withdrawUnchecked(evidence, verdict, later);
   const { recoveryTimeUs } = later;
   return recoveryTimeUs === now.recoveryTimeUs
     ? now
@@ -533,7 +533,7 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
   let controlSymptom: string | undefined;
   if (signals.kind === "not-recovered") {
     const control = compareWithControl(run, evidence);
-    if ("advice" in control) return unchecked(evidence, signals, control);
+    if ("advice" in control) return withdrawUnchecked(evidence, signals, control);
     if (control.isAsDegraded) return notCausedByFault(evidence, signals.reason, control);
     controlSymptom = control.symptom;
     const { faultEndUs, endUs } = evidence;
@@ -575,7 +575,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
     if ("advice" in control) return signals;
     if (control.isAsDegraded) return notCausedByFault(evidence, presumed.reason, control);
     if (countdown !== undefined)
-      return stillCounting(evidence, presumed, formatHorizon(cluster, latest.endUs), countdown);
+      return withdrawForCountdown(evidence, presumed, formatHorizon(cluster, latest.endUs), countdown);
     return withControlSymptom(withoutLaterRespite(evidence, presumed, continuation), control.symptom);
   }
   if (later.kind !== "inconclusive") return signals;
@@ -622,7 +622,11 @@ function withControlSymptom(recovery: Recovery, symptom: string | undefined): Re
 }
 
 /** Withdraws a verdict because a required check did not finish. */
-function unchecked(evidence: RecoveryEvidence, recovery: Recovery, { reason, advice }: Stop): Recovery {
+function withdrawUnchecked(
+  evidence: RecoveryEvidence,
+  recovery: Recovery,
+  { reason, advice }: Stop,
+): Recovery {
   const now = recovery.kind === "not-recovered" ? recovery.reason : "all signals are normal";
   return inconclusive(evidence, `${now}, but this is unconfirmed because ${reason}`, {
     text: advice,
@@ -631,7 +635,7 @@ function unchecked(evidence: RecoveryEvidence, recovery: Recovery, { reason, adv
 }
 
 /** Withdraws a verdict because a reaction that can reverse it is still pending at the end of the lookahead. */
-function stillCounting(
+function withdrawForCountdown(
   evidence: RecoveryEvidence,
   recovery: Recovery,
   horizon: string,
@@ -904,14 +908,14 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     const undo = scheduledUndo(cluster, initial);
     if (undo !== undefined) return inconclusive(initial, `all signals are normal, but ${undo}`);
   }
-  if (stop !== undefined && later.kind === recovery.kind) return unchecked(initial, recovery, stop);
+  if (stop !== undefined && later.kind === recovery.kind) return withdrawUnchecked(initial, recovery, stop);
   const horizon = formatHorizon(cluster, latest.endUs);
   // A lookahead that stopped early leaves longer runs untested.
-  const isCutShort = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
+  const stoppedEarly = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
     // The absence of successful requests is not evidence of health, unless a load change explains it.
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
-    if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
+    if (unconfirmed !== undefined && (stoppedEarly || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(initial, `${unconfirmed}, even if the run continues to ${horizon}`);
     // A reaction to the fault that outlasts the lookahead, such as a wave of retries in backoff, is still untested. So
     // is a timeout that the fault prevents from being reset. Only timers set at the start of the run are unrelated.
@@ -931,13 +935,13 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         initial,
         `if the run continues to ${horizon}, ${stuck!}, and the rest may not cover the load: ${standing}`,
         {
-          text: `Give these calls a timeout${isCutShort ? ", or increase run.until" : ""}`,
-          needsLongerRun: isCutShort,
+          text: `Give these calls a timeout${stoppedEarly ? ", or increase run.until" : ""}`,
+          needsLongerRun: stoppedEarly,
         },
       );
     const isDamaged = latest.hasLastingFault || latest.hasUnusedFault || stuck !== undefined;
     const harm = isDamaged ? harmComparedWithControl({ ...run, cluster }, latest) : undefined;
-    if (typeof harm === "object") return unchecked(initial, recovery, harm);
+    if (typeof harm === "object") return withdrawUnchecked(initial, recovery, harm);
     if (harm !== undefined)
       return inconclusive(
         initial,
@@ -946,7 +950,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
           ? CONSTANT_LOAD
           : { text: "Start the first fault later to get a better baseline", needsLongerRun: false },
       );
-    if (countdown !== undefined) return stillCounting(initial, recovery, horizon, countdown);
+    if (countdown !== undefined) return withdrawForCountdown(initial, recovery, horizon, countdown);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
     // Waves of retries look like random peaks until they have ended.
     const retriesUs = endOfRetries(latest, latest.endUs);
@@ -981,15 +985,18 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   }
   const blocked = new Set(recovery.kind === "not-recovered" ? blockedByOutage(initial) : []);
   // Clients that fail until their load ends leave nothing to observe, which does not indicate recovery.
-  const haveGivenUp = latest.groups.some((group) => blocked.has(group.name) && endsInFailure(group));
-  if (blocked.size > 0 && (later.kind === "not-recovered" || (later.kind === "inconclusive" && haveGivenUp)))
+  const hasEndedInFailure = latest.groups.some((group) => blocked.has(group.name) && endsInFailure(group));
+  if (
+    blocked.size > 0 &&
+    (later.kind === "not-recovered" || (later.kind === "inconclusive" && hasEndedInFailure))
+  )
     return recovery;
   // A runaway continuation did not reach the end of its spec.
   const unreached = laterRateChange(cluster, latest);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
   if (countdown !== undefined && recovery.kind === "not-recovered" && later.kind === "not-recovered")
-    return stillCounting(initial, recovery, horizon, countdown);
+    return withdrawForCountdown(initial, recovery, horizon, countdown);
   const isConfirmed = later.kind === recovery.kind && later.kind !== "inconclusive";
   if (
     later === recovery ||
@@ -1015,7 +1022,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       );
     if (isConfirmed)
       return "advice" in control
-        ? unchecked(initial, recovery, control)
+        ? withdrawUnchecked(initial, recovery, control)
         : withoutLaterRespite(initial, recovery, continuation);
   }
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
@@ -1043,7 +1050,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       kind: "inconclusive",
       faultEndUs: recovery.faultEndUs,
       reason: `${continued}, ${later.reason}`,
-      needsLongerRun: later.needsLongerRun || isCutShort,
+      needsLongerRun: later.needsLongerRun || stoppedEarly,
     };
   const outlook = later.plateau === now ? "that is still the case" : later.plateau;
   return inconclusive(initial, `${now}; if the run continues to ${horizon}, ${outlook}`, {
@@ -1052,6 +1059,6 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         ? "Try a much longer run: a claim about latency or availability may not detect this backlog"
         : "State the acceptable latency and availability in a claim instead"
     }`,
-    needsLongerRun: isCutShort,
+    needsLongerRun: stoppedEarly,
   });
 }

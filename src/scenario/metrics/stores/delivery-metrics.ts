@@ -7,14 +7,14 @@ import {
   type Delivery,
 } from "../../evaluate/delivery.ts";
 import { reachedByEveryWrite } from "../../topology/request-paths.ts";
-import { allDataBehind, frontsIn } from "../../topology/stores.ts";
+import { reachableStores, entrySystemsOf } from "../../topology/stores.ts";
 import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "../metric.ts";
 
 /** The delivery outcomes of messages and other updates downstream of caches, queues and services. */
 export const deliveryMetrics: readonly Metric[] = [
   {
-    ...count(
+    ...anomalyMetric(
       "updates-undelivered",
       "lost",
       "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader, and compare-and-sets that fail in it but succeed in another store. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `probability` are left out.",
@@ -22,21 +22,21 @@ export const deliveryMetrics: readonly Metric[] = [
     note: describeBypassedStores,
     whyNone: (view) => describeBypassedStores(view) || undefined,
   },
-  count(
+  anomalyMetric(
     "updates-duplicated",
     "doubled",
     "Updates that took effect more than once, according to the final log of the store. Entries that a crash or failover removed are not counted.",
   ),
-  count(
+  anomalyMetric(
     "updates-reordered",
     "reordered",
     "Updates that first took effect after another update of the same key that started after their acknowledgment.",
   ),
 ];
 
-function count(name: string, what: Anomaly, says: string): Metric {
+function anomalyMetric(name: string, anomaly: Anomaly, says: string): Metric {
   const why = (view: RunView): string | undefined =>
-    whyIncomplete(view) ?? whyUndercounted(deliveriesIn(view), what);
+    whyIncomplete(view) ?? whyUndercounted(deliveriesIn(view), anomaly);
   return unknownIfUninspected(why, {
     name,
     unit: "",
@@ -45,8 +45,8 @@ function count(name: string, what: Anomaly, says: string): Metric {
     needsHistory: true,
     scope: "replicas",
     compute(view) {
-      const found = deliveriesIn(view).filter(({ isRequired }) => isRequired || what !== "lost");
-      return found.length === 0 ? null : found.reduce((sum, delivery) => sum + delivery[what].length, 0);
+      const found = deliveriesIn(view).filter(({ isRequired }) => isRequired || anomaly !== "lost");
+      return found.length === 0 ? null : found.reduce((sum, delivery) => sum + delivery[anomaly].length, 0);
     },
   });
 }
@@ -68,9 +68,9 @@ function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
 
 /** Names the stores that `updates-undelivered` leaves out, for some or all clients. */
 function describeBypassedStores({ cluster, replicas }: RunView): string {
-  const names = frontsIn(cluster).flatMap((front) => {
+  const names = entrySystemsOf(cluster).flatMap((front) => {
     const reached = reachedByEveryWrite(front, cluster);
-    return allDataBehind(front, cluster)
+    return reachableStores(front, cluster)
       .filter((members) => !reached.has(members[0]!) && members.some(({ id }) => replicas?.has(id) !== false))
       .map(([first]) => `"${first!.spec.group!}"`);
   });

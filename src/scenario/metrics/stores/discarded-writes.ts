@@ -6,7 +6,7 @@ import { publishedTo } from "../../topology/published-stores.ts";
 import { frontsOf, updatedFronts } from "../../evaluate/store-histories.ts";
 import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../../evaluate/store-logs.ts";
 import { writtenStores } from "../../topology/request-paths.ts";
-import { allDataBehind, calledReplicas, dataOf } from "../../topology/stores.ts";
+import { reachableStores, calledReplicas, dataReplicasOf } from "../../topology/stores.ts";
 import {
   describeDownStore,
   describeUnloggedStore,
@@ -42,7 +42,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   },
 });
 
-export const discarded = unknownIfSkipped(missingUpdates);
+export const discardedWritesMetric = unknownIfSkipped(missingUpdates);
 
 /** Returns whether any of the view's acknowledged updates can reach a store that has no trace. */
 function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly StoreTrace[]): boolean {
@@ -61,7 +61,7 @@ function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly S
  */
 function whyIncomplete(view: RunView): string | undefined {
   const { cluster } = view;
-  const updated = new Set(updatedFronts(cluster).flatMap((front) => allDataBehind(front, cluster).flat()));
+  const updated = new Set(updatedFronts(cluster).flatMap((front) => reachableStores(front, cluster).flat()));
   const stores = reachedStores(view).filter((node) => view.clients !== undefined || updated.has(node));
   const hasDrops = discardsOf(view).some((one) => one.discarded + one.unflushed > 0);
   return (
@@ -99,7 +99,7 @@ function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string
 function storesOfClients({ cluster, clients }: RunView): readonly Node[] {
   if (clients === undefined) return calledReplicas(cluster);
   const fronts = new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.calls));
-  return [...new Set(Array.from(fronts).flatMap((front) => dataOf(front, cluster)))];
+  return [...new Set(Array.from(fronts).flatMap((front) => dataReplicasOf(front, cluster)))];
 }
 
 /** Returns the replicas of {@link storesOfClients} and of the stores that they publish to. */

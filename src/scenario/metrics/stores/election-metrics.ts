@@ -1,7 +1,7 @@
 import { formatInstant, formatTime, isCandidateRole, isLeadingRole } from "../../../base/index.ts";
 import type { Node, NodeId, Note } from "../../../runtime/index.ts";
 import { callsOf } from "../../topology/stores.ts";
-import { askedSuccessors, findLeaderWaits, type LeaderWait } from "./leader-waits.ts";
+import { requestedSuccessors, findLeaderWaits, type LeaderWait } from "./leader-waits.ts";
 import { rightCensored, type Metric, type RunView } from "../metric.ts";
 import { hasLeader, replicasBySystem, roleChanges } from "./role-history.ts";
 
@@ -21,10 +21,10 @@ export const electionMetrics: readonly Metric[] = [
     "time-to-leader-known",
     "As time-to-leader, until some new leader was known to a majority, itself among them, by its first heartbeat; or to a " +
       "majority of the monitors that watch it. None for programs that do not record this.",
-    heardUs,
-    (view, node) => hearersOf(view, node).length > 0,
+    leaderKnownUs,
+    (view, node) => leaderObserversOf(view, node).length > 0,
   ),
-  counted(
+  perSystemCountMetric(
     "elections",
     "Terms in which a node stood for election; in Paxos, the ballot numbers for which phase 1 began. A time span includes an election in progress at its start. None for programs without candidates.",
     hasCandidates,
@@ -49,13 +49,13 @@ export const electionMetrics: readonly Metric[] = [
       return system === undefined ? null : isSplit(system, first!.value);
     },
   },
-  counted(
+  perSystemCountMetric(
     "leaders",
     "The number of distinct pairs of a leader and its term. A time span includes those in progress at its start.",
     hasLeader,
     (view) => leaderships(view).size,
   ),
-  counted(
+  perSystemCountMetric(
     "terms",
     "Terms that any node was in, counted separately for each system. A time span includes those in progress at its start.",
     hasLeader,
@@ -74,7 +74,7 @@ export const electionMetrics: readonly Metric[] = [
     unit: "",
     says: "How far the latest term rose above that of the first leader: disturbances and elections after it.",
     hasWindow: true,
-    compute: (view) => max(systemViews(view, hasLeader).flatMap((system) => termRise(system) ?? [])),
+    compute: (view) => max(systemViews(view, hasLeader).flatMap((system) => termIncrease(system) ?? [])),
   },
   {
     name: "leaderless",
@@ -119,7 +119,7 @@ export function failedTakeovers({ cluster, notes }: RunView): string[] {
   const requestedUs = new Map<NodeId, number>();
   for (const note of notes) {
     const { kind, node, text, timeUs } = note;
-    for (const id of askedSuccessors(cluster, note))
+    for (const id of requestedSuccessors(cluster, note))
       if (leaders.get(groupOf(id)) !== id) requestedUs.set(id, timeUs);
     if (kind === "elected") {
       leaders.set(groupOf(node), node);
@@ -153,7 +153,7 @@ function max(values: readonly number[]): number | null {
 }
 
 /** Defines a count that is summed over the systems to which it applies. */
-function counted(
+function perSystemCountMetric(
   name: string,
   says: string,
   appliesTo: (node: Node) => boolean,
@@ -245,7 +245,7 @@ function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
   const notes = whole === view ? view.notes : whole.notes.filter(({ timeUs }) => timeUs < untilUs);
   const [first] = replicas;
-  const monitors = hearersOf(view, cluster.nodes[first!]!).map(({ id }) => id);
+  const monitors = leaderObserversOf(view, cluster.nodes[first!]!).map(({ id }) => id);
   const waits = findLeaderWaits(cluster, notes, replicas, monitors).filter(
     ({ election }) => (election?.timeUs ?? Infinity) >= fromUs,
   );
@@ -253,16 +253,19 @@ function lastWait(view: SystemView): LeaderWait | undefined {
 }
 
 /** Returns the nodes that record `leader-heard` for a node's system: its own members, or else its monitors. */
-function hearersOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
-  const telling = cluster.nodes.filter(({ program }) => program.notes?.includes("leader-heard") === true);
-  const own = telling.filter(({ spec }) => spec.group === group);
+function leaderObserversOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
+  const observers = cluster.nodes.filter(({ program }) => program.notes?.includes("leader-heard") === true);
+  const own = observers.filter(({ spec }) => spec.group === group);
   return own.length > 0
     ? own
-    : telling.filter((node) => callsOf(node).some(({ system }) => system === group));
+    : observers.filter((node) => callsOf(node).some(({ system }) => system === group));
 }
 
-function heardUs(view: RunView, { timeUs: electedUs, node: leader, value: term }: Note): number | undefined {
-  const ids = new Set(hearersOf(view, view.cluster.nodes[leader]!).map(({ id }) => id));
+function leaderKnownUs(
+  view: RunView,
+  { timeUs: electedUs, node: leader, value: term }: Note,
+): number | undefined {
+  const ids = new Set(leaderObserversOf(view, view.cluster.nodes[leader]!).map(({ id }) => id));
   const others = Math.floor(ids.size / 2);
   if (others === 0) return electedUs;
   const heard = new Map<number, Set<NodeId>>();
@@ -317,7 +320,7 @@ function termsOf(view: RunView): Set<number> {
 }
 
 function latestTerm(view: RunView): number {
-  return Array.from(termsOf(view)).reduce((most, term) => Math.max(most, term), 0);
+  return Array.from(termsOf(view)).reduce((maxTerm, term) => Math.max(maxTerm, term), 0);
 }
 
 function wonTerms({ notes, whole, replicas }: SystemView): Set<number> {
@@ -339,7 +342,7 @@ function isSplit(view: SystemView, term: number): number | null {
   return wonTerms(view).has(term) ? 0 : null;
 }
 
-function termRise(view: SystemView): number | undefined {
+function termIncrease(view: SystemView): number | undefined {
   const first = roleNotes(view).find(({ text }) => isLeadingRole(text));
   return first && latestTerm(view) - first.value;
 }

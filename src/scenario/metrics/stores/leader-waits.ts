@@ -5,14 +5,14 @@
 import { isCandidateRole, isLeadingRole } from "../../../base/index.ts";
 import {
   hasLink,
-  whyMissed,
+  explainSkippedFault,
   type Cluster,
   type Fault,
   type LinkSet,
   type NodeId,
   type Note,
 } from "../../../runtime/index.ts";
-import { allDataBehind } from "../../topology/stores.ts";
+import { reachableStores } from "../../topology/stores.ts";
 import { disturbancesOf } from "../recovery/disturbances.ts";
 import { cachedLinks, isBlocking } from "../recovery/fault-periods.ts";
 
@@ -46,7 +46,7 @@ const IMPAIRING: ReadonlySet<Fault["do"]> = new Set([
  * Returns the nodes that a note requests to take over, either through an admin command or as the value of a leader's
  * `transfer` note.
  */
-export function askedSuccessors({ nodes }: Cluster, { kind, value, fault: note }: Note): NodeId[] {
+export function requestedSuccessors({ nodes }: Cluster, { kind, value, fault: note }: Note): NodeId[] {
   if (kind === "transfer") return [value];
   if (note?.fault.do !== "admin") return [];
   const { request } = note.fault;
@@ -77,7 +77,7 @@ export function findLeaderWaits(
       : members.some((other) => other !== node && joins(links, node, other));
   };
   const isCaller = (client: NodeId): boolean =>
-    allDataBehind(cluster.nodes[client]!.spec.calls, cluster).some(([first]) => replicas.has(first!.id));
+    reachableStores(cluster.nodes[client]!.spec.calls, cluster).some(([first]) => replicas.has(first!.id));
   // Higher load can starve a leader of CPU. The changes are sorted latest first.
   const loadChangesUs = disturbancesOf(cluster, cluster.spec.untilUs)
     .filter(({ kind, nodes }) => kind === "load" && nodes.some(isCaller))
@@ -111,13 +111,13 @@ export function findLeaderWaits(
    * The time at which each node was last requested to take over. If that node wins, earlier impairments are not the
    * cause either.
    */
-  const askedUs = new Map<NodeId, number>();
+  const takeoverRequestedUs = new Map<NodeId, number>();
   /**
    * The time at which each leader had become a candidate. Programs may record `elected` before or after the new role.
    */
   const candidacies = new Map<NodeId, number | undefined>();
   const onElected = (election: Note): void => {
-    const causeUs = Math.max(disabledUs ?? 0, askedUs.get(election.node) ?? 0);
+    const causeUs = Math.max(disabledUs ?? 0, takeoverRequestedUs.get(election.node) ?? 0);
     const impairment = Array.from(impairments.values()).find(({ timeUs }) => timeUs >= causeUs);
     const startUs =
       sinceUs ??
@@ -128,7 +128,7 @@ export function findLeaderWaits(
       impairment !== undefined && impairment.timeUs < startUs! ? impairment.timeUs : undefined;
     if (startUs !== undefined) waits.push({ sinceUs: startUs, impairedUs, election, followsFault });
     impairments.clear();
-    askedUs.clear();
+    takeoverRequestedUs.clear();
     [disabledUs, challenged] = [undefined, undefined];
     [sinceUs, isContested, followsFault, electedUs] = [undefined, false, false, election.timeUs];
   };
@@ -164,8 +164,8 @@ export function findLeaderWaits(
   for (const [index, note] of notes.entries()) {
     const { kind, node, text, value, timeUs, fault } = note;
     for (; (loadChangesUs.at(-1) ?? Infinity) <= timeUs; loadChangesUs.pop()) followsFault = true;
-    for (const id of askedSuccessors(cluster, note)) askedUs.set(id, timeUs);
-    if (fault !== undefined && whyMissed(cluster, note) === undefined) {
+    for (const id of requestedSuccessors(cluster, note)) takeoverRequestedUs.set(id, timeUs);
+    if (fault !== undefined && explainSkippedFault(cluster, note) === undefined) {
       if (fault.nodes.some((id) => replicas.has(id) && appliesTo(note, id))) {
         followsFault = true;
         ownFaults.add(value);
@@ -184,7 +184,7 @@ export function findLeaderWaits(
     } else if (kind === "elected" && replicas.has(node)) onElected(note);
     else if ((kind === "role" || kind === "status") && replicas.has(node)) {
       isChanged = true;
-      const standsUs = candidates.get(node);
+      const candidateSinceUs = candidates.get(node);
       if (kind === "role" || text === "down") {
         terms.delete(node);
         candidates.delete(node);
@@ -194,8 +194,8 @@ export function findLeaderWaits(
       else if (kind === "status") stopped.add(node);
       else if (isLeadingRole(text)) {
         terms.set(node, value);
-        candidacies.set(node, standsUs);
-      } else if (isCandidateRole(text)) candidates.set(node, standsUs ?? timeUs);
+        candidacies.set(node, candidateSinceUs);
+      } else if (isCandidateRole(text)) candidates.set(node, candidateSinceUs ?? timeUs);
     }
     // The order of simultaneous notes depends on the program, so update only after the last one.
     if (isChanged && notes[index + 1]?.timeUs !== timeUs) {

@@ -1,13 +1,13 @@
 import { groupBy } from "../../../base/index.ts";
 import type { Cluster, Node } from "../../../runtime/index.ts";
-import { valueText, type Operation, type Value } from "../../../history/index.ts";
+import { toCanonicalJson, type Operation, type Value } from "../../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../../evaluate/copies.ts";
 import { isUpdate } from "../../evaluate/missing-updates.ts";
 import { pendingUpdates } from "../../evaluate/pending-updates.ts";
 import { frontsOf, keyNames } from "../../evaluate/store-histories.ts";
 import { describeSplitBrain, executedEntries, logOf } from "../../evaluate/store-logs.ts";
-import { frontsReaching, reachedByEveryWrite, writtenStores } from "../../topology/request-paths.ts";
-import { calledReplicas, frontsIn } from "../../topology/stores.ts";
+import { entrySystemsReaching, reachedByEveryWrite, writtenStores } from "../../topology/request-paths.ts";
+import { calledReplicas, entrySystemsOf } from "../../topology/stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "../metric.ts";
 import { findLatestLeader } from "./role-history.ts";
@@ -32,11 +32,11 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   needsHistory: true,
   compute(view) {
     const copies = copiesOf(view.cluster);
-    const count = countGone(view, copies);
+    const count = countLostUpdates(view, copies);
     const stale = count === null || count === 0 ? new Set() : findStaleStores(view);
     if (stale.size === 0) return count;
     return (
-      countGone(
+      countLostUpdates(
         view,
         copies.filter(({ id }) => !stale.has(view.cluster.nodes[id]!.spec.group)),
       ) ?? 0
@@ -49,7 +49,7 @@ export const lostUpdates = unknownIfSkipped(missingUpdates);
 function whyIncomplete(view: RunView): string | undefined {
   const down = describeDownStore(calledReplicas(view.cluster));
   if (down !== undefined || findStaleStores(view).size === 0) return down;
-  return (countGone(view, copiesOf(view.cluster)) ?? 0) === 0 ? undefined : STOPPED_REPLICA;
+  return (countLostUpdates(view, copiesOf(view.cluster)) ?? 0) === 0 ? undefined : STOPPED_REPLICA;
 }
 
 export const STOPPED_REPLICA =
@@ -98,7 +98,7 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
 }
 
 /** Counts the acknowledged updates that all of the given copies lack. Returns null if the count is not defined. */
-function countGone(view: RunView, copies: readonly Copy[]): number | null {
+function countLostUpdates(view: RunView, copies: readonly Copy[]): number | null {
   const counts = finalKeys(view, copies)?.map(({ updates, held, pendingEntry }) => {
     const [first] = updates as [Operation];
     const rule = rules[first.f === "add" && view.kindOf?.(first) === "counter" ? "counter" : first.f];
@@ -111,7 +111,7 @@ function countGone(view: RunView, copies: readonly Copy[]): number | null {
 interface FinalKey {
   readonly updates: Operation[];
   readonly copies: readonly Copy[];
-  readonly held: readonly Held[];
+  readonly held: readonly ReplicaValue[];
   readonly pendingEntry: number;
 }
 
@@ -121,7 +121,7 @@ interface FinalKey {
 function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): FinalKey[] | undefined {
   if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return undefined;
   // A store that receives only reads says nothing about the writes.
-  const written = frontsIn(cluster).map((front) => reachedByEveryWrite(front, cluster));
+  const written = entrySystemsOf(cluster).map((front) => reachedByEveryWrite(front, cluster));
   const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
   if (written.length > 0 && !copies.some(isWritten)) return undefined;
   const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
@@ -156,7 +156,7 @@ function findBrokeredFronts(cluster: Cluster, copies: readonly Copy[]): Readonly
   return new Set(
     Array.from(brokers)
       .filter((broker) => writtenStores(broker, cluster).some((store) => stores.has(store)))
-      .flatMap((broker) => frontsReaching(broker, cluster)),
+      .flatMap((broker) => entrySystemsReaching(broker, cluster)),
   );
 }
 
@@ -201,7 +201,7 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
       if (!hasEffect) continue;
       const { f, value } = command;
       const key = nameOf(command.key, id);
-      if (valueText(writtenBy({ f, input: value })) === valueText(contents.get(key) ?? null))
+      if (toCanonicalJson(writtenBy({ f, input: value })) === toCanonicalJson(contents.get(key) ?? null))
         applied.add(key);
       if (!applied.has(key)) unapplied.add(command.operationId);
     }
@@ -213,10 +213,10 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
  * Counts the lost updates of one key, given each copy's value. `pendingEntry` is the history entry that acknowledges
  * the key's last pending update: -1 if no update is pending, and Infinity if it has no response yet.
  */
-type Rule = (updates: readonly Operation[], held: readonly Held[], pendingEntry: number) => number;
+type Rule = (updates: readonly Operation[], held: readonly ReplicaValue[], pendingEntry: number) => number;
 
 /** A replica's value for a key, or undefined if it has none. */
-type Held = Value | undefined;
+type ReplicaValue = Value | undefined;
 
 /** The rule for each key, selected by the operation type of its first update. */
 const rules: Readonly<Record<string, Rule>> = {
@@ -229,7 +229,11 @@ const rules: Readonly<Record<string, Rule>> = {
   delete: lostCharacters,
 };
 
-function lostWrites(writes: readonly Operation[], held: readonly Held[], pendingEntry: number): number {
+function lostWrites(
+  writes: readonly Operation[],
+  held: readonly ReplicaValue[],
+  pendingEntry: number,
+): number {
   return findLostWrites(writes, held, pendingEntry).length;
 }
 
@@ -239,12 +243,12 @@ function lostWrites(writes: readonly Operation[], held: readonly Held[], pending
  */
 function findLostWrites(
   writes: readonly Operation[],
-  held: readonly Held[],
+  held: readonly ReplicaValue[],
   pendingEntry: number,
 ): Operation[] {
-  const finals = new Set(held.map((value) => valueText(value ?? null)));
-  const writers = writes.filter((write) => finals.has(valueText(writtenBy(write))));
-  const explained = new Set(["null", ...writers.map((write) => valueText(writtenBy(write)))]);
+  const finals = new Set(held.map((value) => toCanonicalJson(value ?? null)));
+  const writers = writes.filter((write) => finals.has(toCanonicalJson(writtenBy(write))));
+  const explained = new Set(["null", ...writers.map((write) => toCanonicalJson(writtenBy(write)))]);
   if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
     return [];
   // A pending write supersedes earlier ones, which a write-behind cache never sends.
@@ -256,29 +260,29 @@ function writtenBy({ f, input }: Pick<Operation, "f" | "input">): Value {
   return f === "cas" ? (input as readonly Value[])[1]! : input;
 }
 
-function lostElements(updates: readonly Operation[], held: readonly Held[]): number {
+function lostElements(updates: readonly Operation[], held: readonly ReplicaValue[]): number {
   const kept = new Set(
-    held.flatMap((value) => (Array.isArray(value) ? (value as readonly Value[]).map(valueText) : [])),
+    held.flatMap((value) => (Array.isArray(value) ? (value as readonly Value[]).map(toCanonicalJson) : [])),
   );
-  for (const { f, input } of updates) if (f === "remove") kept.add(valueText(input));
+  for (const { f, input } of updates) if (f === "remove") kept.add(toCanonicalJson(input));
   const added = updates
     .filter(({ f, type }) => f === "add" && type === "ok")
-    .map(({ input }) => valueText(input));
+    .map(({ input }) => toCanonicalJson(input));
   return Array.from(new Set(added)).filter((element) => !kept.has(element)).length;
 }
 
-function lostAmount(updates: readonly Operation[], held: readonly Held[]): number {
+function lostAmount(updates: readonly Operation[], held: readonly ReplicaValue[]): number {
   const amounts = updates.map(({ type, input }) =>
     type === "ok" ? Number(input) : Math.min(0, Number(input)),
   );
-  const least = amounts.reduce((sum, amount) => sum + amount, 0);
-  const most = held.reduce<number>((max, value) => Math.max(max, Number(value ?? 0)), -Infinity);
-  return Math.max(0, least - most);
+  const minTotal = amounts.reduce((sum, amount) => sum + amount, 0);
+  const highest = held.reduce<number>((max, value) => Math.max(max, Number(value ?? 0)), -Infinity);
+  return Math.max(0, minTotal - highest);
 }
 
-function lostCharacters(updates: readonly Operation[], held: readonly Held[]): number {
+function lostCharacters(updates: readonly Operation[], held: readonly ReplicaValue[]): number {
   const missing = new Map<string, number>();
-  const count = (text: Held, by: number): void => {
+  const count = (text: ReplicaValue, by: number): void => {
     for (const character of charactersOf(text)) missing.set(character, (missing.get(character) ?? 0) + by);
   };
   let doubtful = 0;
@@ -288,18 +292,18 @@ function lostCharacters(updates: readonly Operation[], held: readonly Held[]): n
     else if (type === "ok") count((input as readonly Value[])[1], 1);
   }
   let lost = 0;
-  for (const [character, number] of missing) lost += Math.max(0, number - mostOf(character, held));
+  for (const [character, number] of missing) lost += Math.max(0, number - maxOccurrences(character, held));
   return Math.max(0, lost - doubtful);
 }
 
 /** Returns the maximum number of occurrences of a character in any replica's text. */
-function mostOf(character: string, held: readonly Held[]): number {
-  return held.reduce<number>((most, text) => {
+function maxOccurrences(character: string, held: readonly ReplicaValue[]): number {
+  return held.reduce<number>((highest, text) => {
     const count = charactersOf(text).filter((one) => one === character).length;
-    return Math.max(most, count);
+    return Math.max(highest, count);
   }, 0);
 }
 
-function charactersOf(text: Held): string[] {
+function charactersOf(text: ReplicaValue): string[] {
   return typeof text === "string" ? Array.from(text) : [];
 }

@@ -4,7 +4,7 @@ import type { Metric } from "../metric.ts";
 import { findStale, staleReads } from "./stale-reads.ts";
 import { whyUnmeasured } from "./staleness-metrics.ts";
 
-export const returnedKeys: Metric = {
+export const resurrectedKeys: Metric = {
   name: "resurrected-keys",
   unit: "",
   says:

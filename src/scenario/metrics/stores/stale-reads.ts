@@ -50,10 +50,10 @@ export function findStale(
   operations: readonly Operation[],
   overwrites: (write: Operation) => boolean = () => true,
 ): Operation[] {
-  const answered = operations
+  const acknowledged = operations
     .filter((one) => isWrite(one) && one.type === "ok")
     .sort((a, b) => a.completeEntry - b.completeEntry);
-  const writes = answered.filter(overwrites);
+  const writes = acknowledged.filter(overwrites);
   const latestInvoked: number[] = [];
   for (const { invokeEntry } of writes) latestInvoked.push(Math.max(latestInvoked.at(-1) ?? -1, invokeEntry));
   return measureStaleness(operations).flatMap(({ read, since }) => {

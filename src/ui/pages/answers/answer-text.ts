@@ -6,33 +6,33 @@ import type { Answers } from "../../run/state/answers-store.ts";
 /**
  * Prefix of a submission code. Packed JSON follows it, so the code is short enough for a chat, an email, or a QR code.
  */
-const MARK = "LCA1-";
+const CODE_PREFIX = "LCA1-";
 
-const word = z.string().max(1_000);
+const shortString = z.string().max(1_000);
 const ownQuestion = z.object({
   ask: z.string(),
   choices: z.array(z.string()).max(1_000),
   answer: z.int().positive(),
 });
-const answer = z.tuple([word, z.int().positive(), word, ownQuestion.optional()]);
-const shape = z.tuple([word, word, word, z.array(answer).max(1_000)]);
+const answer = z.tuple([shortString, z.int().positive(), shortString, ownQuestion.optional()]);
+const submissionSchema = z.tuple([shortString, shortString, shortString, z.array(answer).max(1_000)]);
 
-export async function toText({ id, student, group, given }: Answers): Promise<string> {
+export async function encodeAnswers({ id, student, group, given }: Answers): Promise<string> {
   const answers = given.map(({ lesson, choice, reason, question }) => [
     lesson,
     choice,
     reason,
     ...(question ? [{ ask: question.question, choices: question.choices, answer: question.answer }] : []),
   ]);
-  return MARK + (await pack(JSON.stringify([id, student, group, answers])));
+  return CODE_PREFIX + (await pack(JSON.stringify([id, student, group, answers])));
 }
 
 /** Decodes one student's submission code, or returns an error message. */
-async function fromText(text: string): Promise<Result<Answers, string>> {
-  if (!text.startsWith(MARK)) return err("it does not begin as answers do");
-  const json = await unpack(text.slice(MARK.length));
+async function decodeAnswers(text: string): Promise<Result<Answers, string>> {
+  if (!text.startsWith(CODE_PREFIX)) return err("it does not begin as answers do");
+  const json = await unpack(text.slice(CODE_PREFIX.length));
   if (!json.ok) return json;
-  const read = shape.safeParse(parsed(json.value));
+  const read = submissionSchema.safeParse(tryParseJson(json.value));
   if (!read.success) return err("it holds something other than answers");
   const [id, student, group, answers] = read.data;
   return ok({
@@ -55,24 +55,24 @@ async function fromText(text: string): Promise<Result<Answers, string>> {
  * last line is indistinguishable from a following word, so each code is returned as a list of candidates, shortest
  * first.
  */
-export function textsIn(text: string): readonly (readonly string[])[] {
+export function findSubmissionCodes(text: string): readonly (readonly string[])[] {
   return Array.from(text.matchAll(/LCA1-[\w-]*(?:\s*\n[>\s]*(?!LCA1-)[\w-]+(?=\s|$))*/g), ([found]) => {
     const [first, ...rest] = found.split(/\s*\n[>\s]*/) as [string, ...string[]];
     return [first, ...rest.map((_, index) => first + rest.slice(0, index + 1).join(""))];
   });
 }
 
-export async function firstReadable(ways: readonly string[]): Promise<Result<Answers, string>> {
+export async function decodeFirstValid(candidates: readonly string[]): Promise<Result<Answers, string>> {
   let first: Result<Answers, string> | undefined;
-  for (const way of ways) {
-    const read = await fromText(way);
+  for (const candidate of candidates) {
+    const read = await decodeAnswers(candidate);
     if (read.ok) return read;
     first ??= read;
   }
   return first!;
 }
 
-function parsed(json: string): unknown {
+function tryParseJson(json: string): unknown {
   try {
     return JSON.parse(json);
   } catch {

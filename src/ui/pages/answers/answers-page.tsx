@@ -1,10 +1,10 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
 import { isFile } from "../../shared/navigation/is-file.ts";
-import { toText } from "./answer-text.ts";
+import { encodeAnswers } from "./answer-text.ts";
 import {
   questionKey,
   setAnswers,
@@ -14,7 +14,7 @@ import {
 } from "../../run/state/answers-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
 import { QrCode } from "./qr-code.tsx";
-import { inWords } from "./question-of.ts";
+import { resolveAnswer } from "./question-of.ts";
 import "./answers.css";
 
 /** Shows a student's predictions and the options for submitting them. No data leaves the browser. */
@@ -35,11 +35,11 @@ export function AnswersPage(): ReactNode {
             <ol className="answers">
               {given.map((answer) => (
                 <li key={questionKey(answer)}>
-                  <Given answer={answer} />
+                  <AnswerItem answer={answer} />
                 </li>
               ))}
             </ol>
-            <HandIn answers={answers} />
+            <SubmitAnswers answers={answers} />
           </>
         )}
         <p className="quiet">
@@ -50,8 +50,8 @@ export function AnswersPage(): ReactNode {
   );
 }
 
-function Given({ answer }: { readonly answer: GivenAnswer }): ReactNode {
-  const { title, hash, question, choice, isRight } = inWords(answer);
+function AnswerItem({ answer }: { readonly answer: GivenAnswer }): ReactNode {
+  const { title, hash, question, choice, isRight } = resolveAnswer(answer);
   return (
     <>
       {hash === undefined ? title : <a href={hash}>{title}</a>}
@@ -66,12 +66,12 @@ function Given({ answer }: { readonly answer: GivenAnswer }): ReactNode {
   );
 }
 
-function HandIn({ answers }: { readonly answers: Answers }): ReactNode {
-  const text = useText(answers);
+function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
+  const text = useSubmissionCode(answers);
   const link = `${location.href.replace(/#.*/, "")}#/class/${text}`;
   return (
     <section aria-label="Hand them in">
-      <h2>Hand in {counted(answers.given.length, "answer")}</h2>
+      <h2>Hand in {pluralize(answers.given.length, "answer")}</h2>
       <p className="answers-who">
         <label>
           Your name{" "}
@@ -114,11 +114,11 @@ function HandIn({ answers }: { readonly answers: Answers }): ReactNode {
   );
 }
 
-function useText(answers: Answers): string {
+function useSubmissionCode(answers: Answers): string {
   const [text, setText] = useState("");
   useEffect(() => {
     let isCurrent = true;
-    void toText(answers).then((made) => isCurrent && setText(made));
+    void encodeAnswers(answers).then((made) => isCurrent && setText(made));
     return () => {
       isCurrent = false;
     };

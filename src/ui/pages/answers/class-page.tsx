@@ -1,22 +1,22 @@
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { DoneIcon } from "../../shared/components/icons.tsx";
 import { questionKey } from "../../run/state/answers-store.ts";
-import { forgetClass, takeIn, useClass, type Taken } from "./class-store.ts";
+import { clearSubmissions, importSubmissions, useClass, type ImportResult } from "./class-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
-import { inWords } from "./question-of.ts";
-import { tallies, type Tally } from "./tally.ts";
+import { resolveAnswer } from "./question-of.ts";
+import { tallyAnswers, type Tally } from "./tally.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./answers.css";
 
 /** Lets a teacher tally student submissions without a server. `added` is a submission passed in the URL. */
 export function ClassPage({ added = "" }: { readonly added?: string }): ReactNode {
   const all = useClass((state) => state.all);
-  const [taken, setTaken] = useState<Taken>();
+  const [imported, setImported] = useState<ImportResult>();
   const [group, setGroup] = useState("");
   useEffect(() => {
-    if (added !== "") void takeIn(added).then(setTaken);
+    if (added !== "") void importSubmissions(added).then(setImported);
   }, [added]);
   const groups = [...new Set(all.map((one) => one.group))].sort();
   const shown = groups.includes(group) && groups.length > 1 ? all.filter((one) => one.group === group) : all;
@@ -24,14 +24,14 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
     <>
       <PageHead title="Answers of a class" />
       <main className="answers-page">
-        <Paste onTaken={setTaken} />
+        <PasteForm onTaken={setImported} />
         {all.length === 0 && (
           <p className="quiet">
             Students find the text on the page <a href="#/answers">Your answers</a>, which each lesson leads
             to once its question is answered. Their answers are counted in this browser and sent nowhere.
           </p>
         )}
-        <output>{taken !== undefined && <TakenWords taken={taken} />}</output>
+        <output>{imported !== undefined && <ImportStatus taken={imported} />}</output>
         {groups.length > 1 && (
           <label>
             Class{" "}
@@ -47,13 +47,13 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
         )}
         {shown.length > 0 && (
           <>
-            <h2>{counted(shown.length, "student")}</h2>
-            {tallies(shown).map((tally) => (
+            <h2>{pluralize(shown.length, "student")}</h2>
+            {tallyAnswers(shown).map((tally) => (
               <Question key={questionKey(tally)} tally={tally} />
             ))}
             <p className="answers-ends">
               <ExportButtons all={shown} />
-              <button type="button" className="textual" onClick={forgetClass}>
+              <button type="button" className="textual" onClick={clearSubmissions}>
                 Forget all answers
               </button>
             </p>
@@ -64,13 +64,13 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
   );
 }
 
-function Paste({ onTaken }: { readonly onTaken: (taken: Taken) => void }): ReactNode {
+function PasteForm({ onTaken }: { readonly onTaken: (taken: ImportResult) => void }): ReactNode {
   const [text, setText] = useState("");
   const submit = (event: FormEvent): void => {
     event.preventDefault();
-    void takeIn(text).then((taken) => {
-      onTaken(taken);
-      if (taken.students > 0) setText("");
+    void importSubmissions(text).then((imported) => {
+      onTaken(imported);
+      if (imported.students > 0) setText("");
     });
   };
   return (
@@ -88,14 +88,14 @@ function Paste({ onTaken }: { readonly onTaken: (taken: Taken) => void }): React
   );
 }
 
-function TakenWords({ taken: { students, refused } }: { readonly taken: Taken }): ReactNode {
+function ImportStatus({ taken: { students, refused } }: { readonly taken: ImportResult }): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <>
       <p>
         {students === 0 && refused.length === 0
           ? "There are no answers in this text. They begin with LCA1."
-          : `The answers of ${counted(students, "student")} were taken in.`}
+          : `The answers of ${pluralize(students, "student")} were taken in.`}
       </p>
       {refused.map((problem) => (
         <p key={uniqueKey(problem)} className="answers-refused">
@@ -108,7 +108,7 @@ function TakenWords({ taken: { students, refused } }: { readonly taken: Taken })
 
 function Question({ tally }: { readonly tally: Tally }): ReactNode {
   const { counts, reasons } = tally;
-  const { title, hash, question } = inWords({ ...tally, choice: 1, reason: "" });
+  const { title, hash, question } = resolveAnswer({ ...tally, choice: 1, reason: "" });
   const total = counts.reduce((sum, count) => sum + count, 0);
   const choices = question?.choices ?? counts.map((_, index) => `answer ${index + 1}`);
   const uniqueKey = createUniqueKeys();

@@ -1,31 +1,33 @@
-import { createKept } from "../../shared/components/create-kept.ts";
-import { firstReadable, textsIn } from "./answer-text.ts";
+import { createPersistedStore } from "../../shared/components/create-kept.ts";
+import { decodeFirstValid, findSubmissionCodes } from "./answer-text.ts";
 import type { Answers } from "../../run/state/answers-store.ts";
 
 /** Student submissions, persisted in this browser. */
-export const useClass = createKept<{ readonly all: readonly Answers[] }>("lightcone-class", { all: [] });
+export const useClass = createPersistedStore<{ readonly all: readonly Answers[] }>("lightcone-class", {
+  all: [],
+});
 
 /** Result of importing pasted text. */
-export interface Taken {
+export interface ImportResult {
   readonly students: number;
   /** One error message per submission code that could not be decoded. */
   readonly refused: readonly string[];
 }
 
 /** Imports every submission in `text`. A student's new submission replaces the previous one. */
-export async function takeIn(text: string): Promise<Taken> {
+export async function importSubmissions(text: string): Promise<ImportResult> {
   const refused: string[] = [];
-  const taken: Answers[] = [];
-  for (const ways of textsIn(text)) {
-    const read = await firstReadable(ways);
-    if (read.ok) taken.push(read.value);
-    else refused.push(`${ways[0]!.slice(0, 12)}… cannot be read: ${read.error}.`);
+  const imported: Answers[] = [];
+  for (const candidates of findSubmissionCodes(text)) {
+    const read = await decodeFirstValid(candidates);
+    if (read.ok) imported.push(read.value);
+    else refused.push(`${candidates[0]!.slice(0, 12)}… cannot be read: ${read.error}.`);
   }
-  const isNew = (old: Answers): boolean => !taken.some((one) => isSameStudent(one, old));
-  const last = taken.filter(
-    (one, index) => taken.findLastIndex((other) => isSameStudent(one, other)) === index,
+  const isRetained = (old: Answers): boolean => !imported.some((one) => isSameStudent(one, old));
+  const last = imported.filter(
+    (one, index) => imported.findLastIndex((other) => isSameStudent(one, other)) === index,
   );
-  useClass.setState({ all: [...useClass.getState().all.filter(isNew), ...last] });
+  useClass.setState({ all: [...useClass.getState().all.filter(isRetained), ...last] });
   return { students: last.length, refused };
 }
 
@@ -34,6 +36,6 @@ function isSameStudent(a: Answers, b: Answers): boolean {
   return a.id === b.id && a.student === b.student;
 }
 
-export function forgetClass(): void {
+export function clearSubmissions(): void {
   useClass.setState({ all: [] });
 }

@@ -1,6 +1,6 @@
 import { csvLine } from "../../../base/index.ts";
 import type { Answers } from "../../run/state/answers-store.ts";
-import { inWords } from "./question-of.ts";
+import { resolveAnswer } from "./question-of.ts";
 
 const COLUMNS = ["class", "student", "lesson", "question", "answer", "right", "reason"] as const;
 
@@ -10,7 +10,7 @@ type Row = Readonly<Record<(typeof COLUMNS)[number], string>>;
 function rowsOf(all: readonly Answers[]): Row[] {
   return all.flatMap(({ student, group, given }) =>
     given.map((answer) => {
-      const { title, question, choice, isRight } = inWords(answer);
+      const { title, question, choice, isRight } = resolveAnswer(answer);
       return {
         class: group,
         student,
@@ -25,7 +25,7 @@ function rowsOf(all: readonly Answers[]): Row[] {
 }
 
 export function toCsv(all: readonly Answers[]): string {
-  const lines = rowsOf(all).map((row) => csvLine(COLUMNS.map((column) => asText(row[column]))));
+  const lines = rowsOf(all).map((row) => csvLine(COLUMNS.map((column) => escapeFormula(row[column]))));
   return `${[csvLine(COLUMNS), ...lines].join("\r\n")}\r\n`;
 }
 
@@ -34,6 +34,6 @@ export function toJson(all: readonly Answers[]): string {
 }
 
 /** Escapes values that a spreadsheet would evaluate as formulas. */
-function asText(value: string): string {
+function escapeFormula(value: string): string {
   return /^[=+@-]/.test(value) ? `'${value}` : value;
 }

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { renderSVG } from "uqr";
 
 /** A larger code is hard to scan from a screen. */
-const MOST_CHARACTERS = 1_000;
+const MAX_CHARACTERS = 1_000;
 
 interface Props {
   readonly text: string;
@@ -11,7 +11,7 @@ interface Props {
 
 /** Renders a QR code. It is dark on light in every theme because scanners expect that. */
 export function QrCode({ text, what }: Props): ReactNode {
-  if (text.length > MOST_CHARACTERS) return <p className="quiet">Too much for a QR code: send the text.</p>;
+  if (text.length > MAX_CHARACTERS) return <p className="quiet">Too much for a QR code: send the text.</p>;
   return (
     <img
       className="qr-code"

@@ -6,7 +6,7 @@ import { runHash } from "../../shared/navigation/route.ts";
 import type { GivenAnswer, Question } from "../../run/state/answers-store.ts";
 
 /** An answer with its display text. `question` is undefined if this build does not include the lesson. */
-export interface AnswerInWords {
+export interface ResolvedAnswer {
   readonly title: string;
   /** The URL fragment of the lesson; undefined if the question is not in the gallery. */
   readonly hash: string | undefined;
@@ -15,7 +15,7 @@ export interface AnswerInWords {
   readonly isRight: boolean;
 }
 
-export function inWords({ lesson, choice, question: own }: GivenAnswer): AnswerInWords {
+export function resolveAnswer({ lesson, choice, question: own }: GivenAnswer): ResolvedAnswer {
   // If the answer includes its own question, `lesson` is a title, even if it equals the name of a lesson.
   const exercise = own === undefined ? findExercise(lesson.replace(/^mistake\//, "")) : undefined;
   const scenario = own === undefined ? findScenario(lesson) : undefined;

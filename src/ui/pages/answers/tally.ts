@@ -10,17 +10,17 @@ export interface Tally {
 }
 
 /** Returns one tally per question, in order of first appearance. */
-export function tallies(all: readonly Answers[]): readonly Tally[] {
+export function tallyAnswers(all: readonly Answers[]): readonly Tally[] {
   const answers = all.flatMap(({ given }) => given);
   return [...new Set(answers.map(questionKey))].map((key) => {
     const given = answers.filter((answer) => questionKey(answer) === key);
     const { lesson, question } = given[0]!;
-    const most = Math.max(...given.map(({ choice }) => choice));
+    const maxChoice = Math.max(...given.map(({ choice }) => choice));
     return {
       lesson,
       ...(question && { question }),
       counts: Array.from(
-        { length: most },
+        { length: maxChoice },
         (_, index) => given.filter(({ choice }) => choice === index + 1).length,
       ),
       reasons: given.filter(({ reason }) => reason !== ""),

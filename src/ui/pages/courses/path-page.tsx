@@ -5,37 +5,37 @@ import { PageHead } from "../../views/header/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { isFile } from "../../shared/navigation/is-file.ts";
-import { absolute } from "../../views/share/use-shared.ts";
-import { keepPath } from "../../views/courses/own-paths.ts";
-import { fromFile, fromPacked, pathHash, toFile } from "../../views/courses/path-text.ts";
-import { PathSection } from "../gallery/path-section.tsx";
-import { START, type LessonPath, type PathStep } from "../../views/courses/paths.ts";
+import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
+import { saveCourse } from "../../views/courses/own-paths.ts";
+import { parseCourseFile, unpackCourse, courseHash, serializeCourse } from "../../views/courses/path-text.ts";
+import { CourseSection } from "../gallery/path-section.tsx";
+import { START_COURSE, type Course, type CourseStep } from "../../views/courses/paths.ts";
 import "./path-page.css";
 
-const EMPTY: Omit<LessonPath, "name"> = { title: "My path", steps: [] };
+const EMPTY: Omit<Course, "name"> = { title: "My path", steps: [] };
 
 /** Course editor. Opens a course from a link or creates a new one, and exports it as a link or a file. */
-export function PathPage({ packed }: { readonly packed: string }): ReactNode {
+export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
   const [path, setPath] = useState(EMPTY);
   const [problem, setProblem] = useState("");
   useEffect(() => {
     if (packed === "") return;
-    void fromPacked(packed).then((read) => {
+    void unpackCourse(packed).then((read) => {
       if (!read.ok) return setProblem(read.error);
-      keepPath(read.value);
+      saveCourse(read.value);
       setPath(read.value);
     });
   }, [packed]);
   const { steps } = path;
-  const setSteps = (changed: readonly PathStep[]): void => setPath({ ...path, steps: changed });
-  const made = fromFile(toFile(path));
+  const setSteps = (changed: readonly CourseStep[]): void => setPath({ ...path, steps: changed });
+  const validated = parseCourseFile(serializeCourse(path));
   const link = useLink(path);
   return (
     <>
       <PageHead title="A path of lessons" />
       <main className="path-page">
         {problem !== "" && <p role="alert">This path cannot be read: {problem}.</p>}
-        {made.ok && <PathSection path={made.value} onBegin={() => keepPath(made.value)} />}
+        {validated.ok && <CourseSection path={validated.value} onBegin={() => saveCourse(validated.value)} />}
         <h2>{packed === "" ? "Make a path" : "Change it"}</h2>
         <label>
           Title{" "}
@@ -59,29 +59,29 @@ export function PathPage({ packed }: { readonly packed: string }): ReactNode {
             </li>
           ))}
         </ol>
-        <Add
+        <AddLesson
           onAdd={(lesson, title) => {
             if (steps.every((step) => step.lesson !== lesson))
               setSteps([...steps, { lesson, ...(title === undefined ? {} : { title }) }]);
           }}
         />
-        {steps.length === 0 && START !== undefined && (
+        {steps.length === 0 && START_COURSE !== undefined && (
           <button
             type="button"
             className="textual"
-            onClick={() => setPath({ ...EMPTY, steps: START?.steps ?? [] })}
+            onClick={() => setPath({ ...EMPTY, steps: START_COURSE?.steps ?? [] })}
           >
-            Begin with the lessons of “{START.title}”
+            Begin with the lessons of “{START_COURSE.title}”
           </button>
         )}
-        {made.ok && (
+        {validated.ok && (
           <p className="path-ways">
             {!isFile() && (
               <CopyButton className="primary" text={link} what="the link to this path">
                 Copy link
               </CopyButton>
             )}
-            <DownloadButton className="outline" text={toFile(path)} fileName="path.yaml">
+            <DownloadButton className="outline" text={serializeCourse(path)} fileName="path.yaml">
               Download file
             </DownloadButton>
           </p>
@@ -92,9 +92,9 @@ export function PathPage({ packed }: { readonly packed: string }): ReactNode {
 }
 
 interface StepProps {
-  readonly step: PathStep;
+  readonly step: CourseStep;
   readonly isFirst: boolean;
-  readonly onChange: (step: PathStep) => void;
+  readonly onChange: (step: CourseStep) => void;
   readonly onUp: () => void;
   readonly onRemove: () => void;
 }
@@ -132,7 +132,7 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
 }
 
 /** Adds a lesson from the gallery, or a custom lesson by its link. */
-function Add({ onAdd }: { readonly onAdd: (lesson: string, title?: string) => void }): ReactNode {
+function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string) => void }): ReactNode {
   const [link, setLink] = useState("");
   const [title, setTitle] = useState("");
   const own = /#\/(?:x|run)\/.+$/.exec(link)?.[0];
@@ -164,11 +164,11 @@ function Add({ onAdd }: { readonly onAdd: (lesson: string, title?: string) => vo
   );
 }
 
-function useLink(path: Omit<LessonPath, "name">): string {
+function useLink(path: Omit<Course, "name">): string {
   const [link, setLink] = useState("");
   useEffect(() => {
     let isCurrent = true;
-    void pathHash(path).then((hash) => isCurrent && setLink(absolute(hash)));
+    void courseHash(path).then((hash) => isCurrent && setLink(toAbsoluteUrl(hash)));
     return () => {
       isCurrent = false;
     };

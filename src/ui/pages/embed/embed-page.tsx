@@ -7,26 +7,26 @@ import { RunResult } from "../../views/common/run-result.tsx";
 import { Logo } from "../../shared/components/icons.tsx";
 import { useIsPhone } from "../../shared/components/use-media.ts";
 import { useVisit } from "../../shared/navigation/address.ts";
-import { useRefusal } from "../../shared/navigation/refusal-store.ts";
-import { isLabRoute, parseRoute, type LabRoute } from "../../shared/navigation/route.ts";
-import { useOpened } from "../open-run/use-opened.ts";
-import { Stage } from "../../views/topology/stage.tsx";
+import { useRouteError } from "../../shared/navigation/refusal-store.ts";
+import { isRunRoute, parseRoute, type RunRoute } from "../../shared/navigation/route.ts";
+import { useOpenRoute } from "../open-run/use-opened.ts";
+import { TopologyView } from "../../views/topology/stage.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { useKeys } from "../../views/playback/keys.ts";
-import { Transport } from "../../views/playback/transport.tsx";
-import { talkToHost } from "./host-page.ts";
+import { PlaybackBar } from "../../views/playback/transport.tsx";
+import { connectToHost } from "./host-page.ts";
 import "./embed-page.css";
 
 /** Renders a run inside an iframe: topology view, diagram, playback controls, and a link to the full web app. */
 export function EmbedPage(): ReactNode {
   const visit = useVisit();
-  const refusal = useRefusal((state) => state.refusal);
-  useEffect(talkToHost, []);
+  const refusal = useRouteError((state) => state.refusal);
+  useEffect(connectToHost, []);
   const route = parseRoute(visit.hash, firstScenario?.name ?? "");
-  const isRun = isLabRoute(route);
-  const isThere = isRun && (route.page !== "lab" || findScenario(route.name) !== undefined);
+  const isRun = isRunRoute(route);
+  const runExists = isRun && (route.page !== "lab" || findScenario(route.name) !== undefined);
   const why =
-    refusal?.visit === visit.count ? refusal.why : isThere ? undefined : "There is no run at this address";
+    refusal?.visit === visit.count ? refusal.why : runExists ? undefined : "There is no run at this address";
   return (
     <div className="embed">
       {why === undefined && isRun ? (
@@ -34,18 +34,18 @@ export function EmbedPage(): ReactNode {
       ) : (
         <main className="centre">
           <h1>{why}</h1>
-          <LinkToPage />
+          <LinkToApp />
         </main>
       )}
     </div>
   );
 }
 
-function Run({ route, visit }: { readonly route: LabRoute; readonly visit: number }): ReactNode {
+function Run({ route, visit }: { readonly route: RunRoute; readonly visit: number }): ReactNode {
   const phase = useRun((state) => state.phase);
   const title = useRun((state) => state.info?.title ?? "Opening…");
   useKeys(useIsPhone());
-  useOpened(route, visit);
+  useOpenRoute(route, visit);
   return (
     <>
       <main className="centre">
@@ -54,21 +54,21 @@ function Run({ route, visit }: { readonly route: LabRoute; readonly visit: numbe
           <RunResult />
         </p>
         <InputErrors />
-        {phase === "bug" ? <EngineStopped /> : <Stage />}
+        {phase === "bug" ? <EngineStopped /> : <TopologyView />}
         <div className="views">
           <SpaceTime />
         </div>
       </main>
       <div className="embed-foot">
-        <Transport />
-        <LinkToPage />
+        <PlaybackBar />
+        <LinkToApp />
       </div>
     </>
   );
 }
 
 /** Links to the same run in the full web app. */
-function LinkToPage(): ReactNode {
+function LinkToApp(): ReactNode {
   const { hash } = useVisit();
   const page = location.href.replace(/[?#].*$/, "");
   return (

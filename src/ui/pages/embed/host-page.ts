@@ -1,42 +1,42 @@
 import { goTo } from "../../shared/navigation/address.ts";
-import { useRefusal } from "../../shared/navigation/refusal-store.ts";
+import { useRouteError } from "../../shared/navigation/refusal-store.ts";
 import { usePlayhead, playheadNow } from "../../run/state/playhead-store.ts";
 import { pause, play, seek, seekEvent } from "../../run/state/player.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
-import { PROTOCOL, readCommand, type Command, type Report } from "./protocol.ts";
+import { EMBED_PROTOCOL_VERSION, parseHostCommand, type Command, type Report } from "./protocol.ts";
 
 /** Interval between state messages to the host page during playback. */
-const STATE_EVERY_MS = 100;
+const STATE_INTERVAL_MS = 100;
 
 /** Executes commands from the host page and reports state changes to it. Returns a function that disconnects. */
-export function talkToHost(): () => void {
+export function connectToHost(): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const onMessage = ({ source, data }: MessageEvent): void => {
     // Other frames and browser extensions also post messages to this window.
     if (source !== parent) return;
-    const command = readCommand(data);
+    const command = parseHostCommand(data);
     if (command === undefined) return;
-    if (command.ok) obey(command.value);
+    if (command.ok) executeCommand(command.value);
     else report({ type: "error", message: command.error });
   };
-  const tellSoon = (): void => {
+  const scheduleStateReport = (): void => {
     timer ??= setTimeout(() => {
       timer = undefined;
-      if (runNow().info !== undefined) report(stateNow());
-    }, STATE_EVERY_MS);
+      if (runNow().info !== undefined) report(stateMessage());
+    }, STATE_INTERVAL_MS);
   };
   addEventListener("message", onMessage);
   const stops = [
     useRun.subscribe((now, before) => {
-      if (now.info !== undefined && before.info !== now.info) report(readyNow());
+      if (now.info !== undefined && before.info !== now.info) report(readyMessage());
       if (now.errors.length > 0 && now.errors !== before.errors)
         report({ type: "error", message: now.errors.map(({ problem }) => problem).join("; ") });
       if (now.bug !== undefined && now.bug !== before.bug)
         report({ type: "error", message: now.bug.message });
-      tellSoon();
+      scheduleStateReport();
     }),
-    usePlayhead.subscribe(tellSoon),
-    useRefusal.subscribe(({ refusal }) => {
+    usePlayhead.subscribe(scheduleStateReport),
+    useRouteError.subscribe(({ refusal }) => {
       if (refusal !== undefined) report({ type: "error", message: refusal.why });
     }),
   ];
@@ -47,7 +47,7 @@ export function talkToHost(): () => void {
   };
 }
 
-function obey(command: Command): void {
+function executeCommand(command: Command): void {
   switch (command.type) {
     case "play":
       return play();
@@ -63,15 +63,15 @@ function obey(command: Command): void {
 
 /** Posts a message to the host page. Any origin is allowed because messages contain no secrets. */
 function report(message: Report): void {
-  if (parent !== window) parent.postMessage({ lightcone: PROTOCOL, ...message }, "*");
+  if (parent !== window) parent.postMessage({ lightcone: EMBED_PROTOCOL_VERSION, ...message }, "*");
 }
 
-function readyNow(): Report {
+function readyMessage(): Report {
   const { title = "", seed = "", untilUs = 0, engine = "" } = runNow().info ?? {};
   return { type: "ready", title, seed, untilUs, engine };
 }
 
-function stateNow(): Report {
+function stateMessage(): Report {
   const { computedUs, done, fingerprint } = runNow();
   const { timeUs, event, isPlaying } = playheadNow();
   return {

@@ -4,7 +4,7 @@ import { err, ok, type Result } from "../../../base/index.ts";
  * Version of the protocol between a host page and an embedded Lightcone frame. Every message is an object with
  * `lightcone: 1`. See docs/embedding.md.
  */
-export const PROTOCOL = 1;
+export const EMBED_PROTOCOL_VERSION = 1;
 
 /** A message from the host page. */
 export type Command =
@@ -42,10 +42,11 @@ export type Report =
  * Parses a command. Returns undefined if the message is not addressed to Lightcone, since frames also receive unrelated
  * messages.
  */
-export function readCommand(data: unknown): Result<Command, string> | undefined {
+export function parseHostCommand(data: unknown): Result<Command, string> | undefined {
   if (typeof data !== "object" || data === null || !("lightcone" in data)) return undefined;
   const { lightcone, type, event, timeUs, hash } = data as Readonly<Record<string, unknown>>;
-  if (lightcone !== PROTOCOL) return err(`this page speaks version ${PROTOCOL} of the protocol`);
+  if (lightcone !== EMBED_PROTOCOL_VERSION)
+    return err(`this page speaks version ${EMBED_PROTOCOL_VERSION} of the protocol`);
   switch (type) {
     case "play":
     case "pause":

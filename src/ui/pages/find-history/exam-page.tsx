@@ -1,12 +1,12 @@
 import { useEffect, useState, type ReactNode } from "react";
-import type { Wanted } from "../../../experiments/index.ts";
+import type { HistoryQuery } from "../../../experiments/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { WitnessDrawing } from "../../views/consistency-map/witness/witness-drawing.tsx";
-import { EXAM_PAIRS, sheetOf } from "./exam-pairs.ts";
+import { EXAM_PAIRS, examSheet } from "./exam-pairs.ts";
 import { callerOf, toPageWitness } from "./found-witness.ts";
-import { questionText } from "./question-text.ts";
+import { formatExamQuestion } from "./question-text.ts";
 import { useSearch } from "./use-search.ts";
-import { WhySo } from "./why-so.tsx";
+import { HistoryExplanation } from "./why-so.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 import "../handout/handout.css";
@@ -50,7 +50,7 @@ export function ExamPage(): ReactNode {
         </p>
         <ol className="exam">
           {/* Run one search at a time. */}
-          {sheetOf(sheet, Math.min(count, ready + 1)).map((wanted, index) => (
+          {examSheet(sheet, Math.min(count, ready + 1)).map((wanted, index) => (
             <li key={`${wanted.holds} ${wanted.broken}`}>
               <Question
                 wanted={wanted}
@@ -66,7 +66,7 @@ export function ExamPage(): ReactNode {
 }
 
 interface QuestionProps {
-  readonly wanted: Wanted;
+  readonly wanted: HistoryQuery;
   readonly hasKey: boolean;
   readonly onReady: () => void;
 }
@@ -85,11 +85,11 @@ function Question({ wanted, hasKey, onReady }: QuestionProps): ReactNode {
   if (found.kind !== "found") return <p>No small history tells these two apart.</p>;
   return (
     <>
-      <p className="read">{questionText(wanted.family, wanted.holds, wanted.broken)}</p>
+      <p className="read">{formatExamQuestion(wanted.family, wanted.holds, wanted.broken)}</p>
       <WitnessDrawing witness={toPageWitness(found, hasKey)} callerOf={callerOf} />
       {hasKey && (
         <div className="find-answer">
-          <WhySo found={found} {...wanted} />
+          <HistoryExplanation found={found} {...wanted} />
         </div>
       )}
     </>

@@ -1,9 +1,13 @@
-import type { Wanted } from "../../../experiments/index.ts";
+import type { HistoryQuery } from "../../../experiments/index.ts";
 
-const pair = (family: Wanted["family"], holds: string, broken: string): Wanted => ({ family, holds, broken });
+const pair = (family: HistoryQuery["family"], holds: string, broken: string): HistoryQuery => ({
+  family,
+  holds,
+  broken,
+});
 
 /** Pairs of consistency models that are easily confused. */
-export const EXAM_PAIRS: readonly Wanted[] = [
+export const EXAM_PAIRS: readonly HistoryQuery[] = [
   pair("objects", "sequential", "linearizable"),
   pair("objects", "causal-memory", "sequential"),
   pair("transactions", "snapshot-isolation", "serializable"),
@@ -17,7 +21,7 @@ export const EXAM_PAIRS: readonly Wanted[] = [
 ];
 
 /** Returns the questions for the exam sheet with the given number. Consecutive sheets differ in selection and order. */
-export function sheetOf(number: number, count: number): readonly Wanted[] {
+export function examSheet(number: number, count: number): readonly HistoryQuery[] {
   // A stride of 3 visits each of the 10 pairs exactly once.
   return Array.from({ length: count }, (_, index) => EXAM_PAIRS[(number + index * 3) % EXAM_PAIRS.length]!);
 }

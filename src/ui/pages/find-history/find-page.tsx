@@ -1,15 +1,20 @@
 import type { ReactNode } from "react";
 import { levelsOf, type Family } from "../../../checkers/index.ts";
-import type { Found } from "../../../experiments/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import type { HistorySearchResult } from "../../../experiments/index.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { WitnessDrawing } from "../../views/consistency-map/witness/witness-drawing.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { findHash, openQuestion, questionHash, type FindAddress } from "../../shared/navigation/route.ts";
+import {
+  findHash,
+  decodeExamQuestion,
+  questionHash,
+  type FindUrlParams,
+} from "../../shared/navigation/route.ts";
 import { callerOf, historyLines, operationLines, toPageWitness } from "./found-witness.ts";
-import { questionText, wordsIn } from "./question-text.ts";
+import { formatExamQuestion, inlineModelTitle } from "./question-text.ts";
 import { useSearch, type Search } from "./use-search.ts";
-import { WhySo } from "./why-so.tsx";
+import { HistoryExplanation } from "./why-so.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 
@@ -19,7 +24,7 @@ const FAMILIES = [
 ] as const satisfies readonly (readonly [Family, string])[];
 
 /** The models shown if the URL specifies none. */
-const USUAL = {
+const DEFAULT_MODELS = {
   objects: { holds: "sequential", broken: "linearizable" },
   transactions: { holds: "snapshot-isolation", broken: "serializable" },
 } as const satisfies Record<Family, unknown>;
@@ -27,17 +32,17 @@ const USUAL = {
 const familyOf = (name: string | undefined): Family => (name === "transactions" ? "transactions" : "objects");
 
 /** Finds the smallest history that satisfies one model and violates another, and can present it as an exam question. */
-export function FindPage(address: FindAddress): ReactNode {
-  const props = openQuestion(address);
+export function FindPage(address: FindUrlParams): ReactNode {
+  const props = decodeExamQuestion(address);
   const isQuestion = address.question !== undefined;
   const family = familyOf(props.family);
   const names = levelsOf(family).map(({ name }) => name);
-  const known = (name: string | undefined, usual: string): string =>
-    name !== undefined && names.includes(name) ? name : usual;
-  const holds = known(props.holds, USUAL[family].holds);
-  const broken = known(props.broken, USUAL[family].broken);
+  const known = (name: string | undefined, fallback: string): string =>
+    name !== undefined && names.includes(name) ? name : fallback;
+  const holds = known(props.holds, DEFAULT_MODELS[family].holds);
+  const broken = known(props.broken, DEFAULT_MODELS[family].broken);
   const search = useSearch({ family, holds, broken });
-  const choose = (more: Partial<FindAddress>): void => {
+  const choose = (more: Partial<FindUrlParams>): void => {
     location.hash = findHash({ family, holds, broken, ...more });
   };
   return (
@@ -59,7 +64,7 @@ export function FindPage(address: FindAddress): ReactNode {
                 value={family}
                 onChange={(event) => {
                   const chosen = familyOf(event.currentTarget.value);
-                  choose({ family: chosen, ...USUAL[chosen] });
+                  choose({ family: chosen, ...DEFAULT_MODELS[chosen] });
                 }}
               >
                 {FAMILIES.map(([name, title]) => (
@@ -137,7 +142,7 @@ function SearchResult({ search, ...models }: ResultProps): ReactNode {
           <progress aria-label="Searching" />{" "}
           {search.progress === undefined
             ? "Searching…"
-            : `Histories of ${search.progress.operations} reads and writes, ${countText(search.progress.looked)} looked at.`}{" "}
+            : `Histories of ${search.progress.operations} reads and writes, ${formatInteger(search.progress.looked)} looked at.`}{" "}
           <button type="button" className="textual" onClick={search.cancel}>
             Cancel
           </button>
@@ -156,38 +161,41 @@ function SearchResult({ search, ...models }: ResultProps): ReactNode {
 
 type Models = Omit<ResultProps, "search">;
 
-function Answer({ found, ...models }: { readonly found: Found } & Models): ReactNode {
+function Answer({ found, ...models }: { readonly found: HistorySearchResult } & Models): ReactNode {
   if (found.kind === "found")
     return <FoundHistory key={`${models.holds} ${models.broken}`} found={found} {...models} />;
-  return <output className="find-status">{whyNothing(found, models)}</output>;
+  return <output className="find-status">{explainNoResult(found, models)}</output>;
 }
 
-function whyNothing(found: Exclude<Found, { kind: "found" }>, { family, holds, broken }: Models): string {
+function explainNoResult(
+  found: Exclude<HistorySearchResult, { kind: "found" }>,
+  { family, holds, broken }: Models,
+): string {
   if (found.kind === "implied") {
     return holds === broken
       ? "A history cannot both satisfy a model and violate it."
-      : `There is none: whatever satisfies ${wordsIn(family, holds)} satisfies ${wordsIn(family, broken)} as well. Swap the two.`;
+      : `There is none: whatever satisfies ${inlineModelTitle(family, holds)} satisfies ${inlineModelTitle(family, broken)} as well. Swap the two.`;
   }
-  const looked = countText(found.looked);
+  const looked = formatInteger(found.looked);
   return found.kind === "none"
     ? `None of the ${looked} histories of up to ${found.operations} reads and writes on two keys does both.`
     : `Nothing was found among ${looked} histories; the time ran out at ${found.operations} reads and writes.`;
 }
 
 interface FoundProps {
-  readonly found: Extract<Found, { kind: "found" }>;
+  readonly found: Extract<HistorySearchResult, { kind: "found" }>;
 }
 
 function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps & Models): ReactNode {
   const address = { family, holds, broken };
-  const question = questionText(family, holds, broken);
+  const question = formatExamQuestion(family, holds, broken);
   return (
     <section className="find-found" aria-label="The history">
       <div className="find-drawing">
         <WitnessDrawing witness={toPageWitness(found, !isQuestion)} callerOf={callerOf} />
         {!isQuestion && (
           <p className="quiet xs">
-            Nothing smaller does it: {countText(found.looked)} histories were looked at.
+            Nothing smaller does it: {formatInteger(found.looked)} histories were looked at.
           </p>
         )}
         <div className="find-actions">
@@ -213,7 +221,11 @@ function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps &
         </div>
       </div>
       <div className="find-answer">
-        {isQuestion ? <p className="read">{question}</p> : <WhySo {...{ found, family, holds, broken }} />}
+        {isQuestion ? (
+          <p className="read">{question}</p>
+        ) : (
+          <HistoryExplanation {...{ found, family, holds, broken }} />
+        )}
       </div>
     </section>
   );

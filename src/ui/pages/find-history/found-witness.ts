@@ -1,15 +1,15 @@
-import { valueText, writeJsonLines, type HistoryEntry, type Value } from "../../../history/index.ts";
-import type { Found } from "../../../experiments/index.ts";
-import type { PageWitness } from "../../views/consistency-map/witness/witness-of.ts";
+import { toCanonicalJson, writeJsonLines, type HistoryEntry, type Value } from "../../../history/index.ts";
+import type { HistorySearchResult } from "../../../experiments/index.ts";
+import type { ResolvedWitness } from "../../views/consistency-map/witness/witness-of.ts";
 import type { Operation } from "../../run/data/operations.ts";
 
-type FoundHistory = Extract<Found, { kind: "found" }>;
+type FoundHistory = Extract<HistorySearchResult, { kind: "found" }>;
 
 /**
  * Converts a generated history to the format used to draw witnesses. It has no run, so its processes stand in for
  * clients.
  */
-export function toPageWitness(found: FoundHistory, wantsArrows: boolean): PageWitness {
+export function toPageWitness(found: FoundHistory, wantsArrows: boolean): ResolvedWitness {
   const operations = found.operations.map((one): Operation => ({
     index: one.index,
     process: one.process,
@@ -27,9 +27,13 @@ export function toPageWitness(found: FoundHistory, wantsArrows: boolean): PageWi
     completeEntry: one.completeEntry,
   }));
   const { witness } = found.broken;
-  const placeOf = (index: number): number => witness?.operations[index]?.index ?? -1;
+  const operationIndex = (index: number): number => witness?.operations[index]?.index ?? -1;
   const relations = wantsArrows
-    ? (witness?.relations ?? []).map(({ from, to, kind }) => ({ from: placeOf(from), to: placeOf(to), kind }))
+    ? (witness?.relations ?? []).map(({ from, to, kind }) => ({
+        from: operationIndex(from),
+        to: operationIndex(to),
+        kind,
+      }))
     : [];
   return {
     operations,
@@ -63,7 +67,7 @@ export function operationLines({ operations }: FoundHistory): string[] {
   const lines = operations.map(({ process, f, key, output }) => {
     const steps =
       f === "txn" ? (output as readonly (readonly [string, string, Value])[]) : [[f, key!, output] as const];
-    return `p${process + 1} ${steps.map(([kind, of, value]) => stepText(kind, of, value)).join(", ")}`;
+    return `p${process + 1} ${steps.map(([kind, of, value]) => formatStep(kind, of, value)).join(", ")}`;
   });
   const isInSequence = operations.every(
     ({ invokeUs }, index) => index === 0 || invokeUs! > operations[index - 1]!.completeUs!,
@@ -74,7 +78,7 @@ export function operationLines({ operations }: FoundHistory): string[] {
   return [...lines, inTime];
 }
 
-function stepText(kind: string, key: string, value: Value): string {
-  if (kind.startsWith("w")) return `writes ${key}: ${valueText(value)}`;
-  return `reads ${key}: ${value === null ? "nothing" : valueText(value)}`;
+function formatStep(kind: string, key: string, value: Value): string {
+  if (kind.startsWith("w")) return `writes ${key}: ${toCanonicalJson(value)}`;
+  return `reads ${key}: ${value === null ? "nothing" : toCanonicalJson(value)}`;
 }

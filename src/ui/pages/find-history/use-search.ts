@@ -1,7 +1,7 @@
 import { proxy } from "comlink";
 import { useEffect, useState } from "react";
-import type { Found, SearchProgress, Wanted } from "../../../experiments/index.ts";
-import { startLaboratory } from "../../run/worker-pool/laboratory-worker.ts";
+import type { HistorySearchResult, SearchProgress, HistoryQuery } from "../../../experiments/index.ts";
+import { startExperimentWorker } from "../../run/worker-pool/laboratory-worker.ts";
 
 export type Search =
   | { readonly phase: "idle" }
@@ -10,19 +10,19 @@ export type Search =
       readonly progress: SearchProgress | undefined;
       readonly cancel: () => void;
     }
-  | { readonly phase: "done"; readonly found: Found }
+  | { readonly phase: "done"; readonly found: HistorySearchResult }
   | { readonly phase: "failed"; readonly error: string };
 
-const BUDGET_MS = 30_000;
+const TIME_LIMIT_MS = 30_000;
 
-const begun: Search = { phase: "searching", progress: undefined, cancel: () => undefined };
+const INITIAL_SEARCH: Search = { phase: "searching", progress: undefined, cancel: () => undefined };
 
 /** Runs the search in a worker and restarts it whenever the models change. */
-export function useSearch({ family, holds, broken }: Wanted, budgetMs = BUDGET_MS): Search {
-  const [known, setKnown] = useState({ of: "", search: begun });
+export function useSearch({ family, holds, broken }: HistoryQuery, budgetMs = TIME_LIMIT_MS): Search {
+  const [known, setKnown] = useState({ of: "", search: INITIAL_SEARCH });
   const of = `${family} ${holds} ${broken}`;
   useEffect(() => {
-    const worker = startLaboratory();
+    const worker = startExperimentWorker();
     let isOver = false;
     const end = (): void => {
       isOver = true;
@@ -49,5 +49,5 @@ export function useSearch({ family, holds, broken }: Wanted, budgetMs = BUDGET_M
     );
     return end;
   }, [of, family, holds, broken, budgetMs]);
-  return known.of === of ? known.search : begun;
+  return known.of === of ? known.search : INITIAL_SEARCH;
 }

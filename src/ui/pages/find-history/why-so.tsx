@@ -1,31 +1,33 @@
 import type { ReactNode } from "react";
 import { levelsOf, weakerThan, type Family } from "../../../checkers/index.ts";
-import type { Found } from "../../../experiments/index.ts";
+import type { HistorySearchResult } from "../../../experiments/index.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { titleIn, wordsIn } from "./question-text.ts";
+import { modelTitleIn, inlineModelTitle } from "./question-text.ts";
 
 interface Props {
-  readonly found: Extract<Found, { kind: "found" }>;
+  readonly found: Extract<HistorySearchResult, { kind: "found" }>;
   readonly family: Family;
   readonly holds: string;
   readonly broken: string;
 }
 
 /** Explains why the history violates one model and satisfies the other. */
-export function WhySo({ found, family, holds, broken }: Props): ReactNode {
+export function HistoryExplanation({ found, family, holds, broken }: Props): ReactNode {
   const weaker = weakerThan(levelsOf(family), holds);
   return (
     <>
       <h2>
-        <VerdictMark verdict="invalid" word="violates" /> {titleIn(family, broken)}
+        <VerdictMark verdict="invalid" word="violates" /> {modelTitleIn(family, broken)}
       </h2>
       <p className="read">{found.broken.why}</p>
       <h2>
-        <VerdictMark verdict="valid" word="satisfies" /> {titleIn(family, holds)}
+        <VerdictMark verdict="valid" word="satisfies" /> {modelTitleIn(family, holds)}
       </h2>
       <p className="read">{found.holds.why}</p>
       {weaker.length > 0 && (
-        <p className="quiet">With it also: {weaker.map((name) => wordsIn(family, name)).join(", ")}.</p>
+        <p className="quiet">
+          With it also: {weaker.map((name) => inlineModelTitle(family, name)).join(", ")}.
+        </p>
       )}
     </>
   );

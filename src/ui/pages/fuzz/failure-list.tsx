@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import { documentText, type Failure } from "../../../experiments/index.ts";
-import { usualView } from "../../run/link/link-state.ts";
+import { formatScenarioYaml, type Failure } from "../../../experiments/index.ts";
+import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
@@ -22,7 +22,7 @@ export function FailureList({ failures, engine }: Props): ReactNode {
             <VerdictMark verdict="invalid" /> {failure.properties.join(", ")}
           </h3>
           <p>{failure.why}</p>
-          <pre className="mono">{documentText(failure.data)}</pre>
+          <pre className="mono">{formatScenarioYaml(failure.data)}</pre>
           <p className="failure-ways">
             <button
               type="button"
@@ -31,7 +31,7 @@ export function FailureList({ failures, engine }: Props): ReactNode {
             >
               Open at {formatTime(failure.atUs)}
             </button>
-            <DownloadButton text={documentText(failure.data)} fileName="failure.yaml">
+            <DownloadButton text={formatScenarioYaml(failure.data)} fileName="failure.yaml">
               Download the scenario
             </DownloadButton>
           </p>
@@ -49,11 +49,14 @@ function failureHash({ data, atUs }: Failure, engine: string): Promise<string> {
     version: 1,
     engine,
     file: "failure.yaml",
-    text: documentText(data),
+    text: formatScenarioYaml(data),
     seed: typeof seed === "string" || typeof seed === "number" ? String(seed) : "1",
     set: [],
     branches: [],
     shown: 0,
   } as const;
-  return linkHash({ run, place: { timeUs: atUs, selection: { kind: "none" }, view: usualView } }, undefined);
+  return linkHash(
+    { run, place: { timeUs: atUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } },
+    undefined,
+  );
 }

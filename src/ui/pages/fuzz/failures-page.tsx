@@ -1,23 +1,23 @@
 import { useState, type ReactNode } from "react";
-import { counted, shellWord } from "../../../base/index.ts";
+import { pluralize, shellQuote } from "../../../base/index.ts";
 import type { FuzzResult } from "../../../experiments/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { goTo } from "../../shared/navigation/address.ts";
-import { readFailuresAddress } from "../../views/experiments/failures-address.ts";
+import { parseFuzzUrl } from "../../views/experiments/failures-address.ts";
 import { FailureList } from "./failure-list.tsx";
-import { demandsOf } from "./search-failures.ts";
+import { checkedProperties } from "./search-failures.ts";
 import { SEARCH_MS, useFailures, type FailureSearch } from "./use-failures.ts";
 import "../threshold/boundary.css";
 import "./failures.css";
 
 /** Fuzzes faults, operations, and seeds to find a run that violates one of the scenario's properties. */
-export function FailuresPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
-  const [address] = useState(() => readFailuresAddress(of, query));
+export function FuzzPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
+  const [address] = useState(() => parseFuzzUrl(of, query));
   const search = useFailures(address);
   const { document, found, phase, error } = search;
-  const isVain = document !== undefined && demandsOf(document.subject).length === 0;
+  const hasNoProperties = document !== undefined && checkedProperties(document.subject).length === 0;
   if (phase === "failed")
     return (
       <>
@@ -33,13 +33,13 @@ export function FailuresPage({ of, query }: { readonly of: string; readonly quer
       <PageHead title="What breaks it?" />
       <div className="boundary-page">
         <aside className="boundary-facts" aria-label="What is searched">
-          <SearchFacts search={search} seed={String(search.round)} />
+          <SearchDetails search={search} seed={String(search.round)} />
         </aside>
         <main>
           <h2 className="boundary-answer">
-            {isVain ? "This scenario demands nothing that could break." : answerOf(search)}
+            {hasNoProperties ? "This scenario demands nothing that could break." : formatHeadline(search)}
           </h2>
-          {!isVain && <Progress search={search} />}
+          {!hasNoProperties && <Progress search={search} />}
           {document !== undefined && (
             <FailureList failures={found?.failures ?? []} engine={document.engine} />
           )}
@@ -49,7 +49,7 @@ export function FailuresPage({ of, query }: { readonly of: string; readonly quer
   );
 }
 
-function answerOf({ phase, found }: FailureSearch): string {
+function formatHeadline({ phase, found }: FailureSearch): string {
   const failures = found?.failures.length ?? 0;
   if (failures > 0) return failures === 1 ? "This breaks it." : `${failures} ways to break it.`;
   if (found?.unfinished !== undefined) return "Found something. Its scenario is being made small…";
@@ -58,7 +58,7 @@ function answerOf({ phase, found }: FailureSearch): string {
 
 function Progress({ search }: { readonly search: ReturnType<typeof useFailures> }): ReactNode {
   const { phase, found, spentMs, stop, again } = search;
-  const runs = counted(found?.runs ?? 0, "run");
+  const runs = pluralize(found?.runs ?? 0, "run");
   if (phase === "running")
     return (
       <p className="boundary-progress">
@@ -79,13 +79,21 @@ function Progress({ search }: { readonly search: ReturnType<typeof useFailures> 
   );
 }
 
-function SearchFacts({ search, seed }: { readonly search: FailureSearch; readonly seed: string }): ReactNode {
+function SearchDetails({
+  search,
+  seed,
+}: {
+  readonly search: FailureSearch;
+  readonly seed: string;
+}): ReactNode {
   const { from, document, found } = search;
   if (from === undefined || document === undefined) return <p className="quiet">Reading the scenario…</p>;
   const { spared } = document.subject;
-  const demands = demandsOf(document.subject);
-  const settings = from.source.set.map(([path, value]) => ` --set ${shellWord(`${path}=${value}`)}`).join("");
-  const command = `npx lightcone fuzz ${shellWord(from.source.file)}${settings} --seed ${seed} --time-limit 60s --keep-going`;
+  const properties = checkedProperties(document.subject);
+  const settings = from.source.set
+    .map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`)
+    .join("");
+  const command = `npx lightcone fuzz ${shellQuote(from.source.file)}${settings} --seed ${seed} --time-limit 60s --keep-going`;
   return (
     <>
       <h2>
@@ -93,9 +101,9 @@ function SearchFacts({ search, seed }: { readonly search: FailureSearch; readonl
           {document.title}
         </button>
       </h2>
-      {demands.length > 0 && <h3>Demanded in every run</h3>}
+      {properties.length > 0 && <h3>Demanded in every run</h3>}
       <ul>
-        {demands.map((name) => (
+        {properties.map((name) => (
           <li key={name}>{name}</li>
         ))}
       </ul>
@@ -107,7 +115,7 @@ function SearchFacts({ search, seed }: { readonly search: FailureSearch; readonl
           </li>
         ))}
       </ul>
-      {found !== undefined && <TriedFacts found={found} />}
+      {found !== undefined && <CoverageStats found={found} />}
       <h3>Same search from a terminal</h3>
       <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
       <CopyButton text={command} what="command" />
@@ -116,14 +124,14 @@ function SearchFacts({ search, seed }: { readonly search: FailureSearch; readonl
 }
 
 /** Shows the fuzzer's coverage, which is needed to interpret a search that found no failures. */
-function TriedFacts({ found: { tried, meetings, states } }: { readonly found: FuzzResult }): ReactNode {
+function CoverageStats({ found: { tried, meetings, states } }: { readonly found: FuzzResult }): ReactNode {
   const faults = Object.entries(tried.faults).sort(([, one], [, other]) => other - one);
   const facts = [
-    ...faults.map(([kind, count]) => [kind, countText(count)] as const),
-    ["changes of leader", countText(tried.leaders)] as const,
-    ["operations", countText(tried.operations["invoke"] ?? 0)] as const,
-    ["faults × messages met", countText(meetings.length)] as const,
-    ["different states", countText(states.count)] as const,
+    ...faults.map(([kind, count]) => [kind, formatInteger(count)] as const),
+    ["changes of leader", formatInteger(tried.leaders)] as const,
+    ["operations", formatInteger(tried.operations["invoke"] ?? 0)] as const,
+    ["faults × messages met", formatInteger(meetings.length)] as const,
+    ["different states", formatInteger(states.count)] as const,
   ];
   return (
     <>

@@ -1,9 +1,9 @@
 import { useEffect, useRef, useState } from "react";
 import { formatInputError, type InputError, type Result } from "../../../base/index.ts";
-import type { FuzzResult, SearchedDocument } from "../../../experiments/index.ts";
-import { startCrew } from "../../run/worker-pool/crew.ts";
-import { runSource, type DocumentAddress, type RunSource } from "../../run/worker-pool/run-source.ts";
-import { demandsOf, searchFailures } from "./search-failures.ts";
+import type { FuzzResult, FuzzedScenario } from "../../../experiments/index.ts";
+import { startWorkerPool } from "../../run/worker-pool/crew.ts";
+import { loadRunSource, type ScenarioRef, type RunSource } from "../../run/worker-pool/run-source.ts";
+import { checkedProperties, searchFailures } from "./search-failures.ts";
 
 /** Wall-clock duration of a search. */
 export const SEARCH_MS = 60_000;
@@ -11,7 +11,7 @@ export const SEARCH_MS = 60_000;
 export interface FailureSearch {
   readonly phase: "running" | "done" | "failed";
   readonly from?: RunSource;
-  readonly document?: SearchedDocument;
+  readonly document?: FuzzedScenario;
   readonly found?: FuzzResult;
   /** Elapsed wall-clock time. */
   readonly spentMs: number;
@@ -32,7 +32,7 @@ interface Failures extends FailureSearch {
 }
 
 /** Fuzzes the scenario identified by the URL for one minute. */
-export function useFailures(address: DocumentAddress): Failures {
+export function useFailures(address: ScenarioRef): Failures {
   const of = JSON.stringify(address);
   const [known] = useState(() => (last?.of === of ? last : undefined));
   const [round, setRound] = useState(known?.round ?? 1);
@@ -43,40 +43,40 @@ export function useFailures(address: DocumentAddress): Failures {
   }, [of, round, search]);
   useEffect(() => {
     if (round === known?.round) return;
-    const crew = startCrew();
+    const pool = startWorkerPool();
     const startMs = performance.now();
     let isOver = false;
-    const tell = (news: Partial<FailureSearch>): void => {
-      if (!isOver) setSearch((before) => ({ ...before, ...news, spentMs: performance.now() - startMs }));
+    const update = (patch: Partial<FailureSearch>): void => {
+      if (!isOver) setSearch((before) => ({ ...before, ...patch, spentMs: performance.now() - startMs }));
     };
     const end = (phase: FailureSearch["phase"], error?: string): void => {
-      tell({ phase, ...(error === undefined ? {} : { error }) });
+      update({ phase, ...(error === undefined ? {} : { error }) });
       isOver = true;
       clearInterval(clock);
-      crew.stop();
+      pool.stop();
     };
     const clock = setInterval(() => {
       if (performance.now() - startMs > SEARCH_MS) end("done");
-      else tell({});
+      else update({});
     }, 500);
     stop.current = () => end("done");
     const run = async (): Promise<void> => {
-      const from = await runSource(address);
+      const from = await loadRunSource(address);
       if (!from.ok) throw new Error(from.error);
-      tell({ from: from.value });
-      const [read] = await crew.doAll(
+      update({ from: from.value });
+      const [read] = await pool.doAll(
         [from.value.source],
-        async (api, source): Promise<Result<SearchedDocument, readonly InputError[]>> => api.subject(source),
+        async (api, source): Promise<Result<FuzzedScenario, readonly InputError[]>> => api.subject(source),
       );
       if (read?.ok !== true) throw new Error(read?.error.map(formatInputError).join("\n"));
-      tell({ document: read.value });
-      if (demandsOf(read.value.subject).length === 0) return end("done");
+      update({ document: read.value });
+      if (checkedProperties(read.value.subject).length === 0) return end("done");
       await searchFailures(
-        crew,
+        pool,
         read.value.subject,
         String(round),
         () => isOver,
-        (found) => tell({ found }),
+        (found) => update({ found }),
       );
     };
     run().catch((error: unknown) => end("failed", error instanceof Error ? error.message : String(error)));

@@ -1,19 +1,19 @@
 import { Suspense, useEffect, useLayoutEffect, useState, type ReactNode } from "react";
-import { counted, formatTime, parseDuration } from "../../../base/index.ts";
+import { pluralize, formatTime, parseDuration } from "../../../base/index.ts";
 import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
 import { DropFile } from "../../views/file-import/drop-file.tsx";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { DoneIcon, Logo, PlayIcon } from "../../shared/components/icons.tsx";
 import { ExerciseList } from "../../views/exercises/exercise-list.tsx";
-import { PathSection } from "./path-section.tsx";
-import { forgetPath, useOwnPaths } from "../../views/courses/own-paths.ts";
-import { START } from "../../views/courses/paths.ts";
-import { useRead } from "../../views/courses/progress.ts";
+import { CourseSection } from "./path-section.tsx";
+import { deleteCourse, useSavedCourses } from "../../views/courses/own-paths.ts";
+import { START_COURSE } from "../../views/courses/paths.ts";
+import { useCompletedLessons } from "../../views/courses/progress.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { Preview } from "../../views/scenario-list/preview.tsx";
 import {
-  byTopic,
+  groupByTopic,
   entryOf,
   knownBad,
   matches,
@@ -23,11 +23,11 @@ import {
 import { firstScenario } from "../../shared/catalog/scenarios.ts";
 import { findPairs } from "./pairs.ts";
 import { TopicList, topicHeading } from "./topic-list.tsx";
-import { topicText } from "../../views/scenario-list/topics.ts";
+import { describeTopic } from "../../views/scenario-list/topics.ts";
 import "./gallery.css";
 
 // Saved runs are loaded after the gallery has rendered.
-const KeptSection = onDemand(async () => (await import("./kept-section.tsx")).KeptSection);
+const SavedRunsSection = onDemand(async () => (await import("./kept-section.tsx")).KeptSection);
 
 const SideBySide = onDemand(async () => (await import("./side-by-side.tsx")).SideBySide);
 
@@ -35,8 +35,8 @@ const MISTAKES = "mistakes";
 
 /** Lists all scenarios by topic. Each preview is drawn from a run simulated in the browser. */
 export function GalleryPage(): ReactNode {
-  const [search, setSearch] = useState(place.search);
-  useKeptPlace(search);
+  const [search, setSearch] = useState(savedState.search);
+  useRestoredState(search);
   const found = shownEntries.filter((entry) => matches(entry, search));
   const mistakes = knownBad.filter((entry) => matches(entry, search));
   const isPairFound = findPairs(search).length > 0;
@@ -77,21 +77,21 @@ export function GalleryPage(): ReactNode {
             A simulator of distributed systems: break the network, rewind, and see why.
           </p>
         )}
-        {firstScenario !== undefined && search === "" && <First entry={entryOf(firstScenario)} />}
+        {firstScenario !== undefined && search === "" && <FeaturedScenario entry={entryOf(firstScenario)} />}
         {search === "" && (
           <TopicList
             topics={[
-              ...byTopic(shownEntries).map(([topic]) => [topic, topicText(topic).title] as const),
+              ...groupByTopic(shownEntries).map(([topic]) => [topic, describeTopic(topic).title] as const),
               [MISTAKES, "Find the mistake"],
             ]}
           />
         )}
-        {search === "" && <Paths />}
+        {search === "" && <Courses />}
         <Suspense fallback={null}>
           <SideBySide search={search} />
-          {search === "" && <KeptSection />}
+          {search === "" && <SavedRunsSection />}
         </Suspense>
-        {byTopic(found).map(([topic, entries]) => (
+        {groupByTopic(found).map(([topic, entries]) => (
           <Topic key={topic} topic={topic} entries={entries} />
         ))}
         {mistakes.length > 0 && <KnownBad entries={mistakes} isSearched={search !== ""} />}
@@ -109,16 +109,16 @@ export function GalleryPage(): ReactNode {
 }
 
 /** Shows the introductory course, followed by the courses that the user created or imported. */
-function Paths(): ReactNode {
-  const own = useOwnPaths((state) => state.paths);
+function Courses(): ReactNode {
+  const own = useSavedCourses((state) => state.paths);
   return (
     <>
-      {START !== undefined && <PathSection path={START} />}
+      {START_COURSE !== undefined && <CourseSection path={START_COURSE} />}
       {own.map((path) => (
         <div key={path.name}>
-          <PathSection path={path} />
+          <CourseSection path={path} />
           <p className="gallery-own">
-            <button type="button" className="textual" onClick={() => forgetPath(path.name)}>
+            <button type="button" className="textual" onClick={() => deleteCourse(path.name)}>
               Forget “{path.title}”
             </button>
           </p>
@@ -132,16 +132,16 @@ function Paths(): ReactNode {
 }
 
 /** Search text and scroll position, restored when the user returns to the gallery. */
-const place = { search: "", top: 0 };
+const savedState = { search: "", top: 0 };
 
-function useKeptPlace(search: string): void {
+function useRestoredState(search: string): void {
   useEffect(() => {
-    place.search = search;
+    savedState.search = search;
   }, [search]);
   useLayoutEffect(() => {
-    scrollTo({ top: place.top });
+    scrollTo({ top: savedState.top });
     const onScroll = (): void => {
-      place.top = scrollY;
+      savedState.top = scrollY;
     };
     addEventListener("scroll", onScroll, { passive: true });
     return () => removeEventListener("scroll", onScroll);
@@ -162,11 +162,11 @@ function KnownBad({ entries, isSearched }: KnownBadProps): ReactNode {
       </header>
       {!isSearched && <ExerciseList />}
       {isSearched ? (
-        <MistakeNames entries={entries} />
+        <BugList entries={entries} />
       ) : (
         <details>
           <summary>The mistakes by name, each with a schedule that exposes it</summary>
-          <MistakeNames entries={entries} />
+          <BugList entries={entries} />
         </details>
       )}
     </section>
@@ -178,7 +178,7 @@ interface KnownBadProps {
   readonly isSearched: boolean;
 }
 
-function MistakeNames({ entries }: Pick<KnownBadProps, "entries">): ReactNode {
+function BugList({ entries }: Pick<KnownBadProps, "entries">): ReactNode {
   return (
     <ul className="known-bad">
       {entries.map(({ name, title = name }) => (
@@ -192,7 +192,7 @@ function MistakeNames({ entries }: Pick<KnownBadProps, "entries">): ReactNode {
   );
 }
 
-function First({ entry }: { readonly entry: GalleryEntry }): ReactNode {
+function FeaturedScenario({ entry }: { readonly entry: GalleryEntry }): ReactNode {
   return (
     <section className="gallery-first" aria-label="A first run">
       <div>
@@ -204,7 +204,7 @@ function First({ entry }: { readonly entry: GalleryEntry }): ReactNode {
             Run it
           </a>
         </p>
-        <p className="xs quiet gallery-same">{facts(entry)}. The same run on every machine.</p>
+        <p className="xs quiet gallery-same">{formatDetails(entry)}. The same run on every machine.</p>
       </div>
       <Preview entry={entry} isLarge />
     </section>
@@ -218,8 +218,8 @@ function Topic({
   readonly topic: string;
   readonly entries: readonly GalleryEntry[];
 }): ReactNode {
-  const { title, says } = topicText(topic);
-  const read = useRead((state) => state.names);
+  const { title, says } = describeTopic(topic);
+  const read = useCompletedLessons((state) => state.names);
   return (
     <section className="topic" aria-label={title}>
       <header>
@@ -239,7 +239,7 @@ function Topic({
               </b>
               {entry.keywords?.[0] !== undefined && <span className="xs quiet">{entry.keywords[0]}</span>}
               {entry.summary !== undefined && <span className="second">{entry.summary}</span>}
-              <span className="xs quiet">{facts(entry)}</span>
+              <span className="xs quiet">{formatDetails(entry)}</span>
             </a>
           </li>
         ))}
@@ -258,18 +258,18 @@ function ReadMark(): ReactNode {
 }
 
 /** Formats a duration for display: `1500ms` becomes `1.5 s`. */
-function lengthText(until: string): string {
+function formatRunLength(until: string): string {
   const us = parseDuration(until);
   return us.ok ? formatTime(us.value) : until;
 }
 
 /** Formats a scenario summary such as `5 nodes, raft, 10 s, seed 1`. */
-function facts({ nodes, systems, until, program, seed }: GalleryEntry): string {
+function formatDetails({ nodes, systems, until, program, seed }: GalleryEntry): string {
   const words = [
-    nodes === undefined ? "" : counted(nodes, "node"),
-    systems === undefined ? "" : counted(systems, "system"),
+    nodes === undefined ? "" : pluralize(nodes, "node"),
+    systems === undefined ? "" : pluralize(systems, "system"),
     program ?? "",
-    until === undefined ? "" : lengthText(until),
+    until === undefined ? "" : formatRunLength(until),
     `seed ${seed}`,
   ];
   return words.filter((word) => word !== "").join(", ");

@@ -1,13 +1,13 @@
 import { useState, type FormEvent, type ReactNode } from "react";
-import { secondsText } from "../../shared/format/time.ts";
-import { runFileText, savedFileName } from "../../run/link/run-file.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
+import { serializeRunFile, savedFileName } from "../../run/link/run-file.ts";
 import { saveFile } from "../../shared/components/save-file.ts";
-import { keptHash } from "../../shared/navigation/route.ts";
-import type { KeptRun } from "../../run/saved-runs/database.ts";
-import { readKept } from "../../run/saved-runs/read-kept.ts";
+import { storedRunHash } from "../../shared/navigation/route.ts";
+import type { StoredRun } from "../../run/saved-runs/database.ts";
+import { loadStoredRun } from "../../run/saved-runs/read-kept.ts";
 
 interface Props {
-  readonly run: KeptRun;
+  readonly run: StoredRun;
   readonly isDeleted: boolean;
   readonly onDelete: () => void;
   readonly onUndo: () => void;
@@ -15,7 +15,7 @@ interface Props {
 }
 
 /** Renders one saved run with its actions. */
-export function KeptRow({ run, isDeleted, onDelete, onUndo, onRename }: Props): ReactNode {
+export function SavedRunRow({ run, isDeleted, onDelete, onUndo, onRename }: Props): ReactNode {
   const [isNaming, setNaming] = useState(false);
   const { id, name, title } = run;
   const shown = name ?? title;
@@ -39,11 +39,11 @@ export function KeptRow({ run, isDeleted, onDelete, onUndo, onRename }: Props): 
           }}
         />
       ) : (
-        <a href={keptHash(id)}>
+        <a href={storedRunHash(id)}>
           <b>{shown}</b>
         </a>
       )}
-      <span className="second">{facts(run)}</span>
+      <span className="second">{formatDetails(run)}</span>
       {!isNaming && (
         <span className="kept-tools">
           <button
@@ -108,19 +108,19 @@ function NameForm({
 }
 
 /** Formats a summary such as `A first election, at 2.173 s, 3 branches, 21 Nov 2026, 13:40`. */
-function facts({ name, title, timeUs, branches, savedMs }: KeptRun): string {
+function formatDetails({ name, title, timeUs, branches, savedMs }: StoredRun): string {
   const when = new Date(savedMs).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
   return [
     ...(name === undefined || name === title ? [] : [title]),
-    `at ${secondsText(timeUs)} s`,
+    `at ${formatSeconds(timeUs)} s`,
     ...(branches > 1 ? [`${branches} branches`] : []),
     when,
   ].join(", ");
 }
 
-async function download(run: KeptRun): Promise<void> {
-  const read = await readKept(run.id);
+async function download(run: StoredRun): Promise<void> {
+  const read = await loadStoredRun(run.id);
   if (!read.ok) return;
   const { state } = read.value;
-  saveFile(savedFileName(state.run), new Blob([runFileText(state)], { type: "application/json" }));
+  saveFile(savedFileName(state.run), new Blob([serializeRunFile(state)], { type: "application/json" }));
 }

@@ -1,26 +1,26 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { announce } from "../../shared/components/announcer.tsx";
-import { deleteKept, listKept, putKept } from "../../run/saved-runs/library.ts";
-import type { KeptRun } from "../../run/saved-runs/database.ts";
-import { KeptRow } from "./kept-row.tsx";
+import { deleteStoredRun, listStoredRuns, putStoredRun } from "../../run/saved-runs/library.ts";
+import type { StoredRun } from "../../run/saved-runs/database.ts";
+import { SavedRunRow } from "./kept-row.tsx";
 import "./kept-section.css";
 
 /** Lists the runs saved in this browser: named runs, and autosaved runs from closed tabs. Hidden if there are none. */
 export function KeptSection(): ReactNode {
-  const { runs, trouble, remove, rename, restore } = useKept();
+  const { runs, trouble, remove, rename, restore } = useSavedRunList();
   const named = runs.filter(({ run }) => run.name !== undefined);
   const unsaved = runs.filter(({ run }) => run.name === undefined);
   if (runs.length === 0 && trouble === undefined) return null;
-  const list = (title: string, says: string, rows: readonly Row[]): ReactNode =>
+  const list = (title: string, subtitle: string, rows: readonly Row[]): ReactNode =>
     rows.length === 0 ? null : (
       <section className="topic kept" aria-label={title}>
         <header>
           <h2>{title}</h2>
-          <p>{says}</p>
+          <p>{subtitle}</p>
         </header>
         <ul>
           {rows.map(({ run, isDeleted }) => (
-            <KeptRow
+            <SavedRunRow
               key={run.id}
               run={run}
               isDeleted={isDeleted}
@@ -47,23 +47,23 @@ export function KeptSection(): ReactNode {
 
 /** A row in the list. A deleted run keeps its row while the page is open so that the deletion can be undone. */
 interface Row {
-  readonly run: KeptRun;
+  readonly run: StoredRun;
   readonly isDeleted: boolean;
 }
 
-interface Kept {
+interface SavedRunList {
   readonly runs: readonly Row[];
   readonly trouble: string | undefined;
-  remove(run: KeptRun): Promise<void>;
-  restore(run: KeptRun): Promise<void>;
-  rename(run: KeptRun, name: string): Promise<void>;
+  remove(run: StoredRun): Promise<void>;
+  restore(run: StoredRun): Promise<void>;
+  rename(run: StoredRun, name: string): Promise<void>;
 }
 
-function useKept(): Kept {
+function useSavedRunList(): SavedRunList {
   const [runs, setRuns] = useState<readonly Row[]>([]);
-  const [trouble, setTrouble] = useState<string>();
+  const [trouble, setErrorMessage] = useState<string>();
   useEffect(() => {
-    void listKept().then((kept) => {
+    void listStoredRuns().then((kept) => {
       if (kept.ok) setRuns(kept.value.map((run) => ({ run, isDeleted: false })));
       // Ignore storage errors here. They matter only when the user tries to save a run.
     });
@@ -71,30 +71,30 @@ function useKept(): Kept {
   const change = async (
     work: Promise<{ readonly ok: boolean; readonly error?: string }>,
     row: Row,
-    words: string,
+    announcement: string,
   ): Promise<void> => {
     const done = await work;
-    setTrouble(done.ok ? undefined : done.error);
+    setErrorMessage(done.ok ? undefined : done.error);
     if (!done.ok) return;
     setRuns((all) => all.map((one) => (one.run.id === row.run.id ? row : one)));
-    announce(words);
+    announce(announcement);
   };
   return {
     runs,
     trouble,
-    remove: (run) => change(deleteKept(run.id), { run, isDeleted: true }, `Deleted ${nameOf(run)}`),
-    restore: (run) => change(putKept(run), { run, isDeleted: false }, `${nameOf(run)} is back`),
+    remove: (run) => change(deleteStoredRun(run.id), { run, isDeleted: true }, `Deleted ${nameOf(run)}`),
+    restore: (run) => change(putStoredRun(run), { run, isDeleted: false }, `${nameOf(run)} is back`),
     rename: (run, name) => {
       if (runs.some((other) => other.run.id !== run.id && !other.isDeleted && other.run.name === name)) {
-        setTrouble(`Something else is called “${name}” already.`);
+        setErrorMessage(`Something else is called “${name}” already.`);
         return Promise.resolve();
       }
       const renamed = { ...run, name };
-      return change(putKept(renamed), { run: renamed, isDeleted: false }, `Renamed to ${name}`);
+      return change(putStoredRun(renamed), { run: renamed, isDeleted: false }, `Renamed to ${name}`);
     },
   };
 }
 
-function nameOf({ name, title }: KeptRun): string {
+function nameOf({ name, title }: StoredRun): string {
   return name ?? title;
 }

@@ -1,4 +1,4 @@
-import { hasWords } from "../../views/scenario-list/search.ts";
+import { matchesSearch } from "../../views/scenario-list/search.ts";
 
 /** One side of a comparison: a gallery scenario with optional overrides. */
 export interface Side {
@@ -80,6 +80,6 @@ export const pairs: readonly Pair[] = [
 
 export function findPairs(search: string): readonly Pair[] {
   return pairs.filter(({ title, says, sides }) =>
-    hasWords([title, says, "side by side compare", ...sides.map(({ name }) => name)], search),
+    matchesSearch([title, says, "side by side compare", ...sides.map(({ name }) => name)], search),
   );
 }

@@ -1,19 +1,19 @@
 import type { ReactNode } from "react";
 import { DoneIcon } from "../../shared/components/icons.tsx";
-import { stepOf, type LessonPath, type PathStep } from "../../views/courses/paths.ts";
-import { useRead } from "../../views/courses/progress.ts";
+import { stepOf, type Course, type CourseStep } from "../../views/courses/paths.ts";
+import { useCompletedLessons } from "../../views/courses/progress.ts";
 import "./gallery.css";
 import "../../views/courses/paths.css";
 
 interface Props {
-  readonly path: LessonPath;
+  readonly path: Course;
   /** Called before navigating to a lesson. */
   readonly onBegin?: () => void;
 }
 
 /** Renders a course in the gallery: its numbered lessons and a link to the first unread one. */
-export function PathSection({ path, onBegin }: Props): ReactNode {
-  const read = useRead((state) => state.names);
+export function CourseSection({ path, onBegin }: Props): ReactNode {
+  const read = useCompletedLessons((state) => state.names);
   const { name, title, says, steps } = path;
   const at = steps.findIndex((step) => stepOf(path, step) !== undefined && !read.includes(step.lesson));
   const first = steps[Math.max(0, at)];
@@ -50,8 +50,8 @@ export function PathSection({ path, onBegin }: Props): ReactNode {
 }
 
 interface StepProps {
-  readonly path: LessonPath;
-  readonly step: PathStep;
+  readonly path: Course;
+  readonly step: CourseStep;
   readonly number: number;
   readonly isRead: boolean;
   readonly onOpen: (() => void) | undefined;

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { usualView } from "../../run/link/link-state.ts";
+import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 import { goTo } from "../../shared/navigation/address.ts";
 import { PAIR, pairRun } from "./pair-run.ts";
@@ -42,7 +42,7 @@ async function pairHash(pair: Pair): Promise<string | undefined> {
   const place = {
     timeUs: pair.atUs,
     selection: { kind: "node", node: 0 },
-    view: { ...usualView, isLessonOpen: false },
+    view: { ...DEFAULT_SAVED_VIEW, isLessonOpen: false },
     compared: PAIR.compared,
   } as const;
   return linkHash({ run: pairRun(pair, first, second.text), place }, first.text);

@@ -11,7 +11,7 @@ export function TopicList({ topics }: Props): ReactNode {
   return (
     <nav className="topic-list" aria-label="Topics">
       {topics.map(([id, title]) => (
-        <button key={id} type="button" className="textual" onClick={() => goTo(id)}>
+        <button key={id} type="button" className="textual" onClick={() => scrollToTopic(id)}>
           {title}
         </button>
       ))}
@@ -20,7 +20,7 @@ export function TopicList({ topics }: Props): ReactNode {
 }
 
 /** Scrolls to a topic. An anchor link would not work because the URL fragment is used for routing. */
-function goTo(id: string): void {
+function scrollToTopic(id: string): void {
   const heading = document.getElementById(topicHeading(id));
   heading?.scrollIntoView();
   heading?.focus({ preventScroll: true });

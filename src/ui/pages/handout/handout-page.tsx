@@ -1,16 +1,16 @@
 import { useCallback, useEffect, useState, type ReactNode } from "react";
 import type { Summary } from "../../../session/index.ts";
 import { entryOf, type GalleryEntry } from "../../views/scenario-list/entries.ts";
-import { holdPreviewEngine, summaryOf } from "../../views/scenario-list/preview-engine.ts";
+import { acquirePreviewEngine, summaryOf } from "../../views/scenario-list/preview-engine.ts";
 import { Preview } from "../../views/scenario-list/preview.tsx";
 import { findScenario, readLesson } from "../../shared/catalog/scenarios.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { Markdown } from "../../views/lesson/markdown.tsx";
 import { ResultMark } from "../../shared/components/result-mark.tsx";
-import { findPath } from "../../views/courses/paths.ts";
+import { findCourse } from "../../views/courses/paths.ts";
 import { isFile } from "../../shared/navigation/is-file.ts";
 import { runHash } from "../../shared/navigation/route.ts";
-import { absolute } from "../../views/share/use-shared.ts";
+import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
 import { TermPanel } from "../../views/glossary/term-word.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "../../views/lesson/lesson.css";
@@ -25,9 +25,9 @@ interface Props {
 export function HandoutPage({ of }: Props): ReactNode {
   const [hasAnswers, setAnswers] = useState(false);
   const [sheets] = useState(() => sheetsOf(of));
-  const [made, setMade] = useState(0);
-  const onMade = useCallback(() => setMade((before) => before + 1), []);
-  const wanted = sheets.filter(({ entry }) => entry !== undefined).length;
+  const [drawnCount, setDrawnCount] = useState(0);
+  const onMade = useCallback(() => setDrawnCount((before) => before + 1), []);
+  const previewCount = sheets.filter(({ entry }) => entry !== undefined).length;
   const summaries = useSummaries(sheets, hasAnswers);
   const isComputing = hasAnswers && summaries === undefined;
   const uniqueKey = createUniqueKeys();
@@ -43,14 +43,14 @@ export function HandoutPage({ of }: Props): ReactNode {
           <button
             type="button"
             className="primary"
-            disabled={made < wanted || isComputing}
+            disabled={drawnCount < previewCount || isComputing}
             onClick={() => print()}
           >
             Print
           </button>
           <output className="quiet">
-            {made < wanted
-              ? `Drawing picture ${made + 1} of ${wanted}…`
+            {drawnCount < previewCount
+              ? `Drawing picture ${drawnCount + 1} of ${previewCount}…`
               : isComputing && "Computing the results…"}
           </output>
         </p>
@@ -74,7 +74,7 @@ export function HandoutPage({ of }: Props): ReactNode {
 }
 
 function sheetsOf(of: string): readonly { readonly name: string; readonly entry?: GalleryEntry }[] {
-  const names = findPath(of)?.steps.map(({ lesson }) => lesson) ?? [of];
+  const names = findCourse(of)?.steps.map(({ lesson }) => lesson) ?? [of];
   return names.map((name) => {
     const head = findScenario(name);
     return head === undefined ? { name } : { name, entry: entryOf(head) };
@@ -87,14 +87,14 @@ function sheetsOf(of: string): readonly { readonly name: string; readonly entry?
  */
 function useSummaries(
   sheets: ReturnType<typeof sheetsOf>,
-  isWanted: boolean,
+  isEnabled: boolean,
 ): readonly (Summary | undefined)[] | undefined {
   const [summaries, setSummaries] = useState<readonly (Summary | undefined)[]>();
-  const isMissing = isWanted && summaries === undefined;
+  const isMissing = isEnabled && summaries === undefined;
   useEffect(() => {
     if (!isMissing) return;
     let isCurrent = true;
-    const release = holdPreviewEngine();
+    const release = acquirePreviewEngine();
     const all = sheets.map(async ({ entry }) => entry && summaryOf(entry, () => isCurrent));
     void Promise.all(all).then((found) => isCurrent && setSummaries(found));
     return () => {
@@ -150,7 +150,7 @@ function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
         </p>
       )}
       {showsText && text !== undefined && <Markdown text={withoutTitle(text)} />}
-      {!isFile() && <p className="xs quiet">{absolute(runHash({ name: entry.name }))}</p>}
+      {!isFile() && <p className="xs quiet">{toAbsoluteUrl(runHash({ name: entry.name }))}</p>}
     </article>
   );
 }

@@ -17,7 +17,8 @@ const EXAMPLE = [
 /** Lets the user open or paste a history. `problem` is the error from the previous attempt. */
 export function ChooseHistory({ problem }: { readonly problem: string | undefined }): ReactNode {
   const [text, setText] = useState("");
-  const judge = (name: string, content: string): void => openHistory({ name, content: new Blob([content]) });
+  const checkText = (name: string, content: string): void =>
+    openHistory({ name, content: new Blob([content]) });
   return (
     <div className="choose-history">
       <h1>Judge a recorded history</h1>
@@ -29,7 +30,7 @@ export function ChooseHistory({ problem }: { readonly problem: string | undefine
       {problem !== undefined && <p role="alert">{problem}</p>}
       <p className="choose-ways">
         <OpenFile className="primary" />
-        <button type="button" className="outline" onClick={() => judge("example.jsonl", EXAMPLE)}>
+        <button type="button" className="outline" onClick={() => checkText("example.jsonl", EXAMPLE)}>
           Try an example
         </button>
       </p>
@@ -47,7 +48,7 @@ export function ChooseHistory({ problem }: { readonly problem: string | undefine
         type="button"
         className="outline"
         disabled={text.trim() === ""}
-        onClick={() => judge("pasted history", text)}
+        onClick={() => checkText("pasted history", text)}
       >
         Judge
       </button>

@@ -1,28 +1,28 @@
-import type { Question } from "../../../judge/index.ts";
+import type { HistoryCheckOptions } from "../../../judge/index.ts";
 import { pack, unpack } from "../../run/link/pack.ts";
-import { LONGEST_LINK } from "../../run/link/write-link.ts";
+import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import type { HistorySource } from "../../views/file-import/opened-history.ts";
 
 /** Contents of a link to a checked history. */
 export interface LinkedHistory {
   readonly source: HistorySource;
-  readonly question: Question;
+  readonly question: HistoryCheckOptions;
 }
 
 /** Maximum file size in bytes. Larger files would not compress enough to fit in a link. */
-const LARGEST = 400_000;
+const MAX_FILE_BYTES = 400_000;
 
 /**
  * Returns a URL fragment that encodes a history and its check options, or undefined if the history is too large or is
  * not text.
  */
 export async function historyHash({ source, question }: LinkedHistory): Promise<string | undefined> {
-  if (source.files !== undefined || source.content.size > LARGEST) return undefined;
+  if (source.files !== undefined || source.content.size > MAX_FILE_BYTES) return undefined;
   const text = await source.content.text();
   // A binary file would be corrupted by decoding it as text.
   if (text.includes("\uFFFD") || text.includes("\0")) return undefined;
   const hash = `#/history/${await pack(JSON.stringify({ name: source.name, text, question }))}`;
-  return hash.length > LONGEST_LINK ? undefined : hash;
+  return hash.length > MAX_LINK_LENGTH ? undefined : hash;
 }
 
 /** Decodes the history in a link, or returns an error message. */

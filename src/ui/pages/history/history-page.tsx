@@ -3,28 +3,29 @@ import { DropFile } from "../../views/file-import/drop-file.tsx";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { ChooseHistory } from "./choose-history.tsx";
 import { readHistoryLink, type LinkedHistory } from "./history-link.ts";
-import { JudgedPage } from "./judged-page.tsx";
+import { CheckResultPage } from "./judged-page.tsx";
 import { openedHistory } from "../../views/file-import/opened-history.ts";
 import "./history.css";
 
 /** Default check options. Checking all levels shows the weakest level that is violated. */
-const USUAL = { level: "all" } as const;
+const DEFAULT_OPTIONS = { level: "all" } as const;
 
 /** Shown after a reload if the history did not fit in the URL. */
-const GONE = "This history was too large for the address, so the reload has lost it. Choose the file again.";
+const HISTORY_LOST_MESSAGE =
+  "This history was too large for the address, so the reload has lost it. Choose the file again.";
 
 /** Checks a recorded history from a file, a link, or the clipboard in the browser. */
 export function HistoryPage({ packed }: { readonly packed: string }): ReactNode {
   const [opened, setOpened] = useState<LinkedHistory | string | undefined>(() => {
     if (packed !== "" || !location.hash.includes("?")) return undefined;
     const source = openedHistory();
-    return source === undefined ? GONE : { source, question: USUAL };
+    return source === undefined ? HISTORY_LOST_MESSAGE : { source, question: DEFAULT_OPTIONS };
   });
   useEffect(() => {
-    let isWanted = true;
-    if (packed !== "") void readHistoryLink(packed).then((read) => isWanted && setOpened(read));
+    let isCurrent = true;
+    if (packed !== "") void readHistoryLink(packed).then((read) => isCurrent && setOpened(read));
     return () => {
-      isWanted = false;
+      isCurrent = false;
     };
   }, [packed]);
   const isOpening = packed !== "" && opened === undefined;
@@ -34,7 +35,7 @@ export function HistoryPage({ packed }: { readonly packed: string }): ReactNode 
       <PageHead here="#/history" />
       <main className="history-page">
         {typeof opened === "object" ? (
-          <JudgedPage opened={opened} />
+          <CheckResultPage opened={opened} />
         ) : (
           !isOpening && <ChooseHistory problem={opened} />
         )}

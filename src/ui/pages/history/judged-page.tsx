@@ -1,43 +1,43 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { writeReport, type Judgement } from "../../../judge/index.ts";
-import { JudgedHistory } from "../../views/check-report/judged-history.tsx";
+import { writeReport, type CheckReport } from "../../../judge/index.ts";
+import { CheckedHistory } from "../../views/check-report/judged-history.tsx";
 import { ErrorLine } from "../run/error-line.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { saveFile } from "../../shared/components/save-file.ts";
-import { replaceAddress } from "../../shared/navigation/address.ts";
+import { replaceUrl } from "../../shared/navigation/address.ts";
 import { isFile } from "../../shared/navigation/is-file.ts";
 import { historyHash, type LinkedHistory } from "./history-link.ts";
-import { JudgingStatus } from "./judging-status.tsx";
-import { QuestionForm } from "./question-form.tsx";
-import { useJudgement } from "./use-judgement.ts";
+import { CheckStatus } from "./judging-status.tsx";
+import { CheckOptionsForm } from "./question-form.tsx";
+import { useHistoryCheck } from "./use-judgement.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /** Shows the check options and results for one history. */
-export function JudgedPage({ opened }: { readonly opened: LinkedHistory }): ReactNode {
-  const [asked, setAsked] = useState(opened);
-  const { judgement, errors, phase, cancel } = useJudgement(asked);
-  const hash = useHash(asked);
+export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }): ReactNode {
+  const [request, setRequest] = useState(opened);
+  const { judgement, errors, phase, cancel } = useHistoryCheck(request);
+  const hash = useHash(request);
   const form = (
-    <QuestionForm
-      question={asked.question}
+    <CheckOptionsForm
+      question={request.question}
       judgement={judgement}
-      onChange={(question) => setAsked({ ...asked, question })}
+      onChange={(question) => setRequest({ ...request, question })}
     />
   );
   const status = (
-    <JudgingStatus phase={phase} asked={asked} cancel={cancel} again={() => setAsked({ ...asked })} />
+    <CheckStatus phase={phase} asked={request} cancel={cancel} again={() => setRequest({ ...request })} />
   );
   if (judgement === undefined)
     return (
       <>
-        <h1 className="history-name">{asked.source.name}</h1>
+        <h1 className="history-name">{request.source.name}</h1>
         {form}
         {status}
-        {errors.length > 0 && <Mistakes errors={errors} />}
+        {errors.length > 0 && <HistoryErrors errors={errors} />}
       </>
     );
   return (
-    <JudgedHistory
+    <CheckedHistory
       judgement={judgement}
       question={
         <>
@@ -61,34 +61,34 @@ export function JudgedPage({ opened }: { readonly opened: LinkedHistory }): Reac
       <a className="button outline" href="#/history">
         Judge another
       </a>
-    </JudgedHistory>
+    </CheckedHistory>
   );
 }
 
 /** Encodes the history and options in the current URL so that they survive a reload. Returns the URL fragment. */
-function useHash(asked: LinkedHistory): string | undefined {
+function useHash(request: LinkedHistory): string | undefined {
   const [hash, setHash] = useState<string>();
   useEffect(() => {
-    let isWanted = true;
-    void historyHash(asked).then((found) => {
-      if (!isWanted) return;
+    let isCurrent = true;
+    void historyHash(request).then((found) => {
+      if (!isCurrent) return;
       setHash(found);
-      if (found !== undefined) replaceAddress(found, {});
+      if (found !== undefined) replaceUrl(found, {});
     });
     return () => {
-      isWanted = false;
+      isCurrent = false;
     };
-  }, [asked]);
+  }, [request]);
   return hash;
 }
 
-async function saveReport(judgement: Judgement): Promise<void> {
+async function saveReport(judgement: CheckReport): Promise<void> {
   const { default: template } = await import("virtual:report");
   const name = judgement.file.replace(/\.\w+$/, "").replace(/\s+/g, "-");
   saveFile(`${name}.report.html`, new Blob([writeReport(template, [judgement])], { type: "text/html" }));
 }
 
-function Mistakes({ errors }: Pick<ReturnType<typeof useJudgement>, "errors">): ReactNode {
+function HistoryErrors({ errors }: Pick<ReturnType<typeof useHistoryCheck>, "errors">): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <section className="history-mistakes" role="alert">

@@ -1,19 +1,19 @@
 import { useEffect, useState, type ReactNode } from "react";
 import type { LinkedHistory } from "./history-link.ts";
-import type { JudgementState } from "./use-judgement.ts";
+import type { HistoryCheckState } from "./use-judgement.ts";
 
 interface Props {
-  readonly phase: JudgementState["phase"];
+  readonly phase: HistoryCheckState["phase"];
   readonly asked: LinkedHistory;
   readonly cancel: () => void;
   readonly again: () => void;
 }
 
 /** Shows the elapsed time with a button to cancel or retry. Renders nothing once the check is done. */
-export function JudgingStatus({ phase, asked, cancel, again }: Props): ReactNode {
+export function CheckStatus({ phase, asked, cancel, again }: Props): ReactNode {
   if (phase === "done") return null;
   if (phase === "judging")
-    return <Judging key={JSON.stringify(asked.question)} asked={asked} cancel={cancel} />;
+    return <CheckProgress key={JSON.stringify(asked.question)} asked={asked} cancel={cancel} />;
   return (
     <p className="judging-status" role={phase === "failed" ? "alert" : undefined}>
       {phase === "cancelled"
@@ -26,7 +26,7 @@ export function JudgingStatus({ phase, asked, cancel, again }: Props): ReactNode
   );
 }
 
-function Judging({ asked, cancel }: Pick<Props, "asked" | "cancel">): ReactNode {
+function CheckProgress({ asked, cancel }: Pick<Props, "asked" | "cancel">): ReactNode {
   const [seconds, setSeconds] = useState(0);
   useEffect(() => {
     const timer = setInterval(() => setSeconds((before) => before + 1), 1_000);

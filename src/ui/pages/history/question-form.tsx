@@ -1,26 +1,26 @@
 import { useState, type ReactNode } from "react";
 import { levelsOf, modelNames, parseInitial } from "../../../checkers/index.ts";
 import type { Value } from "../../../history/index.ts";
-import type { Judgement, Question } from "../../../judge/index.ts";
+import type { CheckReport, HistoryCheckOptions } from "../../../judge/index.ts";
 import { useIsPhone } from "../../shared/components/use-media.ts";
 
 interface Props {
-  readonly question: Question;
+  readonly question: HistoryCheckOptions;
   /** The latest report. The history's operations determine which levels are available. */
-  readonly judgement: Judgement | undefined;
-  readonly onChange: (question: Question) => void;
+  readonly judgement: CheckReport | undefined;
+  readonly onChange: (question: HistoryCheckOptions) => void;
 }
 
-const TIMES = [
+const TIME_LIMITS = [
   [10_000_000, "10 s"],
   [60_000_000, "1 min"],
   [600_000_000, "10 min"],
 ] as const;
 
 /** Form for the check options. Every change reruns the check. */
-export function QuestionForm({ question, judgement, onChange }: Props): ReactNode {
+export function CheckOptionsForm({ question, judgement, onChange }: Props): ReactNode {
   const { model = "", level, initial, independent, timeUs } = question;
-  const change = (more: { [K in keyof Question]?: Question[K] | undefined }): void => {
+  const change = (more: { [K in keyof HistoryCheckOptions]?: HistoryCheckOptions[K] | undefined }): void => {
     const entries = Object.entries({ ...question, ...more }).filter(([, value]) => value !== undefined);
     onChange(Object.fromEntries(entries));
   };
@@ -83,10 +83,10 @@ export function QuestionForm({ question, judgement, onChange }: Props): ReactNod
       <label>
         Time
         <select
-          value={timeUs ?? TIMES[1][0]}
+          value={timeUs ?? TIME_LIMITS[1][0]}
           onChange={(event) => change({ timeUs: Number(event.currentTarget.value) })}
         >
-          {TIMES.map(([us, text]) => (
+          {TIME_LIMITS.map(([us, text]) => (
             <option key={us} value={us}>
               {text}
             </option>

@@ -1,10 +1,10 @@
 import { formatPercent } from "../../../base/index.ts";
-import { metricText } from "../../shared/format/metric.ts";
+import { formatMetricWithUnit } from "../../shared/format/metric.ts";
 import { OBJECT_LEVELS } from "../../../checkers/index.ts";
 import type { MatrixCell } from "../../../experiments/index.ts";
 
 /** Short labels for the results in a cell. */
-export interface CellWords {
+export interface CellLabels {
   /** The strongest model satisfied. For several incomparable models, the first one and the number of others. */
   readonly strongest: string;
   /** Shading intensity, from 0 (no model satisfied) to 1 (linearizable). The labels convey the same information. */
@@ -16,17 +16,17 @@ export interface CellWords {
   readonly sentence: string;
 }
 
-export function cellWords(cell: MatrixCell): CellWords {
+export function formatCellLabels(cell: MatrixCell): CellLabels {
   const titles = cell.strongest.map(titleOf);
-  const isOpen = Object.values(cell.verdicts).includes("unknown");
-  const first = titles[0] ?? (isOpen ? "not known" : "none of them");
+  const hasUnknownVerdict = Object.values(cell.verdicts).includes("unknown");
+  const first = titles[0] ?? (hasUnknownVerdict ? "not known" : "none of them");
   const strongest =
-    shortOf(cell.strongest) ?? (titles.length > 1 ? `${first} + ${titles.length - 1}` : first);
+    abbreviateModels(cell.strongest) ?? (titles.length > 1 ? `${first} + ${titles.length - 1}` : first);
   const answered = `${formatPercent(cell.answeredDuring, 0, Math.floor)} answered`;
   const p99 =
     cell.latencyP99Ms === null
       ? "no answer"
-      : `p99 ${metricText(Math.round(cell.latencyP99Ms), "ms")} for ${formatPercent(cell.latencyCoverage, 0, Math.floor)}`;
+      : `p99 ${formatMetricWithUnit(Math.round(cell.latencyP99Ms), "ms")} for ${formatPercent(cell.latencyCoverage, 0, Math.floor)}`;
   const lost = cell.lost === null ? "losses unknown" : `${cell.lost} lost`;
   const models = titles.length === 0 ? first : titles.join(", ");
   return {
@@ -46,7 +46,7 @@ function titleOf(level: string): string {
 }
 
 /** Abbreviates a list of models that contains only causal variants or only session guarantees. */
-function shortOf(strongest: readonly string[]): string | undefined {
+function abbreviateModels(strongest: readonly string[]): string | undefined {
   if (strongest.length < 2) return undefined;
   if (strongest.every((name) => name.startsWith("causal-"))) return "Causal, both kinds";
   if (!strongest.every((name) => SESSION_GUARANTEES.includes(name))) return undefined;

@@ -1,14 +1,14 @@
 import { useState, type ReactNode } from "react";
-import { choiceOf, MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
-import { seedProblem } from "../../../base/index.ts";
+import { classifyCap, MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
+import { validateSeed } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
-import { cellWords } from "./cell-words.ts";
+import { formatCellLabels } from "./cell-words.ts";
 import { cellHash } from "./open-cell.ts";
-import { cellId, CELLS, useMatrix, type Matrix } from "./use-matrix.ts";
+import { cellId, CELL_COUNT, useMatrix, type Matrix } from "./use-matrix.ts";
 import "./matrix.css";
 
 /** The baseline row for all other rows. */
-const ALONE = "single-node";
+const BASELINE_STORE = "single-node";
 
 /** Shows the strongest model satisfied, availability, and latency for every store under every fault. */
 export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNode {
@@ -32,7 +32,7 @@ export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNod
         <section className="matrix-scroll" aria-label="The matrix">
           <MatrixTable cells={matrix.cells} />
         </section>
-        <Reading />
+        <MatrixGuide />
       </main>
     </>
   );
@@ -46,7 +46,7 @@ function SeedForm({
   readonly onSeed: (seed: string) => void;
 }): ReactNode {
   const [text, setText] = useState(seed);
-  const problem = seedProblem(text);
+  const problem = validateSeed(text);
   return (
     <form
       className="matrix-seed"
@@ -73,12 +73,12 @@ interface ProgressProps {
 }
 
 function MatrixProgress({ matrix: { cells, phase, error }, onCancel, onRestart }: ProgressProps): ReactNode {
-  const count = `${cells.size} of ${CELLS} runs`;
+  const count = `${cells.size} of ${CELL_COUNT} runs`;
   if (phase === "done") return <p className="quiet">{count}, all computed on this machine.</p>;
   if (phase === "running")
     return (
       <p>
-        <progress max={CELLS} value={cells.size} aria-label="Runs computed" /> {count}{" "}
+        <progress max={CELL_COUNT} value={cells.size} aria-label="Runs computed" /> {count}{" "}
         <button type="button" className="textual" onClick={onCancel}>
           Cancel
         </button>
@@ -128,10 +128,10 @@ function MatrixTable({ cells }: { readonly cells: Matrix["cells"] }): ReactNode 
             ))}
             <td>
               <b className="matrix-fault">PACELC</b>
-              <ChoiceCell
+              <PacelcCell
                 cells={MATRIX_FAULTS.flatMap((fault) => cells.get(cellId(id, fault.id)) ?? [])}
-                alone={cells.get(cellId(ALONE, "none"))}
-                isAlone={id === ALONE}
+                alone={cells.get(cellId(BASELINE_STORE, "none"))}
+                isAlone={id === BASELINE_STORE}
               />
             </td>
           </tr>
@@ -143,7 +143,7 @@ function MatrixTable({ cells }: { readonly cells: Matrix["cells"] }): ReactNode 
 
 function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of: string }): ReactNode {
   if (cell === undefined) return <span className="matrix-waiting">…</span>;
-  const words = cellWords(cell);
+  const labels = formatCellLabels(cell);
   const open = (): void => {
     void cellHash(cell).then((hash) => {
       location.hash = hash;
@@ -153,15 +153,15 @@ function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of
     <button
       type="button"
       className="matrix-cell"
-      data-strength={Math.round(words.strength * 5)}
-      title={words.sentence}
+      data-strength={Math.round(labels.strength * 5)}
+      title={labels.sentence}
       onClick={open}
     >
       <span className="visually-hidden">{of}: </span>
-      <b>{words.strongest}</b>
-      <span>{words.answered}</span>
-      <span>{words.p99}</span>
-      <span className={cell.lost === 0 ? undefined : "matrix-lost"}>{words.lost}</span>
+      <b>{labels.strongest}</b>
+      <span>{labels.answered}</span>
+      <span>{labels.p99}</span>
+      <span className={cell.lost === 0 ? undefined : "matrix-lost"}>{labels.lost}</span>
     </button>
   );
 }
@@ -172,9 +172,9 @@ interface ChoiceProps {
   readonly isAlone: boolean;
 }
 
-function ChoiceCell({ cells, alone, isAlone }: ChoiceProps): ReactNode {
+function PacelcCell({ cells, alone, isAlone }: ChoiceProps): ReactNode {
   if (isAlone) return <span className="matrix-choice">one copy: no choice</span>;
-  const choice = choiceOf(cells, alone);
+  const choice = classifyCap(cells, alone);
   if (choice === undefined) return <span className="matrix-waiting">…</span>;
   const { partitioned, otherwise, why } = choice;
   return (
@@ -187,7 +187,7 @@ function ChoiceCell({ cells, alone, isAlone }: ChoiceProps): ReactNode {
   );
 }
 
-function Reading(): ReactNode {
+function MatrixGuide(): ReactNode {
   return (
     <section className="matrix-reading" aria-label="How to read it">
       <p>

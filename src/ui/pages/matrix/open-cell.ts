@@ -1,5 +1,5 @@
 import type { MatrixCell } from "../../../experiments/index.ts";
-import { usualView } from "../../run/link/link-state.ts";
+import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 
 /** Returns the URL fragment that opens a cell's run at its most informative time. */
@@ -26,7 +26,7 @@ export function cellHash({
         shown: 0,
         fingerprint,
       },
-      place: { timeUs: momentUs, selection: { kind: "none" }, view: usualView },
+      place: { timeUs: momentUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW },
     },
     undefined,
   );

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "react";
 import { MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
-import { startCrew } from "../../run/worker-pool/crew.ts";
+import { startWorkerPool } from "../../run/worker-pool/crew.ts";
 
 /** The cells computed so far. */
 export interface Matrix {
@@ -14,7 +14,7 @@ export interface Matrix {
 export const cellId = (store: string, fault: string): string => `${store} ${fault}`;
 
 const JOBS = MATRIX_FAULTS.flatMap((fault) => MATRIX_STORES.map((store) => [store.id, fault.id] as const));
-export const CELLS = JOBS.length;
+export const CELL_COUNT = JOBS.length;
 
 const empty: Matrix = { cells: new Map(), phase: "running" };
 
@@ -69,13 +69,13 @@ function computeAll(
     onEnd();
     return () => undefined;
   }
-  const crew = startCrew(jobs.length);
+  const pool = startWorkerPool(jobs.length);
   let isOver = false;
   const end = (): void => {
     isOver = true;
-    crew.stop();
+    pool.stop();
   };
-  const work = crew.doAll(
+  const work = pool.doAll(
     jobs,
     (api, [store, fault]) => api.cell(store, fault, seed),
     (cell) => {

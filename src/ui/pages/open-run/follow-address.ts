@@ -1,28 +1,28 @@
 import { firstScenario } from "../../shared/catalog/scenarios.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
-import { keepUnsaved } from "../../run/saved-runs/autosave.ts";
-import { useMarks } from "../../run/state/marks-store.ts";
+import { autosaveRun } from "../../run/saved-runs/autosave.ts";
+import { useBookmarks } from "../../run/state/marks-store.ts";
 import {
-  entryNote,
-  isAtOwnAddress,
-  replaceAddress,
+  historyEntryState,
+  isUrlInSync,
+  replaceUrl,
   visitNow,
-  type EntryNote,
+  type HistoryEntryState,
 } from "../../shared/navigation/address.ts";
-import { keptHash, parseRoute, runHash } from "../../shared/navigation/route.ts";
+import { storedRunHash, parseRoute, runHash } from "../../shared/navigation/route.ts";
 import { useFilter } from "../../run/state/filter-store.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow, useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { addressOf, editedNow, stateNow } from "../../run/link/state-now.ts";
-import { LONGEST_LINK } from "../../run/link/write-link.ts";
+import { shortestHashFor, captureEditedState, captureLinkState } from "../../run/link/state-now.ts";
+import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 
 /** Debounce delay for URL updates. Browsers allow only a few per second. */
-const STILL_MS = 600;
+const DEBOUNCE_MS = 600;
 /** Minimum interval between URL updates caused by edits. Dragging a slider produces many edits. */
-const EDIT_MS = 300;
+const MIN_EDIT_INTERVAL_MS = 300;
 
 /**
  * Keeps the URL in sync with the UI so that reloading, navigating back, or copying the URL restores the current state.
@@ -33,12 +33,12 @@ const EDIT_MS = 300;
  *
  * @returns A function that stops syncing.
  */
-export function followAddress(): () => void {
+export function syncUrl(): () => void {
   const visit = visitNow();
-  const treeAsOpened = treeNow();
+  const treeAsOpened = serializeBranchTree();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let editTimer: ReturnType<typeof setTimeout> | undefined;
-  let editMs = -EDIT_MS;
+  let editMs = -MIN_EDIT_INTERVAL_MS;
   let isEnded = false;
   let notedMs = 0;
 
@@ -48,13 +48,13 @@ export function followAddress(): () => void {
     const isOpening = useLesson.getState().opening !== undefined;
     const isMoving = playheadNow().isPlaying && !isEdit;
     if (isEnded || isMoving || isOpening || phase !== "ready" || info === undefined) return;
-    const state = await (isEdit ? editedNow() : stateNow());
-    const written = state && (await whereIs(state, treeNow() !== treeAsOpened));
-    if (isEnded || visitNow() !== visit || !isAtOwnAddress()) return;
+    const state = await (isEdit ? captureEditedState() : captureLinkState());
+    const written = state && (await buildHistoryEntry(state, serializeBranchTree() !== treeAsOpened));
+    if (isEnded || visitNow() !== visit || !isUrlInSync()) return;
     if (written === undefined) return schedule();
     // Preserve a typed or clicked URL if it is equivalent to the current state.
-    const hash = written.hash === asWritten(visit.hash) ? visit.hash : written.hash;
-    replaceAddress(hash, written.note);
+    const hash = written.hash === canonicalHash(visit.hash) ? visit.hash : written.hash;
+    replaceUrl(hash, written.note);
   };
   /** Serializes writes so that an older state never overwrites a newer one. */
   let last = Promise.resolve();
@@ -63,19 +63,19 @@ export function followAddress(): () => void {
     last = last.then(() => write(isEdit)).catch(() => undefined);
   };
   // Record the position during playback. After the user navigates away, the current history entry is a different one.
-  const noteWhilePlaying = (): void => {
+  const recordPlaybackPosition = (): void => {
     const { isPlaying, timeUs } = playheadNow();
     const { opening, answer, reason } = useLesson.getState();
-    const isDue = isPlaying && opening === undefined && performance.now() - notedMs >= STILL_MS;
-    if (!isDue || runNow().phase !== "ready" || visitNow() !== visit || !isAtOwnAddress()) return;
+    const isDue = isPlaying && opening === undefined && performance.now() - notedMs >= DEBOUNCE_MS;
+    if (!isDue || runNow().phase !== "ready" || visitNow() !== visit || !isUrlInSync()) return;
     notedMs = performance.now();
     const answered = answer === undefined ? {} : { answer, reason };
-    replaceAddress(location.hash, { ...entryNote(), ...answered, atUs: Math.floor(timeUs) });
+    replaceUrl(location.hash, { ...historyEntryState(), ...answered, atUs: Math.floor(timeUs) });
   };
   const schedule = (): void => {
-    noteWhilePlaying();
+    recordPlaybackPosition();
     clearTimeout(timer);
-    if (!isEnded) timer = setTimeout(writeNext, STILL_MS, false);
+    if (!isEnded) timer = setTimeout(writeNext, DEBOUNCE_MS, false);
   };
   const onEdit = (): void => {
     editTimer ??= setTimeout(
@@ -84,14 +84,14 @@ export function followAddress(): () => void {
         editMs = performance.now();
         writeNext(true);
       },
-      editMs + EDIT_MS - performance.now(),
+      editMs + MIN_EDIT_INTERVAL_MS - performance.now(),
     );
   };
-  const stores = [usePlayhead, useSelection, useView, useFilter, useMarks, useLesson];
+  const stores = [usePlayhead, useSelection, useView, useFilter, useBookmarks, useLesson];
   // Simulation progress alone does not change the URL.
   const onRun = (now: RunState, before: RunState): void => {
-    const isNews = now.info !== before.info || now.phase !== before.phase;
-    if (isNews || now.fingerprint !== before.fingerprint) schedule();
+    const hasChanged = now.info !== before.info || now.phase !== before.phase;
+    if (hasChanged || now.fingerprint !== before.fingerprint) schedule();
   };
   const stops = [
     ...stores.map((store) => store.subscribe(schedule)),
@@ -115,32 +115,32 @@ export function followAddress(): () => void {
  * Returns the URL fragment and history state for `state`. Edited runs are also autosaved in the browser. If the link
  * would be too long, the fragment refers to the autosaved run instead.
  */
-async function whereIs(
+async function buildHistoryEntry(
   state: LinkState,
   isEdited: boolean,
-): Promise<{ readonly hash: string; readonly note: EntryNote }> {
-  const link = await addressOf(state);
-  const isLong = link.length > LONGEST_LINK;
-  const unsaved = isEdited || isLong ? await keepUnsaved(state) : entryNote().unsaved;
+): Promise<{ readonly hash: string; readonly note: HistoryEntryState }> {
+  const link = await shortestHashFor(state);
+  const isLong = link.length > MAX_LINK_LENGTH;
+  const unsaved = isEdited || isLong ? await autosaveRun(state) : historyEntryState().unsaved;
   const { answer, reason } = useLesson.getState();
   const { models, hide } = useView.getState();
   const note = {
     ...(unsaved === undefined ? {} : { unsaved }),
-    ...(hide === undefined ? {} : { classHash: entryNote().classHash ?? visitNow().hash }),
+    ...(hide === undefined ? {} : { classHash: historyEntryState().classHash ?? visitNow().hash }),
     ...(answer === undefined ? {} : { answer, reason }),
-    ...(models === undefined ? {} : { models, isAbove: entryNote().isAbove === true }),
+    ...(models === undefined ? {} : { models, isAbove: historyEntryState().isAbove === true }),
   };
-  return { hash: isLong && unsaved !== undefined ? keptHash(unsaved) : link, note };
+  return { hash: isLong && unsaved !== undefined ? storedRunHash(unsaved) : link, note };
 }
 
 /** Returns the canonical form of a URL fragment that names a run. */
-function asWritten(hash: string): string {
+function canonicalHash(hash: string): string {
   const route = parseRoute(hash, firstScenario?.name ?? "");
   return route.page === "lab" ? runHash(route) : hash;
 }
 
 /** Serializes the branch tree so that edits can be detected by comparison. */
-function treeNow(): string {
+function serializeBranchTree(): string {
   return JSON.stringify(
     runNow().info?.branches.map(({ name, parent, what, seed }) => [name, parent, what, seed]),
   );

@@ -1,22 +1,22 @@
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
-import { send } from "../../run/engine/link.ts";
+import { sendToEngine } from "../../run/engine/link.ts";
 import { openRun, openSaved, showErrors } from "../../run/engine/run-controller.ts";
 import { readPrediction, type GalleryHead, type Prediction } from "../../shared/catalog/scenarios.ts";
-import { announceRun, beginRun } from "../../views/lesson/begin-run.ts";
+import { showOpeningLine, beginRun } from "../../views/lesson/begin-run.ts";
 import { beginLesson, commitPrediction } from "../../run/state/lesson-store.ts";
-import { usualView, type Place } from "../../run/link/link-state.ts";
-import { fromReadable, namesPlace, prepared, versionOf } from "../../run/link/readable.ts";
+import { DEFAULT_SAVED_VIEW, type RunPosition } from "../../run/link/link-state.ts";
+import { fromReadable, specifiesPosition, classOptionsOf, versionOf } from "../../run/link/readable.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { noFilter, setFilter } from "../../run/state/filter-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
-import { entryNote } from "../../shared/navigation/address.ts";
-import { setOpening, usualSelection, type Opening } from "../../run/link/opened.ts";
-import { openingOf } from "./opening.ts";
-import { refuse } from "../../shared/navigation/refusal-store.ts";
-import type { LabRoute } from "../../shared/navigation/route.ts";
+import { historyEntryState } from "../../shared/navigation/address.ts";
+import { setRunOrigin, defaultSelection, type OpenRequest } from "../../run/link/opened.ts";
+import { resolveRoute } from "./opening.ts";
+import { setRouteError } from "../../shared/navigation/refusal-store.ts";
+import type { RunRoute } from "../../shared/navigation/route.ts";
 
 /**
  * Opens the run that a route names, at the position in the URL. If the URL has no position, playback starts where the
@@ -25,14 +25,16 @@ import type { LabRoute } from "../../shared/navigation/route.ts";
  *
  * @returns False if no run was opened or the user navigated away.
  */
-export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise<boolean> {
+export async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<boolean> {
   // Load the engine in parallel with the scenario. Also load the parser, which only unmodified gallery scenarios do not
   // need.
-  void send((api) => (route.page === "lab" && route.set === undefined ? Promise.resolve() : api.prepare()));
-  const found = await openingOf(route);
-  if (isLeft()) return false;
+  void sendToEngine((api) =>
+    route.page === "lab" && route.set === undefined ? Promise.resolve() : api.prepare(),
+  );
+  const found = await resolveRoute(route);
+  if (isCanceled()) return false;
   if (!found.ok) {
-    if (typeof found.error === "string") refuse(found.error);
+    if (typeof found.error === "string") setRouteError(found.error);
     else showErrors(found.error);
     return false;
   }
@@ -40,29 +42,33 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
   // A run with its own lesson is not treated as a gallery run.
   const opening = lesson === undefined ? found.value : { ...found.value, entry: undefined };
   const { run, entry } = opening;
-  const view = { ...usualView, isBuilding: route.page === "build", ...prepared(opening.address ?? {}) };
+  const view = {
+    ...DEFAULT_SAVED_VIEW,
+    isBuilding: route.page === "build",
+    ...classOptionsOf(opening.address ?? {}),
+  };
   const hide = opening.place?.view.hide ?? view.hide;
   const hidesLesson = hide?.includes("lesson") === true;
   // Load the question before the run so that the run cannot reveal the answer.
-  const isOwnMain = entry !== undefined && !isEmbedded && hasOwnSettings(run, entry);
-  const isOwn = isOwnMain && !("saved" in run && run.saved.branches.length > 0);
-  const predict = isOwn ? await readPrediction(entry).catch(() => undefined) : undefined;
-  if (isLeft()) return false;
+  const isMainUnmodified = entry !== undefined && !isEmbedded && hasOriginalSettings(run, entry);
+  const isUnmodified = isMainUnmodified && !("saved" in run && run.saved.branches.length > 0);
+  const predict = isUnmodified ? await readPrediction(entry).catch(() => undefined) : undefined;
+  if (isCanceled()) return false;
   const isFirst = runNow().info === undefined;
   if (isFirst) setView({ hide });
   // The lesson is shown while the engine starts, which takes seconds on a slow machine. An edited run may have its own question,
   // which is unknown until then.
   const isEarly =
-    isFirst && entry !== undefined && !isEmbedded && !hidesLesson && (isOwn || route.page === "lab");
+    isFirst && entry !== undefined && !isEmbedded && !hidesLesson && (isUnmodified || route.page === "lab");
   if (isEarly) {
-    setOpening(opening);
+    setRunOrigin(opening);
     openLesson(opening, predict);
-    if (isOwn && !isPlaced(opening)) announceRun(entry.view);
+    if (isUnmodified && !hasStartPosition(opening)) showOpeningLine(entry.view);
   }
   const isOpen =
     "saved" in run ? await openSaved(run.saved, opening.place?.timeUs) : await openRun(run.source);
-  if (!isOpen || isLeft()) return false;
-  setOpening(opening);
+  if (!isOpen || isCanceled()) return false;
+  setRunOrigin(opening);
   const { info } = runNow();
   // An embedded frame shows no lesson, and an invisible question must not pause the run.
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
@@ -70,39 +76,46 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
     openLesson(info.isLessonDetached === true ? { ...opening, entry: undefined } : opening, info.predict);
   // A class link shows the gallery's question even if the run was modified.
   else if (!isEarly)
-    openLesson(opening, entry === undefined || (isOwnMain && hide !== undefined) ? info?.predict : predict);
-  const { atUs } = entryNote();
+    openLesson(
+      opening,
+      entry === undefined || (isMainUnmodified && hide !== undefined) ? info?.predict : predict,
+    );
+  const { atUs } = historyEntryState();
   setView({ ...view, hide });
   setFilter(noFilter);
-  select(usualSelection());
-  tell(opening);
-  const place = placeAt(placeOf(opening), atUs, view);
+  select(defaultSelection());
+  showNotices(opening);
+  const place = overrideTime(resolvePosition(opening), atUs, view);
   // A hidden question cannot be answered, so it must not stop the run.
   if (hidesLesson) commitPrediction("skipped", "");
-  const needsPlace = place !== undefined || "saved" in run;
-  const places = needsPlace ? await import("../../run/link/place.ts").catch(placeNotLoaded) : undefined;
-  if (isLeft()) return false;
+  const needsPosition = place !== undefined || "saved" in run;
+  const positionModule = needsPosition
+    ? await import("../../run/link/place.ts").catch(notifyPositionLoadFailed)
+    : undefined;
+  if (isCanceled()) return false;
   // The position and fingerprint apply only to the run as opened. The user may edit it before the simulation finishes.
-  const isReplaced = (): boolean => isLeft() || runNow().info?.branch !== info?.branch;
-  if (place !== undefined) await places?.goToPlace(place, isReplaced);
+  const isReplaced = (): boolean => isCanceled() || runNow().info?.branch !== info?.branch;
+  if (place !== undefined) await positionModule?.restorePosition(place, isReplaced);
   else if (predict === undefined && "saved" in run && run.saved.fingerprint !== undefined)
-    await places?.goToTellingMoment(isReplaced);
-  else beginRun(isOwn ? entry.view : usualBeginning(route), isLeft);
-  if ("saved" in run && !isReplaced()) places?.compareFingerprint(run.saved.fingerprint);
-  return !isLeft();
+    await positionModule?.seekToMostRelevantEvent(isReplaced);
+  else beginRun(isUnmodified ? entry.view : defaultStart(route), isCanceled);
+  if ("saved" in run && !isReplaced()) positionModule?.compareFingerprint(run.saved.fingerprint);
+  return !isCanceled();
 }
 
 /** Opens the lesson and restores the user's previous answer, if any. */
-function openLesson({ entry, lesson }: Opening, predict: Prediction | undefined): void {
+function openLesson({ entry, lesson }: OpenRequest, predict: Prediction | undefined): void {
   beginLesson(entry, lesson, predict);
-  const { answer, reason = "" } = entryNote();
+  const { answer, reason = "" } = historyEntryState();
   if (answer !== undefined) commitPrediction(answer, reason);
 }
 
 /** Returns whether the URL or history entry specifies a starting position in the run. */
-function isPlaced({ place, address }: Opening): boolean {
+function hasStartPosition({ place, address }: OpenRequest): boolean {
   return (
-    place !== undefined || entryNote().atUs !== undefined || (address !== undefined && namesPlace(address))
+    place !== undefined ||
+    historyEntryState().atUs !== undefined ||
+    (address !== undefined && specifiesPosition(address))
   );
 }
 
@@ -110,7 +123,7 @@ function isPlaced({ place, address }: Opening): boolean {
  * Returns the default start position. With reduced motion, the builder opens mid-run so that the system is shown under
  * load.
  */
-function usualBeginning({ page }: LabRoute): GalleryHead["view"] {
+function defaultStart({ page }: RunRoute): GalleryHead["view"] {
   return page === "build" && prefersReducedMotion() ? { from: "5s" } : undefined;
 }
 
@@ -118,12 +131,12 @@ function usualBeginning({ page }: LabRoute): GalleryHead["view"] {
  * Returns whether the main branch has the settings that the lesson was written for. A different seed or value may
  * change the answer.
  */
-function hasOwnSettings(run: Opening["run"], { seed }: GalleryHead): boolean {
+function hasOriginalSettings(run: OpenRequest["run"], { seed }: GalleryHead): boolean {
   const { set = [], ...source } = "saved" in run ? run.saved : run.source;
   return set.length === 0 && (source.seed === undefined || source.seed === seed);
 }
 
-function placeNotLoaded(): undefined {
+function notifyPositionLoadFailed(): undefined {
   notify({
     subject: "link",
     text: "The place in the run could not be loaded: reload when the network is back.",
@@ -131,23 +144,27 @@ function placeNotLoaded(): undefined {
 }
 
 /** Overrides the position in the URL with `atUs`, the time that playback had reached when the user left. */
-function placeAt(place: Place | undefined, atUs: number | undefined, view: Place["view"]): Place | undefined {
+function overrideTime(
+  place: RunPosition | undefined,
+  atUs: number | undefined,
+  view: RunPosition["view"],
+): RunPosition | undefined {
   if (atUs === undefined) return place;
-  const { event: _, stateHash: __, ...rest } = place ?? { selection: usualSelection(), view };
+  const { event: _, stateHash: __, ...rest } = place ?? { selection: defaultSelection(), view };
   return { ...rest, timeUs: atUs };
 }
 
-function placeOf({ place, address }: Opening): Place | undefined {
-  if (address === undefined || !namesPlace(address)) return place;
+function resolvePosition({ place, address }: OpenRequest): RunPosition | undefined {
+  if (address === undefined || !specifiesPosition(address)) return place;
   const nodes = runNow().info?.nodes.map(({ name }) => name) ?? [];
-  const read = fromReadable(address, { nodes, selection: usualSelection() });
+  const read = fromReadable(address, { nodes, selection: defaultSelection() });
   if (read.ok) return read.value;
   notify({ subject: "link", text: `Part of this link cannot be used: ${read.error}.` });
   return place;
 }
 
 /** Shows the notices from opening this run and dismisses those from the previous run. */
-function tell({ notice, address }: Opening): void {
+function showNotices({ notice, address }: OpenRequest): void {
   for (const subject of ["link", "engine", "result"]) dismiss(subject);
   const { info } = runNow();
   if (notice !== undefined) notify({ subject: "link", text: notice });

@@ -3,25 +3,25 @@ import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { closeRun } from "../../run/engine/run-controller.ts";
 import { pause } from "../../run/state/player.ts";
 import { openRoute } from "./open-route.ts";
-import type { LabRoute } from "../../shared/navigation/route.ts";
+import type { RunRoute } from "../../shared/navigation/route.ts";
 
 /**
  * Opens the run for a route and keeps the URL in sync, except in an embedded frame, whose URL belongs to the host page.
  * Stops the engine on unmount.
  */
-export function useOpened(route: LabRoute, visit: number): void {
+export function useOpenRoute(route: RunRoute, visit: number): void {
   useEffect(() => {
-    let isLeft = false;
+    let isCanceled = false;
     let unfollow = (): void => {};
-    void openRoute(route, () => isLeft).then(async (isOpen) => {
+    void openRoute(route, () => isCanceled).then(async (isOpen) => {
       if (!isOpen || isEmbedded) return;
       // If this module fails to load, the UI still works but the URL is not updated.
       const follow = await import("./follow-address.ts").catch(() => undefined);
-      if (!isLeft && follow !== undefined) unfollow = follow.followAddress();
+      if (!isCanceled && follow !== undefined) unfollow = follow.syncUrl();
       if (route.page === "lab" && route.isFirst) void offerUnsaved();
     });
     return () => {
-      isLeft = true;
+      isCanceled = true;
       unfollow();
       pause();
     };

@@ -1,13 +1,13 @@
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
-import type { Judgement } from "../../../judge/index.ts";
+import type { CheckReport } from "../../../judge/index.ts";
 import { followTheme } from "../../shared/theme/theme-store.ts";
 import { ReportPage } from "./report-page.tsx";
 import "../../shared/theme/tokens.css";
 import "../../shared/theme/base.css";
 
 followTheme();
-const judgements: readonly Judgement[] = JSON.parse(document.getElementById("judgements")!.textContent);
+const judgements: readonly CheckReport[] = JSON.parse(document.getElementById("judgements")!.textContent);
 document.title = `${judgements.map(({ file }) => file).join(", ")}: judged by Lightcone`;
 createRoot(document.getElementById("root")!).render(
   <StrictMode>

@@ -1,18 +1,18 @@
 import { useState, type ReactNode } from "react";
-import type { Judgement } from "../../../judge/index.ts";
-import { JudgedHistory } from "../../views/check-report/judged-history.tsx";
+import type { CheckReport } from "../../../judge/index.ts";
+import { CheckedHistory } from "../../views/check-report/judged-history.tsx";
 import { CopyByHand } from "../../shared/components/copy-by-hand.tsx";
-import { useRefusedCopy } from "../../shared/components/copy-text.ts";
+import { useDeniedCopy } from "../../shared/components/copy-text.ts";
 import { Hatches } from "../../shared/components/hatches.tsx";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 import "./report.css";
 
 /** Renders a report for one or more histories. The first invalid history is selected initially. */
-export function ReportPage({ judgements }: { readonly judgements: readonly Judgement[] }): ReactNode {
-  const worst = judgements.findIndex(({ verdict }) => verdict === "invalid");
-  const [place, setPlace] = useState(Math.max(0, worst));
-  const isCopyRefused = useRefusedCopy((state) => state.refused !== undefined);
-  const judgement = judgements[place];
+export function ReportPage({ judgements }: { readonly judgements: readonly CheckReport[] }): ReactNode {
+  const firstInvalid = judgements.findIndex(({ verdict }) => verdict === "invalid");
+  const [selectedIndex, setSelectedIndex] = useState(Math.max(0, firstInvalid));
+  const isCopyRefused = useDeniedCopy((state) => state.refused !== undefined);
+  const judgement = judgements[selectedIndex];
   const common = commonFolder(judgements.map(({ file }) => file));
   return (
     <main className="report-page">
@@ -24,9 +24,9 @@ export function ReportPage({ judgements }: { readonly judgements: readonly Judge
               // oxlint-disable-next-line react/no-array-index-key
               key={index}
               type="button"
-              aria-current={index === place ? "true" : undefined}
+              aria-current={index === selectedIndex ? "true" : undefined}
               aria-label={`${file}: ${verdict}`}
-              onClick={() => setPlace(index)}
+              onClick={() => setSelectedIndex(index)}
             >
               <VerdictShape verdict={verdict} />
               <span>{file.slice(common.length)}</span>
@@ -37,7 +37,7 @@ export function ReportPage({ judgements }: { readonly judgements: readonly Judge
       {judgement === undefined ? (
         <p>This report has no histories.</p>
       ) : (
-        <JudgedHistory key={place} judgement={judgement} />
+        <CheckedHistory key={selectedIndex} judgement={judgement} />
       )}
       {isCopyRefused && <CopyByHand />}
       <Hatches />

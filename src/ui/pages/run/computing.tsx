@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { momentText, secondsText } from "../../shared/format/time.ts";
+import { formatTimestamp, formatSeconds } from "../../shared/format/time.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
@@ -10,8 +10,8 @@ export function Computing(): ReactNode {
   if (wantedUs === undefined || computedUs >= wantedUs) return null;
   return (
     <p className="views-computing quiet">
-      Computing the run up to {momentText(wantedUs)}
-      {computedUs > 0 && `, ${secondsText(computedUs, 1)} s done`}…
+      Computing the run up to {formatTimestamp(wantedUs)}
+      {computedUs > 0 && `, ${formatSeconds(computedUs, 1)} s done`}…
     </p>
   );
 }

@@ -3,7 +3,7 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 
 /** Replaces the per-event views when the run does not record individual events. */
-export function CountedView(): ReactNode {
+export function NoEventsNotice(): ReactNode {
   const isReadOnly = useIsHidden("changes");
   return (
     <div className="table-empty">

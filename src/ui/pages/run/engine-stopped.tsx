@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { openRun } from "../../run/engine/run-controller.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import "./trouble.css";
@@ -25,7 +25,7 @@ export function EngineStopped(): ReactNode {
             <code>{info.seed}</code>
           </dd>
           <dt>after event</dt>
-          <dd>{countText(Math.max(0, bug?.event ?? 0))}</dd>
+          <dd>{formatInteger(Math.max(0, bug?.event ?? 0))}</dd>
           <dt>to repeat it</dt>
           <dd>
             <code>{info.command}</code> <CopyButton text={info.command} what="the command" />

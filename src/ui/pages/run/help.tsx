@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { Dialog } from "../../shared/components/dialog.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { KEY_LINES } from "../../views/playback/key-lines.ts";
+import { SHORTCUT_ROWS } from "../../views/playback/key-lines.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./help.css";
 
@@ -24,7 +24,7 @@ function Keys(): ReactNode {
     <section>
       <h3>Keys</h3>
       <dl>
-        {KEY_LINES.map(({ keys, does, single }) => (
+        {SHORTCUT_ROWS.map(({ keys, does, single }) => (
           <div key={keys} className={single && !singleKeys ? "off" : ""}>
             <dt>
               {keys.split(" ").map((key) => (

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { ScenarioView } from "../../views/editor/on-demand.tsx";
-import { correctRefused, dismissErrors } from "../../run/engine/run-controller.ts";
+import { editRejectedScenario, dismissErrors } from "../../run/engine/run-controller.ts";
 import { CloseIcon } from "../../shared/components/icons.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
@@ -28,7 +28,7 @@ export function InputErrors(): ReactNode {
             {hasRun ? "; the run stays as it is" : ""}
           </h2>
           {hasRun && refused !== undefined && (
-            <button type="button" className="outline" onClick={correctBeside}>
+            <button type="button" className="outline" onClick={openInEditor}>
               Correct the text
             </button>
           )}
@@ -50,7 +50,7 @@ export function InputErrors(): ReactNode {
 }
 
 /** Opens the editor below the topology view so that the run stays visible. */
-function correctBeside(): void {
+function openInEditor(): void {
   setView({ tab: "scenario" });
-  correctRefused();
+  editRejectedScenario();
 }

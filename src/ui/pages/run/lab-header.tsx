@@ -31,11 +31,11 @@ import { OpenFile } from "../../views/file-import/open-file.tsx";
 const RunResult = onDemand(async () => (await import("../../views/common/run-result.tsx")).RunResult);
 
 const PreparedTools = onDemand(
-  async () => (await import("../../views/share/prepared-tools.tsx")).PreparedTools,
+  async () => (await import("../../views/share/prepared-tools.tsx")).ClassModeToolbar,
 );
 
 /** Renders the run's title, verdict, seed, and fingerprint, along with navigation and a menu of app tools. */
-export function LabHeader(): ReactNode {
+export function RunHeader(): ReactNode {
   const title = useRun((state) => state.info?.title ?? (state.errors.length > 0 ? "Not opened" : "Opening…"));
   // Until the link is read, it is unknown whether it was prepared for a class.
   const isLinkRead = useRun((state) => state.source !== undefined || state.errors.length > 0);
@@ -53,7 +53,7 @@ export function LabHeader(): ReactNode {
       <span className="sep" />
       <Identity />
       <nav className="push" aria-label="Page">
-        <Prepared />
+        <ClassModeControls />
         {isLinkRead && (
           <a className="button wide" href="#/gallery">
             Gallery
@@ -74,12 +74,12 @@ export function LabHeader(): ReactNode {
 function PageTools(): ReactNode {
   const isProjector = useTheme((state) => state.isProjector);
   const isNarrow = useIsNarrow();
-  const isPrepared = useView((state) => state.hide !== undefined);
+  const isClassMode = useView((state) => state.hide !== undefined);
   const tools = (
     <>
-      {isNarrow && !isPrepared && <ModelsButton />}
-      {!isPrepared && <BuildButton />}
-      {!isPrepared && !isProjector && <SweepButton />}
+      {isNarrow && !isClassMode && <ModelsButton />}
+      {!isClassMode && <BuildButton />}
+      {!isClassMode && !isProjector && <SweepButton />}
       <OpenFile className="wide" />
       <ThemeToggles />
       <button type="button" aria-label="Help" onClick={() => setView({ isHelpOpen: true })}>
@@ -129,14 +129,14 @@ function SweepButton(): ReactNode {
 
 /** Shows the run's main result, with a link to the inspector if it is visible. */
 function Result(): ReactNode {
-  const isJudged = useRun((state) => state.judgement !== undefined);
+  const hasReport = useRun((state) => state.judgement !== undefined);
   const isCompared = useCompared((state) => state.info !== undefined);
   const isProjector = useTheme((state) => state.isProjector);
   const isNarrow = useIsNarrow();
   return (
     <div className="head-result">
       <Suspense fallback={null}>
-        {isJudged && <RunResult side={isCompared ? "A" : undefined} isLink={!isProjector && !isNarrow} />}
+        {hasReport && <RunResult side={isCompared ? "A" : undefined} isLink={!isProjector && !isNarrow} />}
       </Suspense>
     </div>
   );
@@ -163,17 +163,17 @@ function Identity(): ReactNode {
 }
 
 /** For a class link, shows the controls to restart the run and to leave class mode. */
-function Prepared(): ReactNode {
-  const isPrepared = useView((state) => state.hide !== undefined);
-  return <Suspense fallback={null}>{isPrepared && <PreparedTools />}</Suspense>;
+function ClassModeControls(): ReactNode {
+  const isClassMode = useView((state) => state.hide !== undefined);
+  return <Suspense fallback={null}>{isClassMode && <PreparedTools />}</Suspense>;
 }
 
 /** Reopens a hidden lesson. The button that hides it is in the lesson panel. */
 function LessonToggle(): ReactNode {
   const isOpen = useView((state) => state.isLessonOpen);
   const isLesson = useLesson((state) => hasLesson(state) && state.opening === undefined);
-  const isLab = useView((state) => state.models === undefined);
-  if (!isLesson || !isLab || isOpen) return null;
+  const isRunView = useView((state) => state.models === undefined);
+  if (!isLesson || !isRunView || isOpen) return null;
   return (
     <button type="button" className="wide" onClick={() => setView({ isLessonOpen: true })}>
       <PanelIcon />
@@ -204,8 +204,8 @@ function ModelsButton({ className = "" }: { readonly className?: string }): Reac
 function DiagramToggle(): ReactNode {
   const isProjector = useTheme((state) => state.isProjector);
   const isOpen = useIsDiagramOpen();
-  const isLab = useView((state) => state.models === undefined);
-  if (!isProjector || !isLab) return null;
+  const isRunView = useView((state) => state.models === undefined);
+  if (!isProjector || !isRunView) return null;
   return (
     <button
       type="button"

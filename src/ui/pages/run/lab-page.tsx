@@ -1,11 +1,11 @@
 import { Suspense, useEffect, type ReactNode } from "react";
 import { InputErrors } from "./input-errors-on-demand.tsx";
 import { BuildPanel } from "../../views/build/on-demand.ts";
-import { LabHeader } from "./lab-header.tsx";
+import { RunHeader } from "./lab-header.tsx";
 import { useIsDiagramOpen } from "./use-diagram-open.ts";
 import { useWarnings } from "./use-warnings.ts";
 import { DropFile } from "../../views/file-import/drop-file.tsx";
-import { CompareChooser, prefetchDiagram, Stages } from "../../views/compare/on-demand.tsx";
+import { CompareChooser, prefetchDiagram, Topologies } from "../../views/compare/on-demand.tsx";
 import { FaultMenu, loadMenus, PartitionDialog } from "../../views/inject/on-demand.ts";
 import { useFaultMenu } from "../../views/inject/fault-menu-store.ts";
 import { usePartitioning } from "../../views/inject/partition-store.ts";
@@ -13,37 +13,37 @@ import { LessonPanel } from "../../views/lesson/on-demand.tsx";
 import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
 import { Opening } from "../../views/lesson/opening.tsx";
 import { useMapHistory } from "../../views/consistency-map/open-map.ts";
-import { send } from "../../run/engine/link.ts";
-import { announce, withdraw } from "../../shared/components/announcer.tsx";
-import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { sendToEngine } from "../../run/engine/link.ts";
+import { announce, clearAnnouncement } from "../../shared/components/announcer.tsx";
+import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useIsNarrow, useIsPhone } from "../../shared/components/use-media.ts";
-import type { LabRoute } from "../../shared/navigation/route.ts";
-import { useOpened } from "../open-run/use-opened.ts";
+import type { RunRoute } from "../../shared/navigation/route.ts";
+import { useOpenRoute } from "../open-run/use-opened.ts";
 import { useShare } from "../../views/share/share-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
-import { WAITS } from "../../views/playback/play-or-ask.ts";
+import { AWAITING_PREDICTION_TEXT } from "../../views/playback/play-or-ask.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { useKeys } from "../../views/playback/keys.ts";
-import { Transport } from "../../views/playback/transport.tsx";
+import { PlaybackBar } from "../../views/playback/transport.tsx";
 import "./lab.css";
 
 interface Props {
-  readonly route: LabRoute;
+  readonly route: RunRoute;
   /** Navigation counter. It also increments when the user navigates to the same URL again. */
   readonly visit: number;
 }
 
 /** Renders a run with its lesson, topology view, and diagram. */
-export function LabPage({ route, visit }: Props): ReactNode {
+export function RunPage({ route, visit }: Props): ReactNode {
   const isPhone = useIsPhone();
   useKeys(isPhone);
   const isNarrow = useIsNarrow();
-  useOpened(route, visit);
+  useOpenRoute(route, visit);
   useWarnings();
   const phase = useRun((state) => state.phase);
-  const hasNothing = useRun((state) => state.info === undefined && state.errors.length > 0);
+  const failedToOpen = useRun((state) => state.info === undefined && state.errors.length > 0);
   const hasRun = useRun((state) => state.info !== undefined);
   const isLessonOpen = useView((state) => state.isLessonOpen);
   const hide = useView((state) => state.hide);
@@ -51,80 +51,82 @@ export function LabPage({ route, visit }: Props): ReactNode {
   const isProjector = useTheme((state) => state.isProjector);
   const isDiagramOpen = useIsDiagramOpen();
   const isLesson = useLesson(hasLesson);
-  const isAsked = useQuestion();
+  const isAwaitingPrediction = useQuestion();
   // A projector has no button that opens the lesson, so an unanswered question stays visible after its time.
   const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
-  const isAlone = useLesson((state) => state.opening !== undefined) && !hasNothing;
-  const hasRoom = hasRun && !isNarrow && !isProjector && !isAsked;
-  const isBuilding = useView((state) => state.isBuilding === true) && hasRoom;
+  const showsIntro = useLesson((state) => state.opening !== undefined) && !failedToOpen;
+  const hasSpace = hasRun && !isNarrow && !isProjector && !isAwaitingPrediction;
+  const isBuilding = useView((state) => state.isBuilding === true) && hasSpace;
   const showsLesson =
-    !isAlone &&
+    !showsIntro &&
     isLesson &&
     !isNarrow &&
     !isBuilding &&
-    (isAsked || isOverdue || (isLessonOpen && !isProjector));
+    (isAwaitingPrediction || isOverdue || (isLessonOpen && !isProjector));
   useMapHistory();
-  const isMap = useView((state) => state.models !== undefined) && phase === "ready" && !hasNothing;
+  const isMap = useView((state) => state.models !== undefined) && phase === "ready" && !failedToOpen;
   if (isMap)
     return (
       <div className="lab on-map" data-hide={hide}>
-        <LabHeader />
+        <RunHeader />
         <Suspense fallback={<main className="map-page" />}>
           <MapPage />
         </Suspense>
-        <OnDemand />
+        <LazyDialogs />
         <CompareChooser />
         <DropFile />
       </div>
     );
   return (
     <div
-      className={`lab ${isAlone ? "no-lesson opened-alone" : showsLesson || isBuilding ? "" : "no-lesson"}`}
+      className={`lab ${showsIntro ? "no-lesson opened-alone" : showsLesson || isBuilding ? "" : "no-lesson"}`}
       data-hide={hide}
     >
-      <LabHeader />
+      <RunHeader />
       {showsLesson && <LessonPanel />}
       {isBuilding && <BuildPanel />}
       <main className={`centre ${isViewTall ? "tall" : ""}`}>
         <InputErrors />
-        {isAlone && <Opening />}
+        {showsIntro && <Opening />}
         {phase === "bug" ? (
           <Suspense fallback={null}>
             <EngineStopped />
           </Suspense>
         ) : (
-          !hasNothing && <Stages />
+          !failedToOpen && <Topologies />
         )}
-        {hasRun && !isAlone && (
-          <Suspense fallback={beforeViews}>
+        {hasRun && !showsIntro && (
+          <Suspense fallback={viewsPlaceholder}>
             {isNarrow ? <NarrowPanels /> : (!isProjector || isDiagramOpen) && <ViewTabs />}
           </Suspense>
         )}
       </main>
-      {!isNarrow && !isProjector && !isAlone && hasRun && (
+      {!isNarrow && !isProjector && !showsIntro && hasRun && (
         <Suspense fallback={null}>
           <Inspector />
         </Suspense>
       )}
-      {!hasNothing && <Transport />}
-      <Story />
-      <OnDemand />
+      {!failedToOpen && <PlaybackBar />}
+      <Narration />
+      <LazyDialogs />
       <CompareChooser />
       <DropFile />
     </div>
   );
 }
 
-const Inspector = soonOnDemand(async () => (await import("../../views/inspector/inspector.tsx")).Inspector);
+const Inspector = onDemandWithoutSuspense(
+  async () => (await import("../../views/inspector/inspector.tsx")).Inspector,
+);
 const loadViews = (): Promise<typeof import("./view-tabs.tsx")> => import("./view-tabs.tsx");
-const beforeViews = (
+const viewsPlaceholder = (
   <div className="views">
     <p className="table-empty quiet">Fetching the diagram…</p>
   </div>
 );
-const ViewTabs = soonOnDemand(async () => (await loadViews()).ViewTabs, beforeViews);
-const NarrowPanels = soonOnDemand(async () => (await loadViews()).NarrowPanels, beforeViews);
-const Story = soonOnDemand(async () => (await import("./story.tsx")).Story);
+const ViewTabs = onDemandWithoutSuspense(async () => (await loadViews()).ViewTabs, viewsPlaceholder);
+const NarrowPanels = onDemandWithoutSuspense(async () => (await loadViews()).NarrowPanels, viewsPlaceholder);
+const Narration = onDemandWithoutSuspense(async () => (await import("./story.tsx")).Story);
 const EngineStopped = onDemand(async () => (await import("./engine-stopped.tsx")).EngineStopped);
 const MapPage = onDemand(async () => (await import("../../views/consistency-map/map-page.tsx")).MapPage);
 const Help = onDemand(async () => (await import("./help.tsx")).Help);
@@ -135,8 +137,8 @@ const Palette = onDemand(async () => (await loadPalette()).Palette);
  * Prefetches the menus and command palette while the UI is idle, so that keys typed right after opening one are not
  * lost. Also prepares the engine for the first edit.
  */
-function loadTheRest(): void {
-  if (runNow().info !== undefined) void send((api) => api.prepare());
+function prefetchModules(): void {
+  if (runNow().info !== undefined) void sendToEngine((api) => api.prepare());
   void loadViews().catch(() => {});
   prefetchDiagram();
   loadMenus();
@@ -145,21 +147,21 @@ function loadTheRest(): void {
 const ShareDialog = onDemand(async () => (await import("../../views/share/share-dialog.tsx")).ShareDialog);
 
 /** Renders the dialogs that are excluded from the initial bundle because many users never open them. */
-function OnDemand(): ReactNode {
+function LazyDialogs(): ReactNode {
   const hasMenu = useFaultMenu((state) => state.target !== undefined || state.form !== undefined);
-  const isParting = usePartitioning((state) => state.by === "list");
+  const isPartitionDialogOpen = usePartitioning((state) => state.by === "list");
   const isHelpOpen = useView((state) => state.isHelpOpen);
   // The palette is disabled in class mode because it can reach views that the teacher has hidden.
   const isPaletteOpen = useView((state) => state.isPaletteOpen && state.hide === undefined);
   const isShareOpen = useShare((state) => state.isOpen);
   useEffect(() => {
-    const timer = setTimeout(loadTheRest, 3_000);
+    const timer = setTimeout(prefetchModules, 3_000);
     return () => clearTimeout(timer);
   }, []);
   return (
     <Suspense fallback={null}>
       {hasMenu && <FaultMenu />}
-      {isParting && <PartitionDialog />}
+      {isPartitionDialogOpen && <PartitionDialog />}
       {isHelpOpen && <Help />}
       {isPaletteOpen && <Palette />}
       {isShareOpen && <ShareDialog />}
@@ -172,12 +174,14 @@ function useQuestion(): boolean {
   const isProjector = useTheme((state) => state.isProjector);
   // In projector mode, the lesson appears only with its question, so a question at the start must not wait for the
   // first event.
-  const isAsked = usePlayhead((state) => state.timeUs === state.gateUs && (state.event >= 0 || isProjector));
+  const isAwaitingPrediction = usePlayhead(
+    (state) => state.timeUs === state.gateUs && (state.event >= 0 || isProjector),
+  );
   useEffect(() => {
-    if (!isAsked) return;
+    if (!isAwaitingPrediction) return;
     setView({ tab: "lesson" });
-    announce(WAITS);
-    return () => withdraw(WAITS);
-  }, [isAsked]);
-  return isAsked;
+    announce(AWAITING_PREDICTION_TEXT);
+    return () => clearAnnouncement(AWAITING_PREDICTION_TEXT);
+  }, [isAwaitingPrediction]);
+  return isAwaitingPrediction;
 }

@@ -1,8 +1,8 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { useRun } from "../../run/state/run-store.ts";
-import { tellStory } from "./tell-story.ts";
+import { narratePlayback } from "./tell-story.ts";
 
-const MOST_LINES = 20;
+const MAX_LINES = 20;
 
 /** Narrates the run during playback in a live region, so that screen readers announce each new line. */
 export function Story(): ReactNode {
@@ -16,8 +16,8 @@ export function Story(): ReactNode {
   );
   useEffect(
     () =>
-      tellStory((text) =>
-        setLines((before) => [...before.slice(1 - MOST_LINES), { id: (before.at(-1)?.id ?? 0) + 1, text }]),
+      narratePlayback((text) =>
+        setLines((before) => [...before.slice(1 - MAX_LINES), { id: (before.at(-1)?.id ?? 0) + 1, text }]),
       ),
     [],
   );

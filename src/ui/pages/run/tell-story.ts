@@ -1,10 +1,10 @@
-import { secondsText } from "../../shared/format/time.ts";
-import { newest, storyKinds } from "../../run/data/story-so-far.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
+import { recentKeyEvents, narratedKinds } from "../../run/data/story-so-far.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 
 /** Minimum interval between lines, to allow time for speech. Events in between are combined into one line. */
-const APART_MS = 3_000;
+const MIN_INTERVAL_MS = 3_000;
 
 /**
  * Calls `onLine` with the key events passed during playback, in order, and flushes when playback stops. Stepping and
@@ -12,23 +12,24 @@ const APART_MS = 3_000;
  *
  * @returns A function that unsubscribes.
  */
-export function tellStory(tell: (line: string) => void): () => void {
-  let toldEvent = playheadNow().event;
-  let toldMs = -Infinity;
+export function narratePlayback(onLine: (line: string) => void): () => void {
+  let lastNarratedEvent = playheadNow().event;
+  let lastNarratedMs = -Infinity;
   return usePlayhead.subscribe(({ event, isPlaying, direction }, before) => {
     if (!before.isPlaying || direction < 0 || event < before.event) {
-      toldEvent = event;
+      lastNarratedEvent = event;
       return;
     }
-    if (event <= toldEvent || (isPlaying && performance.now() - toldMs < APART_MS)) return;
+    if (event <= lastNarratedEvent || (isPlaying && performance.now() - lastNarratedMs < MIN_INTERVAL_MS))
+      return;
     const { data } = runNow();
     if (data === undefined) return;
-    const found = newest(data.moments, event, storyKinds(data.moments)).filter(
-      (one) => one.event > toldEvent,
+    const found = recentKeyEvents(data.moments, event, narratedKinds(data.moments)).filter(
+      (one) => one.event > lastNarratedEvent,
     );
-    toldEvent = event;
+    lastNarratedEvent = event;
     if (found.length === 0) return;
-    toldMs = performance.now();
-    tell(found.map(({ timeUs, text }) => `${secondsText(timeUs)} seconds: ${text}`).join(". "));
+    lastNarratedMs = performance.now();
+    onLine(found.map(({ timeUs, text }) => `${formatSeconds(timeUs)} seconds: ${text}`).join(". "));
   });
 }

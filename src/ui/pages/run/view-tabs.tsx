@@ -10,10 +10,10 @@ import { Computing } from "./computing.tsx";
 import { panelId, TabList, tabId } from "./tab-list.tsx";
 import { VIEWS } from "./views.ts";
 
-const CountedView = onDemand(async () => (await import("./counted-view.tsx")).CountedView);
+const CountedView = onDemand(async () => (await import("./counted-view.tsx")).NoEventsNotice);
 
 /** Views that are empty until the simulation reaches the playhead. */
-const OF_RUN: readonly string[] = ["space-time", "events", "history", "charts"];
+const RUN_DATA_VIEWS: readonly string[] = ["space-time", "events", "history", "charts"];
 
 /** Renders the tabbed views below the topology view. */
 export function ViewTabs(): ReactNode {
@@ -43,8 +43,8 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const isCounted = useRun((state) => state.info?.isCounted) === true;
   const isCompared = useCompared((state) => state.info !== undefined);
-  const usual = isBuilding ? (isNarrow ? "build" : "scenario") : hasServices ? "charts" : "space-time";
-  const tab = views.some((view) => view.id === wanted) ? wanted : usual;
+  const defaultTab = isBuilding ? (isNarrow ? "build" : "scenario") : hasServices ? "charts" : "space-time";
+  const tab = views.some((view) => view.id === wanted) ? wanted : defaultTab;
   return (
     <div className="views">
       <div className="view-bar">
@@ -62,7 +62,9 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
           </div>
         )}
       </div>
-      {isCompared && tab !== "space-time" && OF_RUN.includes(tab) && <p>Run A only. Swap to see run B.</p>}
+      {isCompared && tab !== "space-time" && RUN_DATA_VIEWS.includes(tab) && (
+        <p>Run A only. Swap to see run B.</p>
+      )}
       {views.map(({ id, Component, showsEvents }) => (
         <div
           key={id}
@@ -80,7 +82,7 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
           )}
         </div>
       ))}
-      {OF_RUN.includes(tab) && <Computing />}
+      {RUN_DATA_VIEWS.includes(tab) && <Computing />}
     </div>
   );
 }

@@ -4,7 +4,7 @@ import { Diagrams } from "../../views/compare/on-demand.tsx";
 import { ScenarioView } from "../../views/editor/on-demand.tsx";
 import { LessonPanel } from "../../views/lesson/on-demand.tsx";
 import type { HiddenPart } from "../../run/state/view-store.ts";
-import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 
 // Views other than the first load when they are selected.
 const EventsTable = onDemand(async () => (await import("../../views/tables/events-table.tsx")).EventsTable);
@@ -18,7 +18,7 @@ const VerdictsPanel = onDemand(
   async () => (await import("../../views/inspector/inspector.tsx")).VerdictsPanel,
 );
 const RunPanel = onDemand(async () => (await import("./run-panel.tsx")).RunPanel);
-const Charts = soonOnDemand(async () => (await import("../../views/charts/charts.tsx")).Charts);
+const Charts = onDemandWithoutSuspense(async () => (await import("../../views/charts/charts.tsx")).Charts);
 
 /** A view of the run. To add one, create a component in its own folder and add an entry to `VIEWS`. */
 export interface View {

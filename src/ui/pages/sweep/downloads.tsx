@@ -10,11 +10,11 @@ import {
 } from "../../../experiments/index.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { saveFile } from "../../shared/components/save-file.ts";
-import type { SweptDocument } from "./use-document.ts";
+import type { SweepScenario } from "./use-document.ts";
 import type { Sweep } from "./use-sweep.ts";
 
 interface Props {
-  readonly document: SweptDocument;
+  readonly document: SweepScenario;
   readonly sweep: Sweep;
   /** The command line that produces the same rows. */
   readonly command: string;
@@ -28,8 +28,8 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
   const { columns } = runs;
   const { isKnown, source } = document.from;
   const name = source.file.replace(/^.*\//, "").replace(/\.ya?ml$/, "");
-  const save = (ending: string, content: BlobPart): void =>
-    saveFile(`${name}.sweep.${ending}`, new Blob([content]));
+  const save = (extension: string, content: BlobPart): void =>
+    saveFile(`${name}.sweep.${extension}`, new Blob([content]));
   const csv = (): void => {
     const { engine, scenario } = record;
     const from = csvLine([engine, scenario]);
@@ -45,14 +45,14 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
   };
   const parquet = async (): Promise<void> =>
     save("parquet", await parquetTable(columns, [runs.rows], record));
-  const forms = [
+  const formats = [
     ["CSV", csv],
     ["Parquet", () => void parquet()],
     ["JSON", json],
   ] as const;
   return (
     <p className="sweep-files">
-      {forms.map(([word, make]) => (
+      {formats.map(([word, make]) => (
         <button key={word} type="button" className="textual" onClick={make}>
           {word}
         </button>

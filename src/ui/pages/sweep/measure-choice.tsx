@@ -1,6 +1,6 @@
 import { useId, type ReactNode } from "react";
 import type { Measure } from "./measure.ts";
-import type { SweepAddress } from "../../views/experiments/sweep-address.ts";
+import type { SweepUrl } from "../../views/experiments/sweep-address.ts";
 
 interface Props {
   readonly results: readonly Measure[];
@@ -8,7 +8,7 @@ interface Props {
   readonly against: Measure | undefined;
   /** Whether there is more than one combination to compare. */
   readonly hasSeveral: boolean;
-  readonly onLook: (news: Pick<SweepAddress, "show" | "against">) => void;
+  readonly onLook: (news: Pick<SweepUrl, "show" | "against">) => void;
 }
 
 /** Selects the measure to plot and, optionally, a second measure for a trade-off chart. */

@@ -1,13 +1,13 @@
 import { formatTime, toPercent } from "../../../base/index.ts";
 import type { PreparedSweep } from "../../../experiments/index.ts";
 import { formatCensoring, formatCoverage, formatTooFew } from "../../../metrics/index.ts";
-import { countText } from "../../shared/format/time.ts";
-import type { Measure, Told } from "./measure.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import type { Measure, CellEstimate } from "./measure.ts";
 
 type Units = PreparedSweep["units"];
 
 /** Returns whether the measure is a proportion of runs. */
-export function isShare({ kind, name }: Measure, units: Units): boolean {
+export function isProportionMeasure({ kind, name }: Measure, units: Units): boolean {
   return kind !== "metric" || units[name] === "1 or 0";
 }
 
@@ -16,27 +16,27 @@ export function measureTitle(measure: Measure, units: Units): string {
   const { kind, name } = measure;
   if (kind === "check") return `${name}: runs in which it holds, %`;
   if (kind === "claim") return `“${name.replace(/\.$/, "")}”: runs that meet its condition, %`;
-  if (isShare(measure, units)) return `${name}: share of runs, %`;
+  if (isProportionMeasure(measure, units)) return `${name}: share of runs, %`;
   const unit = units[name] ?? "";
   return `${name}: average of runs${unit === "" ? "" : `, ${unit}`}`;
 }
 
 /** Formats a value compactly and without its unit: `189`, `1.25`, `12,400`. */
-export function figureText(value: number, measure: Measure, units: Units): string {
-  if (isShare(measure, units)) {
+export function formatMeasureNumber(value: number, measure: Measure, units: Units): string {
+  if (isProportionMeasure(measure, units)) {
     // Reserve 100 and 0 for exactly all runs and no runs.
     if (value >= 0.995 && value < 1) return ">99";
     return value > 0 && value < 0.005 ? "<1" : String(toPercent(value, 0));
   }
-  return Math.abs(value) >= 100 ? countText(value) : String(Number(value.toPrecision(3)));
+  return Math.abs(value) >= 100 ? formatInteger(value) : String(Number(value.toPrecision(3)));
 }
 
-export function valueText(value: number, measure: Measure, units: Units): string {
-  if (value < 0) return `−${valueText(-value, measure, units)}`;
-  if (isShare(measure, units)) return `${figureText(value, measure, units)}%`;
+export function formatMeasureValue(value: number, measure: Measure, units: Units): string {
+  if (value < 0) return `−${formatMeasureValue(-value, measure, units)}`;
+  if (isProportionMeasure(measure, units)) return `${formatMeasureNumber(value, measure, units)}%`;
   const unit = units[measure.name] ?? "";
   if (unit === "ms" && value !== 0) return formatTime(value * 1_000);
-  return `${figureText(value, measure, units)} ${unit}`.trim();
+  return `${formatMeasureNumber(value, measure, units)} ${unit}`.trim();
 }
 
 /**
@@ -44,37 +44,43 @@ export function valueText(value: number, measure: Measure, units: Units): string
  *
  * @param all - Number of completed runs of the combination.
  */
-export function toldText(told: Told, measure: Measure, units: Units, all: number): string {
-  const { value, low, high, runs = 0, tooFew } = told;
-  if (tooFew !== undefined) return formatTooFew(tooFew, told.coverage);
+export function formatCellEstimate(
+  estimate: CellEstimate,
+  measure: Measure,
+  units: Units,
+  all: number,
+): string {
+  const { value, low, high, runs = 0, tooFew } = estimate;
+  if (tooFew !== undefined) return formatTooFew(tooFew, estimate.coverage);
   if (all === 0) return "no run yet";
   const gave = measure.kind === "metric" ? "gave a number" : "could decide it";
-  const stoppedEarly = all - runs - (told.missing ?? all - runs);
-  const stopped = stoppedEarly === 0 ? "" : `; ${countText(stoppedEarly)} stopped early (raise run.limits)`;
-  const coverage = formatCoverage(told.coverage);
+  const stoppedEarly = all - runs - (estimate.missing ?? all - runs);
+  const stopped =
+    stoppedEarly === 0 ? "" : `; ${formatInteger(stoppedEarly)} stopped early (raise run.limits)`;
+  const coverage = formatCoverage(estimate.coverage);
   const covers = coverage === "" ? "" : `; ${coverage}`;
-  if (value === undefined) return `none of ${countText(all)} runs ${gave}${covers}${stopped}`;
-  const few = runs < all ? `; only ${countText(runs)} of ${countText(all)} runs ${gave}` : "";
-  const censoring = formatCensoring(told.coverage);
+  if (value === undefined) return `none of ${formatInteger(all)} runs ${gave}${covers}${stopped}`;
+  const few = runs < all ? `; only ${formatInteger(runs)} of ${formatInteger(all)} runs ${gave}` : "";
+  const censoring = formatCensoring(estimate.coverage);
   const constant =
-    told.maxDifferingFraction === undefined
+    estimate.maxDifferingFraction === undefined
       ? ""
-      : ` in ${countText(runs)} runs; up to ${toPercent(told.maxDifferingFraction, 0, Math.ceil)}% of runs may differ`;
-  return `${intervalText({ value, low, high }, measure, units)}${constant}${covers}${few}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
+      : ` in ${formatInteger(runs)} runs; up to ${toPercent(estimate.maxDifferingFraction, 0, Math.ceil)}% of runs may differ`;
+  return `${formatWithInterval({ value, low, high }, measure, units)}${constant}${covers}${few}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
 }
 
-function intervalText(
+function formatWithInterval(
   { value, low, high }: { value: number; low: number | undefined; high: number | undefined },
   measure: Measure,
   units: Units,
 ): string {
-  const words = valueText(value, measure, units);
-  if (low === undefined || high === undefined) return words;
+  const formatted = formatMeasureValue(value, measure, units);
+  if (low === undefined || high === undefined) return formatted;
   // With few runs, the lower bound can be negative, but a duration cannot.
   const least = units[measure.name] === "ms" ? Math.max(0, low) : low;
-  if (least === high) return words;
+  if (least === high) return formatted;
   const [from, to] = formatEnds(least, high, measure, units);
-  return `${words}, between ${from} and ${to}`;
+  return `${formatted}, between ${from} and ${to}`;
 }
 
 /** Formats the ends of an interval like `valueText`, rounded outward. */
@@ -82,14 +88,14 @@ export function formatEnds(low: number, high: number, measure: Measure, units: U
   // The margin keeps floating-point error from moving an end that is already round.
   const format = (end: number, round: (steps: number) => number): string => {
     const step = resolutionOf(Math.abs(end), measure, units);
-    return valueText(end === 0 ? 0 : round(end / step) * step, measure, units);
+    return formatMeasureValue(end === 0 ? 0 : round(end / step) * step, measure, units);
   };
   return [format(low, (steps) => Math.floor(steps + 1e-9)), format(high, (steps) => Math.ceil(steps - 1e-9))];
 }
 
 /** Returns the value of the last digit that `valueText` shows of a positive number. */
 function resolutionOf(value: number, measure: Measure, units: Units): number {
-  if (isShare(measure, units)) return 0.01;
+  if (isProportionMeasure(measure, units)) return 0.01;
   const thirdDigit = (size: number): number => Math.min(1, 10 ** (Math.floor(Math.log10(size)) - 2));
   if (units[measure.name] !== "ms") return thirdDigit(value);
   if (value >= 0.001 && value < 1) return 0.001;
@@ -115,7 +121,7 @@ export function shortValue(value: string): string {
 }
 
 /** Formats a combination, such as `loss 0.1, heartbeat 50ms`. */
-export function setText(set: readonly (readonly [path: string, value: string])[]): string {
+export function formatCombination(set: readonly (readonly [path: string, value: string])[]): string {
   const names = shortPaths(set.map(([path]) => path));
   return set.map(([, value], index) => `${names[index]!} ${shortValue(value)}`).join(", ");
 }

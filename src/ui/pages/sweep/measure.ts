@@ -14,7 +14,7 @@ export type Measure = SweepColumns["results"][number];
  * Estimate of a measure for one combination. `value` is absent if no run produced one, and the interval is absent if
  * only one run did.
  */
-export interface Told {
+export interface CellEstimate {
   readonly value?: number;
   readonly low?: number;
   readonly high?: number;
@@ -30,13 +30,13 @@ export interface Told {
 
 const GROUPS = { metric: "metrics", check: "checks", claim: "claims" } as const;
 
-export function tellCell(summary: CellSummary, { kind, name }: Measure): Told {
+export function getCellEstimate(summary: CellSummary, { kind, name }: Measure): CellEstimate {
   return summary[GROUPS[kind]][name] ?? {};
 }
 
 /** Returns whether the mean omits some runs because they produced no value. */
 export function isPartial(summary: CellSummary, measure: Measure): boolean {
-  const { value, runs = 0 } = tellCell(summary, measure);
+  const { value, runs = 0 } = getCellEstimate(summary, measure);
   return value !== undefined && runs < summary.runs;
 }
 
@@ -45,7 +45,7 @@ export function isPartial(summary: CellSummary, measure: Measure): boolean {
  * the mean.
  */
 function badnessOf(summary: CellSummary, measure: Measure): readonly [without: number, mean: number] {
-  const { value, runs = 0, tooFew } = tellCell(summary, measure);
+  const { value, runs = 0, tooFew } = getCellEstimate(summary, measure);
   if (summary.runs === 0 || tooFew !== undefined) return [-1, 0];
   const sign = isMoreBetter(measure) ? -1 : 1;
   return [measure.kind === "metric" ? 1 - runs / summary.runs : 0, sign * (value ?? -Infinity)];
@@ -85,15 +85,15 @@ export function worstFirst(rows: readonly SweepRow[], measure: Measure): SweepRo
 }
 
 /** Minimum number of runs needed to estimate the worst decile. */
-const LEAST_FOR_TENTH = 10;
+const MIN_RUNS_FOR_DECILE = 10;
 
 /**
  * Returns the value that at most 10% of complete runs are worse than. Returns undefined if there are too few runs or
  * the measure is not a metric.
  */
-export function worstTenth(all: readonly SweepRow[], measure: Measure): number | undefined {
+export function worstDecile(all: readonly SweepRow[], measure: Measure): number | undefined {
   const rows = all.filter(({ budget }) => budget === undefined);
-  if (measure.kind !== "metric" || rows.length < LEAST_FOR_TENTH) return undefined;
+  if (measure.kind !== "metric" || rows.length < MIN_RUNS_FOR_DECILE) return undefined;
   const row = worstFirst(rows, measure)[Math.floor(rows.length / 10)]!;
   return observedValue(row, measure) ?? undefined;
 }

@@ -1,5 +1,5 @@
 import { useCallback, type ReactNode } from "react";
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import {
   isPassingSelfCheck,
   type CellSummary,
@@ -7,30 +7,36 @@ import {
   type Variations,
 } from "../../../experiments/index.ts";
 import { formatCoverage } from "../../../metrics/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { Curve } from "./charts/curve.tsx";
 import { HeatMaps } from "./charts/heat-maps.tsx";
-import { isPartial, tellCell, worstCell, type Measure } from "./measure.ts";
+import { isPartial, getCellEstimate, worstCell, type Measure } from "./measure.ts";
 import { MeasureChoice } from "./measure-choice.tsx";
-import { isShare, measureTitle, setText, shortPaths, toldText } from "./measure-words.ts";
+import {
+  isProportionMeasure,
+  measureTitle,
+  formatCombination,
+  shortPaths,
+  formatCellEstimate,
+} from "./measure-words.ts";
 import { RunTable } from "./run-table.tsx";
 import { Scatters } from "./sample/scatter.tsx";
-import type { SweepAddress } from "../../views/experiments/sweep-address.ts";
+import type { SweepUrl } from "../../views/experiments/sweep-address.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
-import { hasNumbers } from "./charts/layout.ts";
+import { isNumericAxis } from "./charts/layout.ts";
 import { TradeOff } from "./charts/trade-off.tsx";
 import { toValuesForm } from "./form/values-form.ts";
-import type { SweptDocument } from "./use-document.ts";
+import type { SweepScenario } from "./use-document.ts";
 import { Warnings } from "./warnings.tsx";
 
 interface Props {
-  readonly document: SweptDocument;
+  readonly document: SweepScenario;
   readonly vary: Variations;
   readonly runs: SweepRuns;
   readonly prepared: PreparedSweep;
   readonly isStill: boolean;
-  readonly address: SweepAddress;
-  readonly onLook: (news: Pick<SweepAddress, "show" | "cell" | "against">) => void;
+  readonly address: SweepUrl;
+  readonly onLook: (news: Pick<SweepUrl, "show" | "cell" | "against">) => void;
 }
 
 /** Shows the charts that suit the number of varied parameters, and the runs of the selected combination. */
@@ -61,14 +67,14 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
   const summary = summaries[selected]!;
   const stoppedEarly = summaries.reduce((sum, one) => sum + one.stoppedEarly, 0);
   const censored = summaries.filter(({ metrics }) => metrics[measure.name]?.isCensored).length;
-  const hasTenths = measure.kind === "metric" && !isShare(measure, units) && runs.seeds >= 10;
+  const hasDeciles = measure.kind === "metric" && !isProportionMeasure(measure, units) && runs.seeds >= 10;
   return (
     <>
       <MeasureChoice {...{ results, measure, against, onLook }} hasSeveral={runs.points.length > 1} />
       {stoppedEarly > 0 && (
         <p className="sweep-warning">
-          <b>Warning:</b> {countText(stoppedEarly)} of {countText(runs.done)} runs stopped early and are left
-          out, which can bias the results. Raise <code>run.limits</code>.
+          <b>Warning:</b> {formatInteger(stoppedEarly)} of {formatInteger(runs.done)} runs stopped early and
+          are left out, which can bias the results. Raise <code>run.limits</code>.
         </p>
       )}
       {[measure, ...(against === undefined ? [] : [against])].map((shown) => (
@@ -76,8 +82,8 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
       ))}
       {censored > 0 && (
         <p className="sweep-warning">
-          <b>Warning:</b> In {counted(censored, "combination")}, {measure.name} may be far off: it leaves out
-          many requests that were still in flight at the end.
+          <b>Warning:</b> In {pluralize(censored, "combination")}, {measure.name} may be far off: it leaves
+          out many requests that were still in flight at the end.
         </p>
       )}
       <Warnings
@@ -97,9 +103,9 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
             <figcaption>
               <b>{vary.length === 1 ? measureTitle(measure, units) : curveTitle(vary, runs, selected)}</b>
               <span>
-                {`${hasNumbers(vary[0]![1]) ? "Band" : "Line"}: 95% confidence.`}
-                {hasTenths &&
-                  hasNumbers(vary[0]![1]) &&
+                {`${isNumericAxis(vary[0]![1]) ? "Band" : "Line"}: 95% confidence.`}
+                {hasDeciles &&
+                  isNumericAxis(vary[0]![1]) &&
                   " Dashed: at most one run in ten is worse or has no number."}
                 {summaries.some((one) => isPartial(one, measure)) && " Hollow: not every run has a number."}
               </span>
@@ -109,8 +115,8 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
         )}
       </div>
       <p className="sweep-told" aria-live="polite">
-        <b>{setText(runs.points[selected]!) || measureTitle(measure, units)}</b>{" "}
-        {toldText(tellCell(summary, measure), measure, units, summary.runs)}
+        <b>{formatCombination(runs.points[selected]!) || measureTitle(measure, units)}</b>{" "}
+        {formatCellEstimate(getCellEstimate(summary, measure), measure, units, summary.runs)}
       </p>
       <RunTable
         {...{ runs, results, measure, units, selected, isStill, document }}
@@ -129,7 +135,7 @@ function LowestCoverage({
   readonly summaries: readonly CellSummary[];
   readonly measure: Measure;
 }): ReactNode {
-  const coverages = summaries.map((summary) => tellCell(summary, measure).coverage);
+  const coverages = summaries.map((summary) => getCellEstimate(summary, measure).coverage);
   const fractions = coverages.map((one) =>
     one === undefined || one.requests === 0 ? Infinity : one.covered / one.requests,
   );
@@ -137,7 +143,7 @@ function LowestCoverage({
   if (summaries.length < 2 || fractions[lowest] === Infinity) return null;
   return (
     <p className="quiet">
-      Lowest coverage: with {setText(runs.points[lowest]!)}, {measure.name}{" "}
+      Lowest coverage: with {formatCombination(runs.points[lowest]!)}, {measure.name}{" "}
       {formatCoverage(coverages[lowest])}.
     </p>
   );
@@ -145,5 +151,5 @@ function LowestCoverage({
 
 function curveTitle(vary: Variations, runs: SweepRuns, selected: number): string {
   const [name] = shortPaths(vary.map(([path]) => path));
-  return `With ${setText(runs.points[selected]!.slice(1))}, by ${name!}`;
+  return `With ${formatCombination(runs.points[selected]!.slice(1))}, by ${name!}`;
 }

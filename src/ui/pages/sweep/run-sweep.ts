@@ -1,22 +1,22 @@
 import type { SweepRow, SweepSource } from "../../../experiments/index.ts";
-import type { Crew } from "../../run/worker-pool/crew.ts";
+import type { WorkerPool } from "../../run/worker-pool/crew.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 
 /** Wall-clock interval at which a worker reports its results. */
-const REPORT_MS = 100;
+const REPORT_INTERVAL_MS = 100;
 
 /** Executes all missing runs. `onRows` is called with each batch after it has been added to `runs`. */
 export async function runSweep(
-  crew: Crew,
+  pool: WorkerPool,
   source: SweepSource,
   runs: SweepRuns,
   onRows: (rows: readonly SweepRow[]) => void,
 ): Promise<void> {
-  await crew.doAll(runs.missing(), async (api, jobs) => {
+  await pool.doAll(runs.missing(), async (api, jobs) => {
     for (let left = jobs; left.length > 0;) {
-      const rows = await api.rows(source, left, REPORT_MS);
+      const rows = await api.rows(source, left, REPORT_INTERVAL_MS);
       left = left.slice(rows.length);
-      runs.take(rows);
+      runs.addRows(rows);
       onRows(rows);
     }
   });
@@ -25,24 +25,28 @@ export async function runSweep(
 /**
  * Limits on the wall-clock time and number of runs in a timing trial. Each of two combinations gets up to two trials.
  */
-const TRY_MS = 250;
-const TRIED = 50;
+const TRIAL_DURATION_MS = 250;
+const MAX_TRIAL_RUNS = 50;
 
 /**
  * Estimates the wall-clock time per run on one worker, in milliseconds, as the mean of the first and last combinations.
  */
-export async function timeRuns(crew: Crew, source: SweepSource, runs: SweepRuns): Promise<number> {
+export async function timeRuns(pool: WorkerPool, source: SweepSource, runs: SweepRuns): Promise<number> {
   const ends = [runs.points[0]!, runs.points.at(-1)!];
-  const times = await crew.doAll(ends, async (api, set) => {
-    const jobs = Array.from({ length: TRIED }, (_, index) => ({ index, seed: String(index + 1), set }));
+  const times = await pool.doAll(ends, async (api, set) => {
+    const jobs = Array.from({ length: MAX_TRIAL_RUNS }, (_, index) => ({
+      index,
+      seed: String(index + 1),
+      set,
+    }));
     const time = async (): Promise<number> => {
       const startMs = performance.now();
-      const rows = await api.rows(source, jobs, TRY_MS);
+      const rows = await api.rows(source, jobs, TRIAL_DURATION_MS);
       return (performance.now() - startMs) / rows.length;
     };
     // The first trial includes parsing the scenario and JIT warm-up.
     const firstMs = await time();
-    return firstMs > 4 * TRY_MS ? firstMs : time();
+    return firstMs > 4 * TRIAL_DURATION_MS ? firstMs : time();
   });
   return times.reduce((sum, ms) => sum + ms, 0) / times.length;
 }

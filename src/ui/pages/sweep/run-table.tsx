@@ -6,16 +6,16 @@ import {
   type SweepRow,
 } from "../../../experiments/index.ts";
 import { formatCoverage } from "../../../metrics/index.ts";
-import { countText, secondsText } from "../../shared/format/time.ts";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import type { CheckResult } from "../../../scenario/index.ts";
 import { isMoreBetter, worstFirst, type Measure } from "./measure.ts";
-import { isShare, setText, valueText } from "./measure-words.ts";
+import { isProportionMeasure, formatCombination, formatMeasureValue } from "./measure-words.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
-import { useMoments, type Opener } from "./use-moments.ts";
+import { useRunOpener, type SweepRunContext } from "./use-moments.ts";
 
-interface Props extends Opener {
+interface Props extends SweepRunContext {
   readonly runs: SweepRuns;
   /** The available measures. The first few checks get their own columns. */
   readonly results: readonly Measure[];
@@ -27,44 +27,44 @@ interface Props extends Opener {
 }
 
 /** Number of runs shown initially. */
-const FEW = 7;
-const MOST_CHECKS = 2;
+const INITIAL_ROWS = 7;
+const MAX_CHECK_COLUMNS = 2;
 
 /** Lists the runs of the selected combination, worst first. Each opens at the time most relevant to its value. */
 export function RunTable(props: Props): ReactNode {
   const { runs, results, measure, units, selected, isStill, document, source } = props;
   const [isLong, setLong] = useState(false);
   const all = worstFirst(runs.rowsOf(selected), measure);
-  const shown = isLong ? all : all.slice(0, FEW);
-  const { moments, open } = useMoments(
+  const shown = isLong ? all : all.slice(0, INITIAL_ROWS);
+  const { moments, open } = useRunOpener(
     { document, source },
-    isStill ? shown.slice(0, FEW) : [],
+    isStill ? shown.slice(0, INITIAL_ROWS) : [],
     measure.name,
   );
-  const most = Math.max(...all.map((row) => observedValue(row, measure) ?? 0));
+  const maxValue = Math.max(...all.map((row) => observedValue(row, measure) ?? 0));
   const checks = results
     .filter(({ kind, name }) => kind === "check" && (measure.kind !== "check" || name !== measure.name))
-    .slice(0, MOST_CHECKS);
-  const isOfAll = isShare(measure, units);
+    .slice(0, MAX_CHECK_COLUMNS);
+  const isBoolean = isProportionMeasure(measure, units);
   return (
     <section className="sweep-runs" aria-label="Runs of the selected combination">
       <p className="sweep-runs-head">
         <b>
           {all.length === 0
             ? "No run yet"
-            : `Runs with ${setText(runs.points[selected]!) || "these settings"}`}
+            : `Runs with ${formatCombination(runs.points[selected]!) || "these settings"}`}
         </b>
         <span className="quiet">
-          {countText(shown.length)} of {countText(all.length)},{" "}
+          {formatInteger(shown.length)} of {formatInteger(all.length)},{" "}
           {measure.kind === "claim"
             ? "not met first"
             : measure.kind === "check"
               ? "violated first"
-              : `${(isOfAll ? ["“yes”", "“no”"] : ["highest", "lowest"])[Number(isMoreBetter(measure))]!} first`}
+              : `${(isBoolean ? ["“yes”", "“no”"] : ["highest", "lowest"])[Number(isMoreBetter(measure))]!} first`}
         </span>
-        {all.length > FEW && (
+        {all.length > INITIAL_ROWS && (
           <button type="button" className="textual" onClick={() => setLong(!isLong)}>
-            {isLong ? "Few" : `All ${countText(all.length)}`}
+            {isLong ? "Few" : `All ${formatInteger(all.length)}`}
           </button>
         )}
       </p>
@@ -78,10 +78,10 @@ export function RunTable(props: Props): ReactNode {
               <th scope="col" className="wide-only">
                 fingerprint
               </th>
-              <th scope="col" className={isOfAll ? "" : "number"}>
+              <th scope="col" className={isBoolean ? "" : "number"}>
                 {measure.kind === "claim" ? "condition" : measure.name}
               </th>
-              {!isOfAll && (
+              {!isBoolean && (
                 <th scope="col">
                   <span className="visually-hidden">relative size and coverage</span>
                 </th>
@@ -103,15 +103,15 @@ export function RunTable(props: Props): ReactNode {
                   {row.seed}
                 </th>
                 <td className="wide-only mono">{row.fingerprint}</td>
-                <td className={isOfAll ? "" : "number"}>
+                <td className={isBoolean ? "" : "number"}>
                   <RunValue {...{ row, measure, units }} />
                 </td>
-                {!isOfAll && (
+                {!isBoolean && (
                   <td>
                     <span className="wide-only bar">
                       <i
                         style={{
-                          width: `${most > 0 ? ((observedValue(row, measure) ?? 0) / most) * 100 : 0}%`,
+                          width: `${maxValue > 0 ? ((observedValue(row, measure) ?? 0) / maxValue) * 100 : 0}%`,
                         }}
                       />
                     </span>
@@ -126,7 +126,7 @@ export function RunTable(props: Props): ReactNode {
                 <td>
                   <button type="button" className="textual" onClick={() => open(row)}>
                     {moments.has(row.index)
-                      ? `Open at ${secondsText(moments.get(row.index)!.atUs)} s`
+                      ? `Open at ${formatSeconds(moments.get(row.index)!.atUs)} s`
                       : "Open"}
                     <span className="visually-hidden">, the run with seed {row.seed}</span>
                   </button>
@@ -173,6 +173,6 @@ function RunValue({
     const why = row.whyUnknown?.[measure.name]?.replaceAll("`", "");
     return why === undefined ? "no value" : <span className="sweep-why">no value: {why}</span>;
   }
-  if (isShare(measure, units)) return value === 1 ? "yes" : "no";
-  return valueText(value, measure, units);
+  if (isProportionMeasure(measure, units)) return value === 1 ? "yes" : "no";
+  return formatMeasureValue(value, measure, units);
 }

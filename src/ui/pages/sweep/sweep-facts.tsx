@@ -1,30 +1,30 @@
 import { Fragment, type ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import type { Settings } from "../../shared/navigation/route.ts";
 import { Downloads } from "./downloads.tsx";
 import { toFactorTexts } from "./sensitivity/factor-text.ts";
 import { RunLength } from "./form/run-length.tsx";
-import { METHOD_WORDS } from "./sample/choose-sample.tsx";
-import { readSample } from "./sample/read-sample.ts";
-import { forecastText } from "./time-left.ts";
-import type { SweepAddress } from "../../views/experiments/sweep-address.ts";
+import { SAMPLE_METHOD_LABELS } from "./sample/choose-sample.tsx";
+import { parseSamplePlan } from "./sample/read-sample.ts";
+import { formatTimeEstimate } from "./time-left.ts";
+import type { SweepUrl } from "../../views/experiments/sweep-address.ts";
 import { sweepCommand, sweepRecord } from "./sweep-command.ts";
-import type { SweptDocument } from "./use-document.ts";
+import type { SweepScenario } from "./use-document.ts";
 import type { Sweep } from "./use-sweep.ts";
 
 interface Props {
-  readonly document: SweptDocument;
-  readonly address: SweepAddress;
+  readonly document: SweepScenario;
+  readonly address: SweepUrl;
   readonly sweep: Sweep;
   readonly onChange: () => void;
 }
 
 /** Shows a sweep's configuration, its progress, and how to reproduce it. */
-export function SweepFacts({ document, address, sweep, onChange }: Props): ReactNode {
+export function SweepDetails({ document, address, sweep, onChange }: Props): ReactNode {
   const { vary, sample, seeds = 1 } = address;
-  const plan = readSample(sample ?? "");
+  const plan = parseSamplePlan(sample ?? "");
   const { params, faults, from } = document;
   const pathOf = (name: string): string => params.find((one) => one.name === name)?.path ?? name;
   const isVaried = (name: string): boolean => vary.some(([other]) => other === name);
@@ -42,17 +42,17 @@ export function SweepFacts({ document, address, sweep, onChange }: Props): React
   return (
     <>
       {vary.length > 0 && <h3>Varied</h3>}
-      <Facts
+      <DefinitionList
         facts={
           plan === undefined
             ? lists
-            : [...lists, ["a sample", `${countText(plan.points)}, ${METHOD_WORDS[plan.method]}`]]
+            : [...lists, ["a sample", `${formatInteger(plan.points)}, ${SAMPLE_METHOD_LABELS[plan.method]}`]]
         }
       />
       {allHeld.length > 0 && <h3>Held</h3>}
-      <Facts facts={allHeld} />
+      <DefinitionList facts={allHeld} />
       <h3>Repeated</h3>
-      <Facts facts={[["seeds", seeds === 1 ? "1" : `1 to ${countText(seeds)}`]]} />
+      <DefinitionList facts={[["seeds", seeds === 1 ? "1" : `1 to ${formatInteger(seeds)}`]]} />
       <RunLength {...{ document, vary }} />
       <Progress sweep={sweep} />
       <p className="sweep-actions">
@@ -87,7 +87,7 @@ function withBreaks(text: string): ReactNode {
   ));
 }
 
-function Facts({ facts }: { readonly facts: Settings }): ReactNode {
+function DefinitionList({ facts }: { readonly facts: Settings }): ReactNode {
   if (facts.length === 0) return null;
   return (
     <dl>
@@ -112,8 +112,8 @@ function Progress({ sweep }: Pick<Props, "sweep">): ReactNode {
         {runs === undefined
           ? "Reading the combinations…"
           : isOver
-            ? `${countText(total)} ${total === 1 ? "run" : "runs"}${tookWords(sweep)}`
-            : `${countText(done)} of ${countText(total)} runs${leftWords(sweep)}`}
+            ? `${formatInteger(total)} ${total === 1 ? "run" : "runs"}${formatElapsed(sweep)}`
+            : `${formatInteger(done)} of ${formatInteger(total)} runs${formatRemaining(sweep)}`}
       </p>
       {phase === "failed" && <p>{error}</p>}
       {phase === "running" && (
@@ -131,15 +131,15 @@ function Progress({ sweep }: Pick<Props, "sweep">): ReactNode {
 }
 
 /** Formats the elapsed time if the sweep ran without interruption. */
-function tookWords({ runs, since, workers }: Sweep): string {
+function formatElapsed({ runs, since, workers }: Sweep): string {
   if (since.runs < (runs?.total ?? Infinity)) return "";
   return ` in ${formatTime(since.ms * 1_000)} on ${workers} ${workers === 1 ? "core" : "cores"}`;
 }
 
 /** Formats the remaining time, estimated from the rate since the sweep last started or resumed. */
-function leftWords({ phase, runs, since }: Sweep): string {
+function formatRemaining({ phase, runs, since }: Sweep): string {
   if (phase === "paused") return ", paused";
   if (phase !== "running" || runs === undefined || since.runs === 0) return "";
   const leftMs = ((runs.total - runs.done) * since.ms) / since.runs;
-  return `, ${forecastText(leftMs)} left`;
+  return `, ${formatTimeEstimate(leftMs)} left`;
 }

@@ -8,24 +8,24 @@ import {
   type SetStateAction,
 } from "react";
 import { PageHead } from "../../views/header/page-head.tsx";
-import { entryNote, goTo, replaceAddress } from "../../shared/navigation/address.ts";
-import { CheapestView } from "./optimize/cheapest-view.tsx";
-import { MatterView } from "./sensitivity/matter-view.tsx";
-import { readPlan } from "./form/read-plan.ts";
+import { historyEntryState, goTo, replaceUrl } from "../../shared/navigation/address.ts";
+import { OptimizeView } from "./optimize/cheapest-view.tsx";
+import { SensitivityView } from "./sensitivity/matter-view.tsx";
+import { parseSweepPlan } from "./form/read-plan.ts";
 import { Results } from "./results.tsx";
 import { useVariations } from "./sample/use-variations.ts";
-import { readSweepAddress, sweepHash, type SweepAddress } from "../../views/experiments/sweep-address.ts";
-import { SweepFacts } from "./sweep-facts.tsx";
+import { parseSweepUrl, sweepHash, type SweepUrl } from "../../views/experiments/sweep-address.ts";
+import { SweepDetails } from "./sweep-facts.tsx";
 import { metricsOf, SweepForm, type Draft } from "./form/sweep-form.tsx";
-import { useDocument, type SweptDocument } from "./use-document.ts";
+import { useSweepScenario, type SweepScenario } from "./use-document.ts";
 import { useSweep } from "./use-sweep.ts";
-import { firstValues } from "./form/values-form.ts";
+import { initialParamValues } from "./form/values-form.ts";
 import "./sweep.css";
 
 /** Runs a parameter sweep: every combination of values, each with many seeds. */
 export function SweepPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
-  const [address] = useState(() => readSweepAddress(of, query));
-  const document = useDocument(address);
+  const [address] = useState(() => parseSweepUrl(of, query));
+  const document = useSweepScenario(address);
   return (
     <>
       <PageHead title="Sweep: what do the settings change?" />
@@ -46,24 +46,24 @@ export function SweepPage({ of, query }: { readonly of: string; readonly query: 
 }
 
 /** Default number of seeds per combination. */
-const USUAL_SEEDS = 20;
+const DEFAULT_SEEDS = 20;
 
 interface ExperimentProps {
-  readonly document: SweptDocument;
-  readonly first: SweepAddress;
+  readonly document: SweepScenario;
+  readonly first: SweepUrl;
 }
 
 function Experiment({ document, first }: ExperimentProps): ReactNode {
   const [address, setAddress] = useState(first);
   /** The previous optimization constraint and cost, used to prefill the form. */
-  const [asked, setAsked] = useState<Question>({});
-  useEffect(() => replaceAddress(sweepHash(address), entryNote()), [address]);
+  const [asked, setAsked] = useState<OptimizeQuery>({});
+  useEffect(() => replaceUrl(sweepHash(address), historyEntryState()), [address]);
   const { seeds: _, matter, keep, cost, ...rest } = address;
-  const plan = keep === undefined ? undefined : readPlan(address.vary, 1);
+  const plan = keep === undefined ? undefined : parseSweepPlan(address.vary, 1);
   if (plan !== undefined)
     return (
       <div className="sweep-page">
-        <CheapestView
+        <OptimizeView
           {...{ document, address }}
           vary={plan}
           onChange={() => {
@@ -76,25 +76,25 @@ function Experiment({ document, first }: ExperimentProps): ReactNode {
   return (
     <div className="sweep-page">
       {matter === true ? (
-        <MatterView {...{ document, address }} onVary={(vary) => setAddress({ ...rest, vary })} />
+        <SensitivityView {...{ document, address }} onVary={(vary) => setAddress({ ...rest, vary })} />
       ) : (
-        <SweepOf {...{ document, address, asked, setAddress }} />
+        <SweepView {...{ document, address, asked, setAddress }} />
       )}
     </div>
   );
 }
 
-type Question = Pick<SweepAddress, "keep" | "cost">;
+type OptimizeQuery = Pick<SweepUrl, "keep" | "cost">;
 
 interface SweepProps {
-  readonly asked: Question;
-  readonly document: SweptDocument;
-  readonly address: SweepAddress;
-  readonly setAddress: Dispatch<SetStateAction<SweepAddress>>;
+  readonly asked: OptimizeQuery;
+  readonly document: SweepScenario;
+  readonly address: SweepUrl;
+  readonly setAddress: Dispatch<SetStateAction<SweepUrl>>;
 }
 
-function SweepOf({ document, address, asked, setAddress }: SweepProps): ReactNode {
-  const [draft, setDraft] = useState<Draft>(() => firstDraft(document, address));
+function SweepView({ document, address, asked, setAddress }: SweepProps): ReactNode {
+  const [draft, setDraft] = useState<Draft>(() => initialDraft(document, address));
   const { vary, seeds, metrics, sample } = address;
   const { variations, isPending, accept } = useVariations(document.from.source, vary, seeds ?? 1, sample);
   const plan = useMemo(() => {
@@ -105,7 +105,7 @@ function SweepOf({ document, address, asked, setAddress }: SweepProps): ReactNod
     plan === undefined && (sample === undefined || seeds === undefined),
   );
   const sweep = useSweep(document, plan);
-  const begin = (news: Partial<SweepAddress>): void => {
+  const begin = (patch: Partial<SweepUrl>): void => {
     const { cell: _, sample: __, ...rest } = address;
     const more = metricsOf(draft);
     setAddress({
@@ -114,12 +114,12 @@ function SweepOf({ document, address, asked, setAddress }: SweepProps): ReactNod
       metrics: more,
       ...(draft.sample === undefined ? {} : { sample: draft.sample }),
       ...(more.length === 0 ? {} : { show: more[0]! }),
-      ...news,
+      ...patch,
     });
     setEditing(false);
   };
-  const look = useCallback(
-    (news: Partial<SweepAddress>) => setAddress((before) => ({ ...before, ...news })),
+  const updateView = useCallback(
+    (patch: Partial<SweepUrl>) => setAddress((before) => ({ ...before, ...patch })),
     [setAddress],
   );
   const openDocument = (): void => void document.from.hashOf([]).then(goTo);
@@ -146,7 +146,7 @@ function SweepOf({ document, address, asked, setAddress }: SweepProps): ReactNod
             onLeave={sweep?.runs === undefined ? undefined : () => setEditing(false)}
           />
         ) : (
-          <SweepFacts
+          <SweepDetails
             {...{ document, address, sweep }}
             onChange={() => {
               sweep.pause();
@@ -168,7 +168,7 @@ function SweepOf({ document, address, asked, setAddress }: SweepProps): ReactNod
             runs={sweep.runs}
             prepared={sweep.prepared}
             isStill={sweep.phase !== "running"}
-            onLook={look}
+            onLook={updateView}
           />
         )}
       </main>
@@ -177,16 +177,16 @@ function SweepOf({ document, address, asked, setAddress }: SweepProps): ReactNod
 }
 
 /** Initializes the form from the URL, or from the scenario's first parameter if the URL varies none. */
-function firstDraft({ params }: SweptDocument, address: SweepAddress): Draft {
-  const { vary, seeds = USUAL_SEEDS, metrics = [], sample } = address;
+function initialDraft({ params }: SweepScenario, address: SweepUrl): Draft {
+  const { vary, seeds = DEFAULT_SEEDS, metrics = [], sample } = address;
   const rest = { seeds, metrics: metrics.join(", "), ...(sample === undefined ? {} : { sample }) };
   const [param] = params;
   if (vary.length > 0 || param === undefined) return { vary: vary.map(withValues), ...rest };
-  return { vary: [[param.name, firstValues(param)]], ...rest };
+  return { vary: [[param.name, initialParamValues(param)]], ...rest };
 
   /** Fills in default values, since a link from a slider specifies only the parameter name. */
   function withValues([name, text]: Draft["vary"][number]): Draft["vary"][number] {
     const own = params.find((one) => one.name === name);
-    return [name, text === "" && own !== undefined ? firstValues(own) : text];
+    return [name, text === "" && own !== undefined ? initialParamValues(own) : text];
   }
 }

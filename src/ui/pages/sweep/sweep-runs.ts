@@ -67,7 +67,7 @@ export class SweepRuns {
   }
 
   /** Adds result rows, ignoring duplicates. */
-  take(rows: readonly SweepRow[]): void {
+  addRows(rows: readonly SweepRow[]): void {
     for (const row of rows) {
       const cell = Math.floor(row.index / this.seeds);
       const own = this.#rows[cell]!;

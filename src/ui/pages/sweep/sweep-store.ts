@@ -2,7 +2,7 @@ import { openDB, type DBSchema, type IDBPDatabase } from "idb";
 import type { SweepRow } from "../../../experiments/index.ts";
 
 /** A batch of cached sweep results. */
-interface KeptRows {
+interface CachedBatch {
   readonly sweep: string;
   /** Number of seeds per combination, which determines the row indices. */
   readonly seeds: number;
@@ -10,19 +10,19 @@ interface KeptRows {
 }
 
 interface Schema extends DBSchema {
-  readonly rows: { readonly key: number; readonly value: KeptRows; readonly indexes: { sweep: string } };
+  readonly rows: { readonly key: number; readonly value: CachedBatch; readonly indexes: { sweep: string } };
 }
 
 /** Maximum number of sweeps cached in the browser. The oldest are evicted first. */
-const MOST_SWEEPS = 5;
+const MAX_CACHED_SWEEPS = 5;
 
 /**
  * Loads cached results, so that they survive a reload. `sweep` identifies all inputs except the number of seeds, so
  * rows are reused when `seeds` changes. Returns no rows if storage is unavailable.
  */
-export async function keptRows(sweep: string, seeds: number): Promise<readonly SweepRow[]> {
-  const kept = await withStore([], (store) => store.getAllFromIndex("rows", "sweep", sweep));
-  return kept.flatMap((part) => part.rows.flatMap((row) => withSeeds(row, part.seeds, seeds)));
+export async function loadCachedRows(sweep: string, seeds: number): Promise<readonly SweepRow[]> {
+  const batches = await withStore([], (store) => store.getAllFromIndex("rows", "sweep", sweep));
+  return batches.flatMap((part) => part.rows.flatMap((row) => withSeeds(row, part.seeds, seeds)));
 }
 
 /** Reindexes a row from `before` to `now` seeds per combination. Returns an empty array if its seed is out of range. */
@@ -31,19 +31,19 @@ export function withSeeds(row: SweepRow, before: number, now: number): SweepRow[
   return seed < now ? [{ ...row, index: Math.floor(row.index / before) * now + seed }] : [];
 }
 
-export async function keepRows(sweep: string, seeds: number, rows: readonly SweepRow[]): Promise<void> {
+export async function cacheRows(sweep: string, seeds: number, rows: readonly SweepRow[]): Promise<void> {
   await withStore(undefined, async (store) => void (await store.add("rows", { sweep, seeds, rows })));
 }
 
 /** Evicts all but the newest sweeps. */
-export async function forgetOldRows(): Promise<void> {
+export async function evictOldSweeps(): Promise<void> {
   await withStore(undefined, async (store) => {
     const transaction = store.transaction("rows", "readwrite");
     const newest = new Set<string>();
     let cursor = await transaction.store.openCursor(null, "prev");
     while (cursor !== null) {
       const { sweep } = cursor.value;
-      if (newest.has(sweep) || newest.size < MOST_SWEEPS) newest.add(sweep);
+      if (newest.has(sweep) || newest.size < MAX_CACHED_SWEEPS) newest.add(sweep);
       else await cursor.delete();
       cursor = await cursor.continue();
     }
@@ -53,7 +53,7 @@ export async function forgetOldRows(): Promise<void> {
 
 let opened: Promise<IDBPDatabase<Schema>> | undefined;
 
-async function withStore<T>(otherwise: T, work: (store: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
+async function withStore<T>(fallback: T, work: (store: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
   try {
     opened ??= openDB<Schema>("lightcone-sweeps", 1, {
       upgrade: (store) =>
@@ -63,6 +63,6 @@ async function withStore<T>(otherwise: T, work: (store: IDBPDatabase<Schema>) =>
     return await work(await opened);
   } catch {
     opened = undefined;
-    return otherwise;
+    return fallback;
   }
 }

@@ -1,79 +1,89 @@
 import { useEffect, useState } from "react";
 import type { SweepRow, SweepSource } from "../../../experiments/index.ts";
-import type { RunMoment } from "../../../scenario/index.ts";
-import { startCrew } from "../../run/worker-pool/crew.ts";
+import type { RunPosition } from "../../../scenario/index.ts";
+import { startWorkerPool } from "../../run/worker-pool/crew.ts";
 import { goTo } from "../../shared/navigation/address.ts";
-import type { SweptDocument } from "./use-document.ts";
+import type { SweepScenario } from "./use-document.ts";
 
 /** The inputs needed to open one run of a sweep. */
-export interface Opener {
-  readonly document: SweptDocument;
+export interface SweepRunContext {
+  readonly document: SweepScenario;
   /** The scenario, extended with everything that the sweep measures. */
   readonly source: SweepSource;
 }
 
-interface Moments {
+interface RunOpener {
   /** Keyed by run index. */
-  readonly moments: ReadonlyMap<number, RunMoment>;
+  readonly moments: ReadonlyMap<number, RunPosition>;
   readonly open: (row: SweepRow) => void;
 }
 
 /** Debounce delay, since the user may move through several combinations quickly. */
-const QUIET_MS = 200;
+const DEBOUNCE_MS = 200;
 
 /**
  * Computes the time at which to open each run.
  *
  * @param measureName - Name of the displayed measure.
  */
-export function useMoments({ document, source }: Opener, rows: readonly SweepRow[], about: string): Moments {
-  const [found, setFound] = useState<{ of: string; moments: Moments["moments"] }>({
+export function useRunOpener(
+  { document, source }: SweepRunContext,
+  rows: readonly SweepRow[],
+  measureName: string,
+): RunOpener {
+  const [found, setFound] = useState<{ of: string; moments: RunOpener["moments"] }>({
     of: "",
     moments: new Map(),
   });
-  const of = JSON.stringify([about, rows.map(({ index }) => index)]);
+  const of = JSON.stringify([measureName, rows.map(({ index }) => index)]);
   useEffect(() => {
     if (rows.length === 0) return;
-    let crew: ReturnType<typeof startCrew> | undefined;
+    let pool: ReturnType<typeof startWorkerPool> | undefined;
     const timer = setTimeout(() => {
-      const own = (crew = startCrew(1));
-      const moments = new Map<number, RunMoment>();
-      own
+      const activePool = (pool = startWorkerPool(1));
+      const moments = new Map<number, RunPosition>();
+      activePool
         .doAll(
           rows,
-          (api, row) => api.moment(source, row, about),
+          (api, row) => api.moment(source, row, measureName),
           (moment, { index }) => setFound({ of, moments: new Map(moments.set(index, moment)) }),
         )
         .catch(() => undefined)
-        .finally(() => own.stop());
-    }, QUIET_MS);
+        .finally(() => activePool.stop());
+    }, DEBOUNCE_MS);
     return () => {
       clearTimeout(timer);
-      crew?.stop();
+      pool?.stop();
     };
     // Depend on the contents of the array instead of its identity.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [of, source]);
-  const moments = found.of === of ? found.moments : new Map<number, RunMoment>();
+  const moments = found.of === of ? found.moments : new Map<number, RunPosition>();
   return {
     moments,
-    open: (row) => void openRun({ document, source }, row, about, moments.get(row.index)),
+    open: (row) => void openRun({ document, source }, row, measureName, moments.get(row.index)),
   };
 }
 
 async function openRun(
-  { document, source }: Opener,
+  { document, source }: SweepRunContext,
   row: SweepRow,
-  about: string,
-  known: RunMoment | undefined,
+  measureName: string,
+  known: RunPosition | undefined,
 ): Promise<void> {
-  const moment = known ?? (await momentOf(source, row, about));
+  const moment = known ?? (await findKeyEvent(source, row, measureName));
   goTo(await document.from.hashOf(row.set, row.seed, moment));
 }
 
-async function momentOf(source: SweepSource, row: SweepRow, about: string): Promise<RunMoment | undefined> {
-  const crew = startCrew(1);
-  const [moment] = await crew.doAll([row], (api, one) => api.moment(source, one, about)).catch(() => []);
-  crew.stop();
+async function findKeyEvent(
+  source: SweepSource,
+  row: SweepRow,
+  measureName: string,
+): Promise<RunPosition | undefined> {
+  const pool = startWorkerPool(1);
+  const [moment] = await pool
+    .doAll([row], (api, one) => api.moment(source, one, measureName))
+    .catch(() => []);
+  pool.stop();
   return moment;
 }

@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from "react";
 import { hashValue } from "../../../base/index.ts";
 import { countCombinations, type PreparedSweep, type SweepRow } from "../../../experiments/index.ts";
-import { startCrew } from "../../run/worker-pool/crew.ts";
+import { startWorkerPool } from "../../run/worker-pool/crew.ts";
 import { runSweep } from "./run-sweep.ts";
-import { forgetOldRows, keepRows, keptRows } from "./sweep-store.ts";
+import { evictOldSweeps, cacheRows, loadCachedRows } from "./sweep-store.ts";
 import { SweepRuns, type SweepPlan } from "./sweep-runs.ts";
-import type { SweptDocument } from "./use-document.ts";
+import type { SweepScenario } from "./use-document.ts";
 
 /** State of a sweep that has started. */
 export interface Sweep {
@@ -32,18 +32,18 @@ interface State extends Omit<Sweep, "pause" | "goOn"> {
 }
 
 /** Interval between UI updates. It grows with the number of combinations, since each takes time to draw. */
-const SHOW_MS = 150;
-const SHOW_EACH_MS = 0.5;
+const RENDER_INTERVAL_MS = 150;
+const RENDER_MS_PER_CELL = 0.5;
 /** Interval between writes to the result cache. */
-const KEEP_MS = 1_000;
+const FLUSH_INTERVAL_MS = 1_000;
 
 /** Runs a plan in workers and caches the results. Returns undefined if there is no plan. */
 export function useSweep(
-  document: SweptDocument | undefined,
+  document: SweepScenario | undefined,
   plan: SweepPlan | undefined,
 ): Sweep | undefined {
   const [round, setRound] = useState(0);
-  const [state, setState] = useState<State>(BEFORE);
+  const [state, setState] = useState<State>(INITIAL_STATE);
   const stop = useRef<(phase: State["phase"], error?: string) => void>(() => undefined);
   useEffect(() => {
     if (document === undefined || plan === undefined) return;
@@ -63,7 +63,7 @@ export function useSweep(
   };
 }
 
-const BEFORE: State = { phase: "running", since: { runs: 0, ms: 0 }, workers: 0 };
+const INITIAL_STATE: State = { phase: "running", since: { runs: 0, ms: 0 }, workers: 0 };
 
 interface Work {
   /** Terminates the workers immediately, discarding runs in progress. */
@@ -71,60 +71,60 @@ interface Work {
 }
 
 function startWork(
-  document: SweptDocument,
+  document: SweepScenario,
   plan: SweepPlan,
   show: (state: State) => void,
   { prepared, runs }: Pick<State, "prepared" | "runs"> = {},
 ): Work {
-  const crew = startCrew();
+  const pool = startWorkerPool();
   const { source } = document.from;
   const name = hashValue([document.engine, source.text, source.set, plan.vary, plan.metrics ?? []]);
-  let state: State = { ...BEFORE, workers: crew.size };
+  let state: State = { ...INITIAL_STATE, workers: pool.size };
   if (prepared !== undefined && runs !== undefined) state = { ...state, plan, prepared, runs };
   let isOver = false;
-  let unkept: SweepRow[] = [];
+  let unsavedRows: SweepRow[] = [];
   let startMs = performance.now();
-  const tell = (news: Partial<State>): void => {
-    state = { ...state, ...news, since: { ...state.since, ms: performance.now() - startMs } };
+  const update = (patch: Partial<State>): void => {
+    state = { ...state, ...patch, since: { ...state.since, ms: performance.now() - startMs } };
     show(state);
   };
-  const keep = (): void => {
-    if (unkept.length > 0) void keepRows(name, plan.seeds, unkept);
-    unkept = [];
+  const flush = (): void => {
+    if (unsavedRows.length > 0) void cacheRows(name, plan.seeds, unsavedRows);
+    unsavedRows = [];
   };
-  const showing = setInterval(
-    () => state.runs !== undefined && tell({}),
-    SHOW_MS + SHOW_EACH_MS * countCombinations(plan.vary),
+  const renderTimer = setInterval(
+    () => state.runs !== undefined && update({}),
+    RENDER_INTERVAL_MS + RENDER_MS_PER_CELL * countCombinations(plan.vary),
   );
-  const keeping = setInterval(keep, KEEP_MS);
+  const flushTimer = setInterval(flush, FLUSH_INTERVAL_MS);
   const stop: Work["stop"] = (phase, error) => {
     if (isOver) return;
     isOver = true;
-    crew.stop();
-    clearInterval(showing);
-    clearInterval(keeping);
-    keep();
-    tell({ phase, ...(error === undefined ? {} : { error }) });
+    pool.stop();
+    clearInterval(renderTimer);
+    clearInterval(flushTimer);
+    flush();
+    update({ phase, ...(error === undefined ? {} : { error }) });
   };
   const work = async (): Promise<"done" | "refused"> => {
     if (state.runs === undefined && !(await prepare())) return "refused";
     if (isOver) return "done";
     startMs = performance.now();
-    await runSweep(crew, state.prepared!.source, state.runs!, (rows) => {
-      for (const row of rows) unkept.push(row);
+    await runSweep(pool, state.prepared!.source, state.runs!, (rows) => {
+      for (const row of rows) unsavedRows.push(row);
       state = { ...state, since: { ...state.since, runs: state.since.runs + rows.length } };
     });
     return "done";
   };
   const prepare = async (): Promise<boolean> => {
-    const [answer] = await crew.doAll([source], async (api, one) => ({
+    const [answer] = await pool.doAll([source], async (api, one) => ({
       prepared: await api.prepareSweep(one, plan.vary, plan.metrics ?? []),
     }));
     const read = answer!.prepared;
     if (!read.ok) return false;
     const all = new SweepRuns(plan, read.value.columns);
-    all.take(await keptRows(name, plan.seeds));
-    if (!isOver) tell({ plan, prepared: read.value, runs: all });
+    all.addRows(await loadCachedRows(name, plan.seeds));
+    if (!isOver) update({ plan, prepared: read.value, runs: all });
     return true;
   };
   show(state);
@@ -132,6 +132,6 @@ function startWork(
     (phase) => stop(phase),
     (error: unknown) => stop("failed", error instanceof Error ? error.message : String(error)),
   );
-  void forgetOldRows();
+  void evictOldSweeps();
   return { stop };
 }

@@ -1,9 +1,9 @@
 import { useEffect, useRef, useState } from "react";
 import type { SweepJob, SweepRow, SweepSource } from "../../../experiments/index.ts";
-import { startCrew, type Crew } from "../../run/worker-pool/crew.ts";
+import { startWorkerPool, type WorkerPool } from "../../run/worker-pool/crew.ts";
 
 /** State of an experiment that runs once, starting on mount. */
-export interface Work<Found> {
+export interface ExperimentState<Found> {
   readonly phase: "running" | "done" | "cancelled" | "failed";
   readonly found: Found;
   /** Wall-clock time at which `found` was last updated. */
@@ -17,31 +17,31 @@ export interface Work<Found> {
  * Runs `work` on a worker pool. `work` reports partial results through its callback and resolves to an error message on
  * failure.
  */
-export function useWork<Found>(
+export function useExperiment<Found>(
   before: Found,
-  work: (crew: Crew, tell: (news: Partial<Found>) => void) => Promise<string | undefined>,
-): Work<Found> {
-  const [state, setState] = useState<Omit<Work<Found>, "cancel">>({
+  work: (crew: WorkerPool, tell: (news: Partial<Found>) => void) => Promise<string | undefined>,
+): ExperimentState<Found> {
+  const [state, setState] = useState<Omit<ExperimentState<Found>, "cancel">>({
     phase: "running",
     found: before,
     spentMs: 0,
   });
-  const end = useRef<(phase: Work<Found>["phase"], error?: string) => void>(() => undefined);
+  const end = useRef<(phase: ExperimentState<Found>["phase"], error?: string) => void>(() => undefined);
   useEffect(() => {
-    const crew = startCrew();
+    const pool = startWorkerPool();
     const startMs = performance.now();
     let isOver = false;
     end.current = (phase, error) => {
       if (isOver) return;
       isOver = true;
-      crew.stop();
+      pool.stop();
       setState((known) => ({ ...known, phase, ...(error === undefined ? {} : { error }) }));
     };
-    const tell = (news: Partial<Found>): void => {
+    const onProgress = (patch: Partial<Found>): void => {
       const spentMs = performance.now() - startMs;
-      if (!isOver) setState((known) => ({ ...known, spentMs, found: { ...known.found, ...news } }));
+      if (!isOver) setState((known) => ({ ...known, spentMs, found: { ...known.found, ...patch } }));
     };
-    work(crew, tell).then(
+    work(pool, onProgress).then(
       (error) => end.current(error === undefined ? "done" : "failed", error),
       (error: unknown) => end.current("failed", error instanceof Error ? error.message : String(error)),
     );
@@ -53,24 +53,24 @@ export function useWork<Found>(
 }
 
 /** Number of jobs per batch, and the wall-clock interval at which a worker reports its results. */
-const PART = 16;
-const REPORT_MS = 100;
+const BATCH_SIZE = 16;
+const REPORT_INTERVAL_MS = 100;
 
 /** Runs all jobs and returns their rows in job order. `onDone` receives the number of jobs completed so far. */
 export async function runAll(
-  crew: Crew,
+  pool: WorkerPool,
   source: SweepSource,
   jobs: readonly SweepJob[],
   onDone: (done: number) => void,
 ): Promise<SweepRow[]> {
   let done = 0;
-  const parts = Array.from({ length: Math.ceil(jobs.length / PART) }, (_, index) =>
-    jobs.slice(index * PART, (index + 1) * PART),
+  const parts = Array.from({ length: Math.ceil(jobs.length / BATCH_SIZE) }, (_, index) =>
+    jobs.slice(index * BATCH_SIZE, (index + 1) * BATCH_SIZE),
   );
-  const rows = await crew.doAll(parts, async (api, part) => {
+  const rows = await pool.doAll(parts, async (api, part) => {
     const own: SweepRow[] = [];
     while (own.length < part.length) {
-      const more = await api.rows(source, part.slice(own.length), REPORT_MS);
+      const more = await api.rows(source, part.slice(own.length), REPORT_INTERVAL_MS);
       own.push(...more);
       onDone((done += more.length));
     }

@@ -1,20 +1,20 @@
 import type { ReactNode } from "react";
 import { rangeValue } from "../../../experiments/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { goTo } from "../../shared/navigation/address.ts";
 import {
-  boundaryHash,
-  readBoundaryAddress,
-  type BoundaryAddress,
+  thresholdHash,
+  parseThresholdUrl,
+  type ThresholdUrl,
 } from "../../views/experiments/boundary-address.ts";
-import { BoundaryFacts } from "./boundary-facts.tsx";
-import { answerOf, formatCapacity } from "./boundary-words.ts";
-import { RemedyList } from "./remedies.tsx";
+import { ThresholdDetails } from "./boundary-facts.tsx";
+import { summarizeThreshold, formatCapacity } from "./boundary-words.ts";
+import { MitigationList } from "./remedies.tsx";
 import { RunList } from "./run-list.tsx";
-import { RunsPicture } from "./runs-picture.tsx";
-import type { TriedRun } from "./search-boundary.ts";
-import { useBoundary } from "./use-boundary.ts";
+import { RunsChart } from "./runs-picture.tsx";
+import type { ThresholdRun } from "./search-boundary.ts";
+import { useThresholdSearch } from "./use-boundary.ts";
 import "./boundary.css";
 
 /**
@@ -22,8 +22,8 @@ import "./boundary.css";
  * concentrate near the threshold.
  */
 export function BoundaryPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
-  const address = readBoundaryAddress(of, query);
-  const boundary = useBoundary(address);
+  const address = parseThresholdUrl(of, query);
+  const boundary = useThresholdSearch(address);
   const { from, question, error } = boundary;
   const openDocument = (): void => void from?.hashOf([]).then(goTo);
   const isRefused = question === undefined && error !== undefined;
@@ -40,7 +40,7 @@ export function BoundaryPage({ of, query }: { readonly of: string; readonly quer
                 </button>
               </h2>
             )}
-            <BoundaryFacts boundary={boundary} />
+            <ThresholdDetails boundary={boundary} />
           </aside>
         )}
         <main>
@@ -57,7 +57,7 @@ export function BoundaryPage({ of, query }: { readonly of: string; readonly quer
               )}
             </>
           ) : (
-            <Found {...{ address, boundary }} />
+            <ThresholdResults {...{ address, boundary }} />
           )}
         </main>
       </div>
@@ -65,20 +65,20 @@ export function BoundaryPage({ of, query }: { readonly of: string; readonly quer
   );
 }
 
-interface FoundProps {
-  readonly address: BoundaryAddress;
-  readonly boundary: ReturnType<typeof useBoundary>;
+interface ThresholdResultsProps {
+  readonly address: ThresholdUrl;
+  readonly boundary: ReturnType<typeof useThresholdSearch>;
 }
 
-function Found({ address, boundary }: FoundProps): ReactNode {
+function ThresholdResults({ address, boundary }: ThresholdResultsProps): ReactNode {
   const { from, question, soFar } = boundary;
   if (from === undefined || question === undefined || soFar === undefined)
     return <p className="boundary-answer">Up to which load?</p>;
-  const { says, more, caveat, next } = answerOf(question, soFar.result, soFar.isSettled);
+  const { says, more, caveat, next } = summarizeThreshold(question, soFar.result, soFar.isSettled);
   // A longer duration does not help runs that exceed their budget.
   const isOverBudget = soFar.result?.kind === "undecided" && soFar.runs.some((run) => run.hasStoppedEarly);
   const [parameter, range] = question.vary;
-  const open = ({ at, seed, extendedTo }: TriedRun): void =>
+  const open = ({ at, seed, extendedTo }: ThresholdRun): void =>
     void from
       .hashOf(
         [
@@ -98,7 +98,7 @@ function Found({ address, boundary }: FoundProps): ReactNode {
           <>
             {" "}
             <a
-              href={boundaryHash({
+              href={thresholdHash({
                 ...address,
                 ...next.change,
                 set: [...(address.set ?? []), ...(next.change.set ?? [])],
@@ -118,14 +118,14 @@ function Found({ address, boundary }: FoundProps): ReactNode {
         </p>
       ))}
       <Progress boundary={boundary} />
-      <RunsPicture {...{ question, soFar }} onOpen={open} />
+      <RunsChart {...{ question, soFar }} onOpen={open} />
       <RunList runs={soFar.runs} onOpen={open} />
-      {boundary.tried !== undefined && <RemedyList tried={boundary.tried} />}
+      {boundary.tried !== undefined && <MitigationList tried={boundary.tried} />}
     </>
   );
 }
 
-function Progress({ boundary }: Pick<FoundProps, "boundary">): ReactNode {
+function Progress({ boundary }: Pick<ThresholdResultsProps, "boundary">): ReactNode {
   const { phase, soFar, tried, error, cancel, goOn } = boundary;
   const runs = soFar?.runs.length ?? 0;
   const expected = Math.max(runs, soFar?.expected ?? 0);
@@ -141,8 +141,8 @@ function Progress({ boundary }: Pick<FoundProps, "boundary">): ReactNode {
         ) : (
           <>
             <progress max={expected} value={runs} aria-label="Runs computed" />
-            {countText(runs)}
-            {soFar?.result !== undefined && ` of about ${countText(expected)}`} runs
+            {formatInteger(runs)}
+            {soFar?.result !== undefined && ` of about ${formatInteger(expected)}`} runs
           </>
         )}
         <button type="button" className="textual" onClick={cancel}>
@@ -154,7 +154,7 @@ function Progress({ boundary }: Pick<FoundProps, "boundary">): ReactNode {
     <p className="boundary-progress" role={phase === "failed" ? "alert" : undefined}>
       {phase === "failed"
         ? `The computation broke off: ${error}.`
-        : `Cancelled after ${countText(runs)} runs.`}
+        : `Cancelled after ${formatInteger(runs)} runs.`}
       <button type="button" className="textual" onClick={goOn}>
         Go on
       </button>

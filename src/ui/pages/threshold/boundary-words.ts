@@ -1,39 +1,39 @@
-import { counted, formatDuration, formatPercent, formatTime } from "../../../base/index.ts";
+import { pluralize, formatDuration, formatPercent, formatTime } from "../../../base/index.ts";
 import {
   formatFailedRequests,
   formatPassed,
   formatScope,
-  type BoundaryResult,
-  type LoadQuestion,
+  type ThresholdResult,
+  type LoadSearchPlan,
   type Trials,
 } from "../../../experiments/index.ts";
-import { countText } from "../../shared/format/time.ts";
-import type { BoundaryAddress } from "../../views/experiments/boundary-address.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import type { ThresholdUrl } from "../../views/experiments/boundary-address.ts";
 import type { Capacity } from "./capacity.ts";
 
 /** A threshold result for display: a headline, details, and an optional follow-up search. */
-export interface Answer {
+export interface ThresholdSummary {
   readonly says: string;
   readonly more: string;
   /** Limitations of the result. */
   readonly caveat?: string;
-  readonly next?: { readonly words: string; readonly change: Pick<BoundaryAddress, "set" | "range"> };
+  readonly next?: { readonly words: string; readonly change: Pick<ThresholdUrl, "set" | "range"> };
 }
 
 /** Formats a rate in requests per second: as an integer from 20 up, and otherwise with two significant digits. */
-export function rateText(value: number): string {
-  return value >= 20 ? countText(value) : String(Number(value.toPrecision(2)));
+export function formatRequestRate(value: number): string {
+  return value >= 20 ? formatInteger(value) : String(Number(value.toPrecision(2)));
 }
 
 /** Formats an end of an interval like `rateText`, but rounds it with `round`, so that the interval never shrinks. */
-export function boundText(value: number, round: (value: number) => number): string {
+export function formatRateBound(value: number, round: (value: number) => number): string {
   const step = value >= 10 || value <= 0 ? 1 : 10 ** (Math.floor(Math.log10(value)) - 1);
-  return rateText(round(Number((value / step).toPrecision(12))) * step);
+  return formatRequestRate(round(Number((value / step).toPrecision(12))) * step);
 }
 
 /** Formats a tested load with enough digits to distinguish it from the others. */
-export function triedText(load: number): string {
-  return load >= 100 ? countText(load) : String(Number(load.toPrecision(3)));
+export function formatTestedLoad(load: number): string {
+  return load >= 100 ? formatInteger(load) : String(Number(load.toPrecision(3)));
 }
 
 /**
@@ -42,28 +42,28 @@ export function triedText(load: number): string {
  * @param result - Undefined until the first round of runs is complete.
  * @param isSettled - Whether the search has finished.
  */
-export function answerOf(
-  question: Pick<LoadQuestion, "vary" | "untilUs">,
-  result: BoundaryResult | undefined,
+export function summarizeThreshold(
+  question: Pick<LoadSearchPlan, "vary" | "untilUs">,
+  result: ThresholdResult | undefined,
   isSettled: boolean,
-): Answer {
+): ThresholdSummary {
   const [, { low, high }] = question.vary;
   if (result === undefined)
     return {
       says: "Up to which load?",
-      more: `The first runs are spread from ${rateText(low)} to ${rateText(high)} requests per second.`,
+      more: `The first runs are spread from ${formatRequestRate(low)} to ${formatRequestRate(high)} requests per second.`,
     };
-  const threshold = thresholdAnswer(question, result);
-  const safe = safeAnswer(result, question.untilUs, isSettled);
+  const threshold = describeThreshold(question, result);
+  const safe = describeSafeLoad(result, question.untilUs, isSettled);
   const more = [safe?.more, safe && threshold.says, threshold.more].filter(Boolean).join(" ");
   const answer = { ...threshold, says: (safe ?? threshold).says, more };
   return result.undecided === 0 ? answer : { ...answer, caveat: formatUndecided(result) };
 }
 
-function formatUndecided({ undecided, undecidedReason, trials }: BoundaryResult): string {
-  const place = placeOf(trials.filter((one) => one.undecided > 0));
+function formatUndecided({ undecided, undecidedReason, trials }: ThresholdResult): string {
+  const loads = formatLoadRange(trials.filter((one) => one.undecided > 0));
   const example = undecidedReason === undefined ? "" : ` For example, ${undecidedReason}.`;
-  return `${place} requests per second, ${counted(undecided, "run")} counted as neither recovered nor failed.${example}`;
+  return `${loads} requests per second, ${pluralize(undecided, "run")} counted as neither recovered nor failed.${example}`;
 }
 
 /** Describes the bounds of the capacity in a sentence. */
@@ -71,12 +71,16 @@ export function formatCapacity({ low, high }: Capacity): string {
   if (low === 0 && high === Infinity) return "The capacity without faults is unknown.";
   const bounds =
     high === Infinity
-      ? `at least ${boundText(low, Math.floor)}`
-      : `between ${boundText(low, Math.floor)} and ${boundText(high, Math.ceil)}`;
+      ? `at least ${formatRateBound(low, Math.floor)}`
+      : `between ${formatRateBound(low, Math.floor)} and ${formatRateBound(high, Math.ceil)}`;
   return `The capacity without faults is ${bounds} requests per second. Longer runs measure it more precisely.`;
 }
 
-function safeAnswer(result: BoundaryResult, untilUs: number, isSettled: boolean): Answer | undefined {
+function describeSafeLoad(
+  result: ThresholdResult,
+  untilUs: number,
+  isSettled: boolean,
+): ThresholdSummary | undefined {
   const { safe, noSafeValue, holds, confidence } = result;
   const failures = formatFailedRequests("that load and the faults", result.requestsAtSafe);
   if (safe !== undefined)
@@ -94,27 +98,27 @@ function safeAnswer(result: BoundaryResult, untilUs: number, isSettled: boolean)
   );
 }
 
-function thresholdAnswer(
-  { vary: [, range], untilUs }: Pick<LoadQuestion, "vary" | "untilUs">,
-  result: BoundaryResult,
-): Answer {
+function describeThreshold(
+  { vary: [, range], untilUs }: Pick<LoadSearchPlan, "vary" | "untilUs">,
+  result: ThresholdResult,
+): ThresholdSummary {
   const between = (low: number, high: number): string => `${low}/s..${high}/s`;
-  const [least, most] = [triedText(range.low), triedText(range.high)];
+  const [minLoad, maxLoad] = [formatTestedLoad(range.low), formatTestedLoad(range.high)];
   switch (result.kind) {
     case "found":
       return {
-        says: `The estimated threshold, at which half of the runs recover, is about ${rateText(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
+        says: `The estimated threshold, at which half of the runs recover, is about ${formatRequestRate(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
         more: formatInterval(result),
       };
     case "everywhere":
       return {
-        says: `Most runs recover at every load from ${least} to ${most} requests per second.`,
+        says: `Most runs recover at every load from ${minLoad} to ${maxLoad} requests per second.`,
         more: `It recovered in ${formatPassed(result.trials)} runs.`,
         next: { words: "Try higher loads", change: { range: between(range.high, 3 * range.high) } },
       };
     case "nowhere":
       return {
-        says: `Most runs do not recover, even at ${least} requests per second.`,
+        says: `Most runs do not recover, even at ${minLoad} requests per second.`,
         more: `It recovered in ${formatPassed(result.trials)} runs. This holds${formatScope({ ...result, untilUs })}.`,
         next: { words: "Try lower loads", change: { range: between(range.low / 10, range.low) } },
       };
@@ -124,7 +128,7 @@ function thresholdAnswer(
       const end = lower.at(-1)!.at;
       return {
         says: "Recovery is not monotonic in the load.",
-        more: `${placeOf(lower)} the system recovers in ${formatPassed(lower)} conclusive runs, ${placeOf(higher).toLowerCase()} in ${formatPassed(higher)}.`,
+        more: `${formatLoadRange(lower)} the system recovers in ${formatPassed(lower)} conclusive runs, ${formatLoadRange(higher).toLowerCase()} in ${formatPassed(higher)}.`,
         ...(end > range.low && {
           next: { words: "Look at the lower loads alone", change: { range: between(range.low, end) } },
         }),
@@ -144,9 +148,9 @@ function thresholdAnswer(
   }
 }
 
-function formatInterval({ low, high, confidence, assumes, undecided }: BoundaryResult): string {
-  const from = low === undefined ? undefined : boundText(low, Math.floor);
-  const to = high === undefined ? undefined : boundText(high, Math.ceil);
+function formatInterval({ low, high, confidence, assumes, undecided }: ThresholdResult): string {
+  const from = low === undefined ? undefined : formatRateBound(low, Math.floor);
+  const to = high === undefined ? undefined : formatRateBound(high, Math.ceil);
   const level = `with ${formatPercent(confidence)} confidence${assumes === "logistic" ? ", assuming a logistic response near it" : ""}`;
   if (from !== undefined && to !== undefined)
     return `That threshold lies between ${from} and ${to} ${level}.`;
@@ -156,7 +160,7 @@ function formatInterval({ low, high, confidence, assumes, undecided }: BoundaryR
   return `That threshold is ${bound} ${level}. The runs give no ${openEnd} bound${worstCase}.`;
 }
 
-function placeOf(trials: readonly Trials[]): string {
-  const [first, last] = [triedText(trials[0]!.at), triedText(trials.at(-1)!.at)];
+function formatLoadRange(trials: readonly Trials[]): string {
+  const [first, last] = [formatTestedLoad(trials[0]!.at), formatTestedLoad(trials.at(-1)!.at)];
   return first === last ? `At ${first}` : `From ${first} to ${last}`;
 }

@@ -1,9 +1,9 @@
 import {
   conditionSettings,
-  hasHeld,
+  isSatisfied,
   rangeValue,
-  readCondition,
-  type LoadQuestion,
+  parseSearchCondition,
+  type LoadSearchPlan,
   type SweepJob,
   type SweepRow,
   type SweepSource,
@@ -31,12 +31,12 @@ const RESOLUTION = 0.05;
  */
 export async function findCapacity(
   source: SweepSource,
-  { vary: [parameter, range], unharmed, untilUs }: LoadQuestion,
+  { vary: [parameter, range], unharmed, untilUs }: LoadSearchPlan,
   from: number,
   run: (source: SweepSource, jobs: readonly SweepJob[]) => Promise<readonly SweepRow[]>,
 ): Promise<Capacity> {
   if (unharmed === undefined) return UNKNOWN_CAPACITY;
-  const condition = readCondition(`recovered from ${untilUs / 2e6}s`);
+  const condition = parseSearchCondition(`recovered from ${untilUs / 2e6}s`);
   const metrics = ["metrics", JSON.stringify([condition.text, "goodput", "availability"])] as const;
   const settings = conditionSettings(condition).filter(([path]) => path !== "metrics");
   const faultFree = { ...source, set: [...source.set, ...unharmed, ...settings, metrics] };
@@ -56,7 +56,7 @@ export async function findCapacity(
     for (const [index, row] of rows.entries()) {
       const load = loads[index]!;
       baseline ??= row.metrics["availability"] ?? 0;
-      const hasFailed = hasHeld(condition, row) === false || isShedding(row, baseline);
+      const hasFailed = isSatisfied(condition, row) === false || isShedding(row, baseline);
       // The recovery search has already classified `from`, so its run only contributes goodput.
       if (load > from * 1.01 && hasFailed) {
         high = load;

@@ -1,22 +1,22 @@
 import type { ReactNode } from "react";
-import type { LoadQuestion } from "../../../experiments/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import type { LoadSearchPlan } from "../../../experiments/index.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { boundText, rateText } from "./boundary-words.ts";
+import { formatRateBound, formatRequestRate } from "./boundary-words.ts";
 import { UNKNOWN_CAPACITY, type Capacity } from "./capacity.ts";
 import { loadZones } from "./load-zones.ts";
-import type { BoundarySoFar } from "./search-boundary.ts";
+import type { ThresholdSearchState } from "./search-boundary.ts";
 
 /** Height of the band, including its labels. */
 export const BAND_HEIGHT = 72;
 /** Horizontal padding of a zone's label. */
 const ZONE_GAP = 8;
 /** Approximate width of a label character, in pixels. */
-const CHARACTER = 6;
-const PROJECTOR_CHARACTER = 10;
+const CHAR_WIDTH = 6;
+const PROJECTOR_CHAR_WIDTH = 10;
 
 /** Candidate labels for each zone, longest first. The first one that fits is shown. */
-const ZONES = {
+const ZONE_LABELS = {
   unknown: [],
   back: ["comes back by itself", "comes back"],
   unconfirmed: ["most runs recover, no safe load confirmed", "most runs recover"],
@@ -27,36 +27,36 @@ const ZONES = {
 } as const satisfies Record<string, readonly string[]>;
 
 interface Props {
-  readonly question: LoadQuestion;
-  readonly soFar: BoundarySoFar;
+  readonly question: LoadSearchPlan;
+  readonly soFar: ThresholdSearchState;
   readonly scale: (load: number) => number;
   readonly top: number;
 }
 
 /** Returns the highest load shown on the band. */
 export function topOfBand(
-  { vary: [, range], load }: LoadQuestion,
-  { capacity: { high } = UNKNOWN_CAPACITY }: BoundarySoFar,
+  { vary: [, range], load }: LoadSearchPlan,
+  { capacity: { high } = UNKNOWN_CAPACITY }: ThresholdSearchState,
 ): number {
-  const most = Math.max(range.high, load * 1.1, high === Infinity ? 0 : high * 1.3);
-  return Number(most.toPrecision(2));
+  const maxLoad = Math.max(range.high, load * 1.1, high === Infinity ? 0 : high * 1.3);
+  return Number(maxLoad.toPrecision(2));
 }
 
 /** Draws the load axis, divided into zones where the system recovers, is metastable, or is overloaded. */
 export function LoadBand({ question, soFar, scale, top }: Props): ReactNode {
   const { result, capacity = UNKNOWN_CAPACITY } = soFar;
-  const character = useTheme((state) => state.isProjector) ? PROJECTOR_CHARACTER : CHARACTER;
+  const character = useTheme((state) => state.isProjector) ? PROJECTOR_CHAR_WIDTH : CHAR_WIDTH;
   return (
     <g className="load-band">
       {loadZones(question, soFar, top).map(({ id, from, to }) => {
         const [x, right] = [scale(from) + (from === 0 ? 0 : 3), scale(to) - (to === top ? 0 : 3)];
-        const words = ZONES[id].find(({ length }) => right - x > length * character + ZONE_GAP);
+        const label = ZONE_LABELS[id].find(({ length }) => right - x > length * character + ZONE_GAP);
         return (
           <g key={id}>
             <path className={`zone ${id}`} d={`M${x} 34H${right}`} />
-            {words !== undefined && (
+            {label !== undefined && (
               <text x={x + (from === 0 ? 0 : ZONE_GAP)} y="16">
-                {words}
+                {label}
               </text>
             )}
           </g>
@@ -88,14 +88,14 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
         <>
           <path className="cut" d={`M${scale(point)} 20V48`} />
           <text className="point" x={scale(point)} y="64" textAnchor="middle">
-            {rateText(point)}
+            {formatRequestRate(point)}
           </text>
         </>
       )}
       <circle cx={here} cy="34" r="7" />
       {!isNear(point) && (
         <text x={here} y="64" textAnchor="middle">
-          {rateText(load)}, this run
+          {formatRequestRate(load)}, this run
         </text>
       )}
       {isFree(0) && (
@@ -105,12 +105,12 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
       )}
       {capacity.high < top && isFree(middle) && scale(top) - scale(middle) > 2 * NUMBER_WIDTH && (
         <text className="quiet" x={scale(middle)} y="64" textAnchor="middle">
-          {boundText(capacity.low, Math.floor)}–{boundText(capacity.high, Math.ceil)}
+          {formatRateBound(capacity.low, Math.floor)}–{formatRateBound(capacity.high, Math.ceil)}
         </text>
       )}
       {isFree(top) && (
         <text className="quiet" x={scale(top)} y="64" textAnchor="end">
-          {countText(top)}
+          {formatInteger(top)}
           {scale(top) - here > 2 * NUMBER_WIDTH && " a second"}
         </text>
       )}
@@ -119,7 +119,7 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
 }
 
 /** Renders the legend for the band, for when the zone labels do not fit. */
-export function BandLegend({ load }: Pick<LoadQuestion, "load">): ReactNode {
+export function BandLegend({ load }: Pick<LoadSearchPlan, "load">): ReactNode {
   return (
     <ul className="band-legend">
       {(["back", "unconfirmed", "risky", "fragile", "nearCapacity", "tooMuch"] as const).map((id) => (
@@ -127,14 +127,14 @@ export function BandLegend({ load }: Pick<LoadQuestion, "load">): ReactNode {
           <svg width="28" height="8" aria-hidden="true">
             <path className={`zone ${id}`} d="M0 4H28" />
           </svg>
-          {ZONES[id][0]}
+          {ZONE_LABELS[id][0]}
         </li>
       ))}
       <li>
         <svg width="28" height="16" aria-hidden="true">
           <circle cx="14" cy="8" r="6" />
         </svg>
-        this run, {rateText(load)} a second
+        this run, {formatRequestRate(load)} a second
       </li>
     </ul>
   );

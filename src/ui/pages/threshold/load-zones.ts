@@ -1,6 +1,6 @@
-import type { LoadQuestion } from "../../../experiments/index.ts";
+import type { LoadSearchPlan } from "../../../experiments/index.ts";
 import { UNKNOWN_CAPACITY } from "./capacity.ts";
-import type { BoundarySoFar } from "./search-boundary.ts";
+import type { ThresholdSearchState } from "./search-boundary.ts";
 
 /**
  * A range of loads with the same outcome.
@@ -23,8 +23,8 @@ export interface LoadZone {
  * does not help.
  */
 export function loadZones(
-  { vary: [, range] }: Pick<LoadQuestion, "vary">,
-  { result, capacity = UNKNOWN_CAPACITY }: Pick<BoundarySoFar, "result" | "capacity">,
+  { vary: [, range] }: Pick<LoadSearchPlan, "vary">,
+  { result, capacity = UNKNOWN_CAPACITY }: Pick<ThresholdSearchState, "result" | "capacity">,
   top: number,
 ): readonly LoadZone[] {
   const end = Math.min(top, capacity.high);
@@ -63,8 +63,8 @@ export function loadZones(
       case "everywhere":
         return [...recovering(0, range.high), { id: "unknown", from: range.high, to: top }];
       case "nowhere": {
-        const least = Math.min(range.low, end);
-        return [{ id: "unknown", from: 0, to: least }, ...failing(least)];
+        const minLoad = Math.min(range.low, end);
+        return [{ id: "unknown", from: 0, to: minLoad }, ...failing(minLoad)];
       }
       default:
         return [{ id: "unknown", from: 0, to: top }];

@@ -1,32 +1,32 @@
 import { useRef, type ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import type { Remedy, RemedyRun } from "../../../experiments/index.ts";
+import type { Mitigation, MitigationRun } from "../../../experiments/index.ts";
 import { linearScale } from "../../shared/components/linear-scale.ts";
 import { useSize } from "../../shared/components/use-size.ts";
-import { rateText } from "./boundary-words.ts";
+import { formatRequestRate } from "./boundary-words.ts";
 
 /** Height of the plot, and total height including the bracket below it. */
 const HEIGHT = 56;
-const WHOLE = 78;
+const TOTAL_HEIGHT = 78;
 /** Width of one chart step, and the duration shown before the mitigation starts. */
 const STEP_US = 500_000;
 const BEFORE_US = 4_000_000;
 /** Top of the y-axis relative to the request rate, with headroom for random variation. */
-const OVER = 1.35;
+const HEADROOM = 1.35;
 
 interface Props {
-  readonly run: RemedyRun;
-  readonly remedy: Remedy;
+  readonly run: MitigationRun;
+  readonly remedy: Mitigation;
   /** Request rate, per second. */
   readonly load: number;
 }
 
 /** Plots goodput by request start time and marks the recovery time. */
-export function RemedyChart(props: Props): ReactNode {
+export function MitigationChart(props: Props): ReactNode {
   const frame = useRef<SVGSVGElement>(null);
   const { width } = useSize(frame);
   return (
-    <svg ref={frame} height={WHOLE} aria-hidden="true">
+    <svg ref={frame} height={TOTAL_HEIGHT} aria-hidden="true">
       {width > 0 && <Curve {...props} width={width} />}
     </svg>
   );
@@ -36,24 +36,28 @@ function Curve({ run, remedy: { atUs }, load, width }: Props & { readonly width:
   const { answered, untilUs, recovery } = run;
   const fromUs = Math.max(0, atUs - BEFORE_US);
   const x = linearScale([fromUs, untilUs], [0, width]);
-  const y = linearScale([0, OVER * load], [HEIGHT, 0]);
-  const each = STEP_US / answered.binUs;
+  const y = linearScale([0, HEADROOM * load], [HEIGHT, 0]);
+  const binsPerStep = STEP_US / answered.binUs;
   const steps: string[] = [];
-  for (let bin = Math.floor(fromUs / answered.binUs); bin + each <= answered.ok.length; bin += each) {
-    const ok = answered.ok.slice(bin, bin + each).reduce((sum, one) => sum + one, 0);
+  for (
+    let bin = Math.floor(fromUs / answered.binUs);
+    bin + binsPerStep <= answered.ok.length;
+    bin += binsPerStep
+  ) {
+    const ok = answered.ok.slice(bin, bin + binsPerStep).reduce((sum, one) => sum + one, 0);
     const height = Math.max(0, y((ok * 1e6) / STEP_US));
-    steps.push(`V${height.toFixed(1)}H${x((bin + each) * answered.binUs).toFixed(1)}`);
+    steps.push(`V${height.toFixed(1)}H${x((bin + binsPerStep) * answered.binUs).toFixed(1)}`);
   }
-  const strike = x(atUs);
+  const startX = x(atUs);
   return (
     <>
       <path className="answered" d={`M0 ${HEIGHT}${steps.join("")}V${HEIGHT}Z`} />
       <path className="ground" d={`M0 ${HEIGHT}H${width}`} />
       <path className="asked" d={`M0 ${y(load)}H${width}`} />
       <text className="quiet" x="0" y={y(load) - 4}>
-        {rateText(load)}
+        {formatRequestRate(load)}
       </text>
-      <path className="cut" d={`M${strike} 0V${HEIGHT}`} />
+      <path className="cut" d={`M${startX} 0V${HEIGHT}`} />
       {recovery?.kind === "recovered" && recovery.recoveryTimeUs > 0 && !recovery.coversLastFaultOnly && (
         <Bracket
           from={x(recovery.faultEndUs)}

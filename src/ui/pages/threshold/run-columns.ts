@@ -1,17 +1,17 @@
-import type { TriedRun } from "./search-boundary.ts";
+import type { ThresholdRun } from "./search-boundary.ts";
 
 /** The runs at one load, ordered as recovered, not recovered, and inconclusive. */
 export interface RunColumn {
   readonly at: number;
-  readonly runs: readonly TriedRun[];
+  readonly runs: readonly ThresholdRun[];
   /** Number of recovered runs (`held`) and conclusive runs (`decided`). 0 ≤ held ≤ decided. */
   readonly held: number;
   readonly decided: number;
 }
 
 /** Groups the runs by load, in ascending order. */
-export function runColumns(runs: readonly TriedRun[]): RunColumn[] {
-  const byLoad = new Map<number, TriedRun[]>();
+export function runColumns(runs: readonly ThresholdRun[]): RunColumn[] {
+  const byLoad = new Map<number, ThresholdRun[]>();
   for (const run of runs) {
     const same = byLoad.get(run.at);
     if (same === undefined) byLoad.set(run.at, [run]);
@@ -26,7 +26,7 @@ export function runColumns(runs: readonly TriedRun[]): RunColumn[] {
 }
 
 /** Number of unanimous columns to show on each side of the threshold. More would add no information. */
-const AGREEING = 3;
+const UNANIMOUS_COLUMNS = 3;
 
 /**
  * Returns at most `maxColumns` columns around the threshold, or the first columns if the threshold is not yet known.
@@ -34,23 +34,23 @@ const AGREEING = 3;
 export function columnsNear(
   columns: readonly RunColumn[],
   point: number | undefined,
-  most: number,
+  maxColumns: number,
 ): readonly RunColumn[] {
-  if (point === undefined) return columns.slice(0, most);
-  const isOpen = ({ held, decided }: RunColumn): boolean => held > 0 && held < decided;
+  if (point === undefined) return columns.slice(0, maxColumns);
+  const isMixed = ({ held, decided }: RunColumn): boolean => held > 0 && held < decided;
   const above = columns.findIndex(({ at }) => at > point);
   const middle = above < 0 ? columns.length : above;
-  const first = columns.findIndex(isOpen);
-  const last = columns.findLastIndex(isOpen);
-  const from = Math.max(0, Math.min(first < 0 ? middle : first, middle) - AGREEING);
-  const near = columns.slice(from, Math.max(last + 1, middle) + AGREEING);
+  const first = columns.findIndex(isMixed);
+  const last = columns.findLastIndex(isMixed);
+  const from = Math.max(0, Math.min(first < 0 ? middle : first, middle) - UNANIMOUS_COLUMNS);
+  const near = columns.slice(from, Math.max(last + 1, middle) + UNANIMOUS_COLUMNS);
   return near
     .toSorted((a, b) => Math.abs(a.at - point) - Math.abs(b.at - point))
-    .slice(0, most)
+    .slice(0, maxColumns)
     .sort((a, b) => a.at - b.at);
 }
 
-function rank({ didHold, seed }: TriedRun): number {
+function rank({ didHold, seed }: ThresholdRun): number {
   const kind = didHold === true ? 0 : didHold === false ? 1 : 2;
   return kind * 1e9 + Number(seed);
 }
@@ -59,7 +59,7 @@ function rank({ didHold, seed }: TriedRun): number {
  * Interpolates the position of a load among evenly spaced columns, where 0 is the center of the first. Returns
  * undefined if the load is out of range.
  */
-export function placeAmong(columns: readonly Pick<RunColumn, "at">[], load: number): number | undefined {
+export function columnPosition(columns: readonly Pick<RunColumn, "at">[], load: number): number | undefined {
   const next = columns.findIndex(({ at }) => at >= load);
   if (next < 0 || (next === 0 && columns[0]!.at > load)) return undefined;
   if (next === 0) return 0;

@@ -1,11 +1,11 @@
 import { useState, type ReactNode } from "react";
-import { triedText } from "./boundary-words.ts";
+import { formatTestedLoad } from "./boundary-words.ts";
 import { runColumns } from "./run-columns.ts";
-import type { TriedRun } from "./search-boundary.ts";
+import type { ThresholdRun } from "./search-boundary.ts";
 
 interface Props {
-  readonly runs: readonly TriedRun[];
-  readonly onOpen: (run: TriedRun) => void;
+  readonly runs: readonly ThresholdRun[];
+  readonly onOpen: (run: ThresholdRun) => void;
 }
 
 /** Lists every run by seed, as an accessible alternative to the chart. */
@@ -27,11 +27,11 @@ export function RunList({ runs, onOpen }: Props): ReactNode {
           <tbody>
             {runColumns(runs).map((column) => (
               <tr key={column.at}>
-                <th scope="row">{triedText(column.at)}</th>
-                {[true, false, undefined].map((isBack) => (
-                  <td key={String(isBack)}>
+                <th scope="row">{formatTestedLoad(column.at)}</th>
+                {[true, false, undefined].map((hasRecovered) => (
+                  <td key={String(hasRecovered)}>
                     {column.runs
-                      .filter(({ didHold }) => didHold === isBack)
+                      .filter(({ didHold }) => didHold === hasRecovered)
                       .map((run) => (
                         <button key={run.seed} type="button" className="small" onClick={() => onOpen(run)}>
                           {run.seed}

@@ -1,45 +1,45 @@
 import { useRef, type ReactNode } from "react";
-import { counted } from "../../../base/index.ts";
-import type { LoadQuestion } from "../../../experiments/index.ts";
+import { pluralize } from "../../../base/index.ts";
+import type { LoadSearchPlan } from "../../../experiments/index.ts";
 import { linearScale } from "../../shared/components/linear-scale.ts";
 import { useSize } from "../../shared/components/use-size.ts";
-import { boundText, triedText } from "./boundary-words.ts";
+import { formatRateBound, formatTestedLoad } from "./boundary-words.ts";
 import { BAND_HEIGHT, BandLegend, LoadBand, topOfBand } from "./load-band.tsx";
-import { columnsNear, placeAmong, runColumns, type RunColumn } from "./run-columns.ts";
-import type { BoundarySoFar, TriedRun } from "./search-boundary.ts";
+import { columnsNear, columnPosition, runColumns, type RunColumn } from "./run-columns.ts";
+import type { ThresholdSearchState, ThresholdRun } from "./search-boundary.ts";
 
-const LEAST_COLUMN = 60;
+const MIN_COLUMN_WIDTH = 60;
 /** Size of a run's marker, including the gap next to it. */
 const CELL = 9;
 const MARK = 6;
 /** Y coordinate of the top of the columns. */
 const TOP = 124;
 /** The preferred maximum height of a column, in rows. A column exceeds it only if there is no space to widen it. */
-const MOST_ROWS = 10;
-const LEAST_ACROSS = 4;
+const MAX_ROWS = 10;
+const MIN_CELLS_PER_ROW = 4;
 /** Width of the threshold label below the band. */
 const POINT_WIDTH = 56;
 
 interface Props {
-  readonly question: LoadQuestion;
-  readonly soFar: BoundarySoFar;
-  readonly onOpen: (run: TriedRun) => void;
+  readonly question: LoadSearchPlan;
+  readonly soFar: ThresholdSearchState;
+  readonly onOpen: (run: ThresholdRun) => void;
 }
 
 /** Draws the load band and, below it, the individual runs near the threshold. */
-export function RunsPicture({ question, soFar, onOpen }: Props): ReactNode {
+export function RunsChart({ question, soFar, onOpen }: Props): ReactNode {
   const frame = useRef<HTMLDivElement>(null);
   const { width } = useSize(frame);
   const top = topOfBand(question, soFar);
   const scale = linearScale([0, top], [0, width]);
-  const most = Math.max(1, Math.floor(width / LEAST_COLUMN));
-  const columns = columnsNear(runColumns(soFar.runs), soFar.result?.point, most);
+  const maxColumns = Math.max(1, Math.floor(width / MIN_COLUMN_WIDTH));
+  const columns = columnsNear(runColumns(soFar.runs), soFar.result?.point, maxColumns);
   const longest = Math.max(1, ...columns.map(({ runs }) => runs.length));
   const columnWidth = width / Math.max(1, columns.length);
   // Leave one empty cell between adjacent columns.
   const fitting = Math.floor(columnWidth / CELL) - 1;
-  const across = Math.max(LEAST_ACROSS, Math.min(fitting, Math.ceil(longest / MOST_ROWS)));
-  const rows = Math.max(LEAST_ACROSS, Math.ceil(longest / across));
+  const across = Math.max(MIN_CELLS_PER_ROW, Math.min(fitting, Math.ceil(longest / MAX_ROWS)));
+  const rows = Math.max(MIN_CELLS_PER_ROW, Math.ceil(longest / across));
   const floor = TOP + rows * CELL;
   const drawn = columns.reduce((sum, { runs }) => sum + runs.length, 0);
   const hasInconclusive = columns.some(({ runs, decided }) => decided < runs.length);
@@ -74,8 +74,8 @@ export function RunsPicture({ question, soFar, onOpen }: Props): ReactNode {
       {drawn > 0 && (
         <p className="boundary-more">
           {drawn < soFar.runs.length
-            ? `Showing ${drawn} of ${counted(soFar.runs.length, "run")}; the rest, at other loads, are in the list below.`
-            : `Showing ${counted(drawn, "run")}.`}{" "}
+            ? `Showing ${drawn} of ${pluralize(soFar.runs.length, "run")}; the rest, at other loads, are in the list below.`
+            : `Showing ${pluralize(drawn, "run")}.`}{" "}
           Under each load: how many of its runs recovered (■).
           {hasInconclusive && " The others stayed down (×) or were inconclusive (○)."}
         </p>
@@ -89,7 +89,7 @@ interface ColumnProps {
   readonly across: number;
   readonly middle: number;
   readonly floor: number;
-  readonly onOpen: (run: TriedRun) => void;
+  readonly onOpen: (run: ThresholdRun) => void;
 }
 
 function Column({
@@ -107,14 +107,14 @@ function Column({
         const y = floor - (Math.floor(index / across) + 1) * CELL;
         return (
           <g key={run.seed} className="tried" transform={`translate(${x} ${y})`} onClick={() => onOpen(run)}>
-            <title>{runWords(run)}</title>
+            <title>{formatRunTitle(run)}</title>
             <rect className="room" x="-1.5" y="-1.5" width={CELL} height={CELL} />
             {MARKS[String(run.didHold) as keyof typeof MARKS]}
           </g>
         );
       })}
       <text x={middle} y={floor + 16} textAnchor="middle">
-        {triedText(at)}
+        {formatTestedLoad(at)}
       </text>
       <text className="quiet" x={middle} y={floor + 33} textAnchor="middle">
         {held} of {runs.length}
@@ -134,14 +134,14 @@ const MARKS = {
   undefined: <circle className="open" cx="3" cy="3" r="2.25" />,
 } as const;
 
-function runWords({ at, seed, didHold }: TriedRun): string {
+function formatRunTitle({ at, seed, didHold }: ThresholdRun): string {
   const end = didHold === undefined ? "inconclusive" : didHold ? "comes back" : "stays down";
-  return `${triedText(at)} a second, seed ${seed}: ${end}`;
+  return `${formatTestedLoad(at)} a second, seed ${seed}: ${end}`;
 }
 
 interface IntervalProps {
   readonly columns: readonly RunColumn[];
-  readonly soFar: BoundarySoFar;
+  readonly soFar: ThresholdSearchState;
   readonly columnWidth: number;
   readonly floor: number;
 }
@@ -149,11 +149,11 @@ interface IntervalProps {
 /** Marks the threshold among the columns and draws its confidence interval as a bracket. */
 function Interval({ columns, soFar: { result }, columnWidth, floor }: IntervalProps): ReactNode {
   if (result?.kind !== "found") return null;
-  const placeOf = (load: number | undefined): number | undefined => {
-    const place = load === undefined ? undefined : placeAmong(columns, load);
-    return place === undefined ? undefined : (place + 0.5) * columnWidth;
+  const toX = (load: number | undefined): number | undefined => {
+    const position = load === undefined ? undefined : columnPosition(columns, load);
+    return position === undefined ? undefined : (position + 0.5) * columnWidth;
   };
-  const [point, low, high] = [placeOf(result.point), placeOf(result.low), placeOf(result.high)];
+  const [point, low, high] = [toX(result.point), toX(result.low), toX(result.high)];
   if (point === undefined) return null;
   const y = TOP - 14;
   return (
@@ -163,7 +163,7 @@ function Interval({ columns, soFar: { result }, columnWidth, floor }: IntervalPr
         <>
           <path className="cut" d={`M${low} ${y - 4}v8M${low} ${y}H${high}M${high} ${y - 4}v8`} />
           <text className="strong" x={(low + high) / 2} y={y - 9} textAnchor="middle">
-            {boundText(result.low!, Math.floor)} to {boundText(result.high!, Math.ceil)}
+            {formatRateBound(result.low!, Math.floor)} to {formatRateBound(result.high!, Math.ceil)}
           </text>
         </>
       )}

@@ -1,22 +1,22 @@
 import {
-  BoundarySearch,
-  COMES_BACK,
+  ThresholdSearch,
+  RECOVERED_CONDITION,
   conditionSettings,
-  hasHeld,
+  isSatisfied,
   RunWarnings,
-  USUAL_SHARE,
-  type BoundaryResult,
-  type LoadQuestion,
+  DEFAULT_THRESHOLD_PROBABILITY,
+  type ThresholdResult,
+  type LoadSearchPlan,
   type MissedFaultRuns,
   type SweepJob,
   type SweepRow,
   type SweepSource,
 } from "../../../experiments/index.ts";
-import type { Crew } from "../../run/worker-pool/crew.ts";
+import type { WorkerPool } from "../../run/worker-pool/crew.ts";
 import { findCapacity, type Capacity } from "./capacity.ts";
 
 /** One run of the search. */
-export interface TriedRun {
+export interface ThresholdRun {
   readonly at: number;
   readonly seed: string;
   /** Whether the system recovered. Undefined if the run was too short to decide. */
@@ -27,12 +27,12 @@ export interface TriedRun {
   readonly extendedTo?: string;
 }
 
-export interface BoundarySoFar {
+export interface ThresholdSearchState {
   /** In order of completion. */
-  readonly runs: readonly TriedRun[];
+  readonly runs: readonly ThresholdRun[];
   readonly expected: number;
   /** Accounts for all of `runs`. Undefined until the first batch has covered the range. */
-  readonly result?: BoundaryResult;
+  readonly result?: ThresholdResult;
   /** Whether the search has finished. */
   readonly isSettled: boolean;
   /** Present once the search has finished. */
@@ -43,78 +43,78 @@ export interface BoundarySoFar {
 }
 
 /** Cached run results, keyed by settings and seed. */
-export type KnownRows = Map<string, SweepRow>;
+export type RowCache = Map<string, SweepRow>;
 
 /** Coarser than the command-line default, to keep the UI interactive. */
 export const PRECISION = 0.05;
-export const MOST_RUNS = 600;
+export const MAX_THRESHOLD_RUNS = 600;
 
 /** Searches for the load up to which the runs of a document come back by themselves: the same runs as `lightcone threshold`. */
-export async function searchBoundary(
-  crew: Crew,
+export async function searchThreshold(
+  pool: WorkerPool,
   source: SweepSource,
-  question: LoadQuestion,
-  known: KnownRows,
-  onNews: (soFar: BoundarySoFar) => void,
+  question: LoadSearchPlan,
+  cache: RowCache,
+  onProgress: (soFar: ThresholdSearchState) => void,
 ): Promise<void> {
   const [parameter, range] = question.vary;
-  const search = new BoundarySearch({
+  const search = new ThresholdSearch({
     parameter,
     range,
     isWhole: false,
-    condition: COMES_BACK,
-    share: USUAL_SHARE,
+    condition: RECOVERED_CONDITION,
+    share: DEFAULT_THRESHOLD_PROBABILITY,
     confidence: 0.95,
     precision: PRECISION,
-    mostRuns: MOST_RUNS,
+    mostRuns: MAX_THRESHOLD_RUNS,
   });
-  const asked = { ...source, set: [...source.set, ...conditionSettings(COMES_BACK)] };
-  let soFar: BoundarySoFar = { runs: [], expected: search.progress.expected, isSettled: false };
-  const tell = (news: Partial<BoundarySoFar>): void => onNews((soFar = { ...soFar, ...news }));
+  const withCondition = { ...source, set: [...source.set, ...conditionSettings(RECOVERED_CONDITION)] };
+  let soFar: ThresholdSearchState = { runs: [], expected: search.progress.expected, isSettled: false };
+  const update = (patch: Partial<ThresholdSearchState>): void => onProgress((soFar = { ...soFar, ...patch }));
   const found = new RunWarnings();
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
-    const rows = await runAll(crew, asked, jobs, known, (row) => {
-      const runs = [...soFar.runs, toTried(row)];
-      tell({ runs, ...(soFar.result && { result: search.result(runs.slice(search.progress.runs)) }) });
+    const rows = await runAll(pool, withCondition, jobs, cache, (row) => {
+      const runs = [...soFar.runs, toThresholdRun(row)];
+      update({ runs, ...(soFar.result && { result: search.result(runs.slice(search.progress.runs)) }) });
     });
     search.take(rows);
     found.take(rows);
-    tell({ expected: search.progress.expected, result: search.result() });
+    update({ expected: search.progress.expected, result: search.result() });
   }
-  tell({ isSettled: true, warnings: found.warnings(), missedFaultRuns: found.missedFaultRuns });
+  update({ isSettled: true, warnings: found.warnings(), missedFaultRuns: found.missedFaultRuns });
   const { kind, holds, point = 0 } = search.result();
   const isDownAbove = (kind === "found" && holds === "up-to") || kind === "nowhere";
   if (!isDownAbove) return;
-  tell({
+  update({
     capacity: await findCapacity(source, question, point, (faultFree, jobs) =>
-      runAll(crew, faultFree, jobs, known),
+      runAll(pool, faultFree, jobs, cache),
     ),
   });
 }
 
-function toTried(row: SweepRow): TriedRun {
+function toThresholdRun(row: SweepRow): ThresholdRun {
   return {
     at: Number.parseFloat(row.set[0]![1]),
     seed: row.seed,
-    didHold: hasHeld(COMES_BACK, row),
+    didHold: isSatisfied(RECOVERED_CONDITION, row),
     ...(row.budget === undefined ? {} : { hasStoppedEarly: true }),
     ...(row.extendedTo === undefined ? {} : { extendedTo: row.extendedTo }),
   };
 }
 
 function runAll(
-  crew: Crew,
+  pool: WorkerPool,
   source: SweepSource,
   jobs: readonly SweepJob[],
-  known: KnownRows,
+  cache: RowCache,
   onRow?: (row: SweepRow) => void,
 ): Promise<SweepRow[]> {
-  return crew.doAll(
+  return pool.doAll(
     jobs,
     async (api, job) => {
       const key = JSON.stringify([source.set, job.set, job.seed]);
-      const row = known.get(key) ?? (await api.row(source, job));
-      known.set(key, row);
+      const row = cache.get(key) ?? (await api.row(source, job));
+      cache.set(key, row);
       return row;
     },
     onRow,

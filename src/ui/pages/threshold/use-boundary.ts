@@ -1,20 +1,20 @@
 import { useEffect, useRef, useState } from "react";
 import type { Result } from "../../../base/index.ts";
-import type { LoadQuestion } from "../../../experiments/index.ts";
-import { startCrew } from "../../run/worker-pool/crew.ts";
-import type { BoundaryAddress } from "../../views/experiments/boundary-address.ts";
-import { runSource, type RunSource } from "../../run/worker-pool/run-source.ts";
-import { searchBoundary, type BoundarySoFar, type KnownRows } from "./search-boundary.ts";
-import { tryRemedies, type KnownRuns, type Tried } from "./try-remedies.ts";
+import type { LoadSearchPlan } from "../../../experiments/index.ts";
+import { startWorkerPool } from "../../run/worker-pool/crew.ts";
+import type { ThresholdUrl } from "../../views/experiments/boundary-address.ts";
+import { loadRunSource, type RunSource } from "../../run/worker-pool/run-source.ts";
+import { searchThreshold, type ThresholdSearchState, type RowCache } from "./search-boundary.ts";
+import { runMitigations, type MitigationCache, type MitigationResults } from "./try-remedies.ts";
 
 /** State of the threshold page. */
-export interface Boundary {
+export interface ThresholdPageState {
   readonly phase: "running" | "done" | "cancelled" | "failed";
   readonly from?: RunSource;
-  readonly question?: LoadQuestion;
-  readonly soFar?: BoundarySoFar;
+  readonly question?: LoadSearchPlan;
+  readonly soFar?: ThresholdSearchState;
   /** Absent if no lesson describes a mitigation. */
-  readonly tried?: Tried;
+  readonly tried?: MitigationResults;
   /** Set if `phase` is `failed`. */
   readonly error?: string;
   /** Total wall-clock time of the runs, and the number of workers used. */
@@ -23,51 +23,52 @@ export interface Boundary {
 }
 
 /** Results of the last search, cached for when the user navigates back from a run or resumes after canceling. */
-let kept = keepNothing("");
+let cache = emptyCache("");
 
-function keepNothing(of: string): { of: string; rows: KnownRows; runs: KnownRuns; tookMs: number } {
+function emptyCache(of: string): { of: string; rows: RowCache; runs: MitigationCache; tookMs: number } {
   return { of, rows: new Map(), runs: new Map(), tookMs: 0 };
 }
 
 /** Searches in workers for the recovery threshold of the scenario identified by the URL. */
-export function useBoundary(
-  address: BoundaryAddress,
-): Boundary & { readonly cancel: () => void; readonly goOn: () => void } {
+export function useThresholdSearch(
+  address: ThresholdUrl,
+): ThresholdPageState & { readonly cancel: () => void; readonly goOn: () => void } {
   const [round, setRound] = useState(0);
-  const [boundary, setBoundary] = useState<Boundary>({ phase: "running", tookMs: 0, workers: 0 });
-  const end = useRef<(phase: Boundary["phase"], error?: string) => void>(() => undefined);
+  const [boundary, setBoundary] = useState<ThresholdPageState>({ phase: "running", tookMs: 0, workers: 0 });
+  const end = useRef<(phase: ThresholdPageState["phase"], error?: string) => void>(() => undefined);
   useEffect(() => {
-    const crew = startCrew();
+    const pool = startWorkerPool();
     const of = JSON.stringify([address.of, address.set]);
-    if (kept.of !== of) kept = keepNothing(of);
-    const { rows, runs, tookMs: before } = kept;
-    const fresh = rows.size;
+    if (cache.of !== of) cache = emptyCache(of);
+    const { rows, runs, tookMs: before } = cache;
+    const cachedRowCount = rows.size;
     const startMs = performance.now();
     let isOver = false;
-    const tell = (news: Partial<Boundary>): void => {
+    const update = (patch: Partial<ThresholdPageState>): void => {
       if (isOver) return;
-      if (rows.size > fresh) kept.tookMs = before + performance.now() - startMs;
-      const { tookMs } = kept;
-      setBoundary((known) => ({ ...known, ...news, tookMs, workers: crew.size }));
+      if (rows.size > cachedRowCount) cache.tookMs = before + performance.now() - startMs;
+      const { tookMs } = cache;
+      setBoundary((known) => ({ ...known, ...patch, tookMs, workers: pool.size }));
     };
     end.current = (phase, error) => {
-      tell({ phase, ...(error === undefined ? {} : { error }) });
+      update({ phase, ...(error === undefined ? {} : { error }) });
       isOver = true;
-      crew.stop();
+      pool.stop();
     };
     const search = async (): Promise<string | undefined> => {
-      tell({ phase: "running" });
-      const from = await runSource(address);
+      update({ phase: "running" });
+      const from = await loadRunSource(address);
       if (!from.ok) return from.error;
       const { source } = from.value;
-      tell({ from: from.value });
-      const [question] = await crew.doAll([source], async (api, one): Promise<Result<LoadQuestion, string>> =>
-        api.loadQuestion(one, address.range),
+      update({ from: from.value });
+      const [question] = await pool.doAll(
+        [source],
+        async (api, one): Promise<Result<LoadSearchPlan, string>> => api.loadQuestion(one, address.range),
       );
       if (question?.ok !== true) return question?.error;
-      tell({ question: question.value });
-      await searchBoundary(crew, source, question.value, rows, (soFar) => tell({ soFar }));
-      await tryRemedies(crew, from.value, address, runs, (tried) => tell({ tried }));
+      update({ question: question.value });
+      await searchThreshold(pool, source, question.value, rows, (soFar) => update({ soFar }));
+      await runMitigations(pool, from.value, address, runs, (tried) => update({ tried }));
       return undefined;
     };
     search().then(

@@ -59,18 +59,18 @@ export class Columns {
   #reserve(length: number): void {
     if (length <= this.timeUs.length) return;
     const capacity = Math.max(length, this.timeUs.length * 2);
-    this.timeUs = grown(this.timeUs, new Float64Array(capacity));
-    this.kind = grown(this.kind, new Uint8Array(capacity));
-    this.node = grown(this.node, new Uint16Array(capacity));
-    this.peer = grown(this.peer, new Uint16Array(capacity));
-    this.tag = grown(this.tag, new Uint16Array(capacity));
-    this.cause = grown(this.cause, new Uint32Array(capacity));
-    this.waitUs = grown(this.waitUs, new Float64Array(capacity));
+    this.timeUs = copyIntoLarger(this.timeUs, new Float64Array(capacity));
+    this.kind = copyIntoLarger(this.kind, new Uint8Array(capacity));
+    this.node = copyIntoLarger(this.node, new Uint16Array(capacity));
+    this.peer = copyIntoLarger(this.peer, new Uint16Array(capacity));
+    this.tag = copyIntoLarger(this.tag, new Uint16Array(capacity));
+    this.cause = copyIntoLarger(this.cause, new Uint32Array(capacity));
+    this.waitUs = copyIntoLarger(this.waitUs, new Float64Array(capacity));
   }
 }
 
 /** Copies `from` to the start of the larger array `to` and returns `to`. */
-export function grown<T extends { set(from: T): void }>(from: T, to: T): T {
+export function copyIntoLarger<T extends { set(from: T): void }>(from: T, to: T): T {
   to.set(from);
   return to;
 }

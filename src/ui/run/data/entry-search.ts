@@ -18,15 +18,15 @@ export type EntryState = "held" | "committed";
  *
  * @returns -1 if the entry is not in that state after `event`.
  */
-export async function whenEntry(
+export async function findEntryTransition(
   data: RunData,
   entry: LogEntry,
   state: EntryState,
   event: number,
   frameAt: (event: number) => Promise<Frame | undefined>,
 ): Promise<number> {
-  const now = await frameAt(upBefore(data, entry.node, event));
-  if (!isSo(now, entry, state)) return -1;
+  const now = await frameAt(lastEventWhileUp(data, entry.node, event));
+  if (!hasEntryState(now, entry, state)) return -1;
   let without = -1;
   let having = event;
   while (having - without > 1) {
@@ -37,20 +37,24 @@ export async function whenEntry(
       without = middle;
       continue;
     }
-    const frame = await frameAt(upBefore(data, entry.node, at));
-    if (isSo(frame, entry, state)) having = at;
+    const frame = await frameAt(lastEventWhileUp(data, entry.node, at));
+    if (hasEntryState(frame, entry, state)) having = at;
     else without = middle;
   }
   return having;
 }
 
 /** Returns `event`, or the last event before the crash if the node is down, since a crashed node exposes no log. */
-function upBefore(data: RunData, node: number, event: number): number {
+function lastEventWhileUp(data: RunData, node: number, event: number): number {
   const phase = data.nodes.at(node, event);
   return phase.status === "down" ? phase.event - 1 : event;
 }
 
-function isSo(frame: Frame | undefined, { node, index, term }: LogEntry, state: EntryState): boolean {
+function hasEntryState(
+  frame: Frame | undefined,
+  { node, index, term }: LogEntry,
+  state: EntryState,
+): boolean {
   const log = frame?.nodes[node]?.log ?? [];
   const cell = log.find((one) => one.index === index);
   if (cell !== undefined) return cell.term === term && (state === "held" || cell.committed);

@@ -16,9 +16,9 @@ export interface EventClass {
  * Minimum number of records per block. A block also spans at least `RECORDS_PER_COUNT` records per class, which keeps
  * the index small relative to the trace.
  */
-const SHORTEST_BLOCK = 256;
+const MIN_BLOCK_LENGTH = 256;
 const RECORDS_PER_COUNT = 2;
-const RECENT = 4_096;
+const CACHE_SIZE = 4_096;
 
 /**
  * Exact prefix counts of records by class. A row of cumulative counts is stored every few hundred records, and a query
@@ -30,8 +30,8 @@ export class EventClasses {
   readonly list: EventClass[] = [];
   readonly #ids = new Map<number, number>();
   /** Direct-mapped cache of class lookups. A run has a few hundred classes, and most records belong to a known one. */
-  readonly #recentKeys = new Float64Array(RECENT).fill(-1);
-  readonly #recentIds = new Uint32Array(RECENT);
+  readonly #recentKeys = new Float64Array(CACHE_SIZE).fill(-1);
+  readonly #recentIds = new Uint32Array(CACHE_SIZE);
   readonly #nodes: number;
   readonly #tags: number;
   #classOf = new Uint32Array(1024);
@@ -146,14 +146,14 @@ export class EventClasses {
   }
 
   #blockLength(): number {
-    return Math.max(SHORTEST_BLOCK, this.list.length * RECORDS_PER_COUNT);
+    return Math.max(MIN_BLOCK_LENGTH, this.list.length * RECORDS_PER_COUNT);
   }
 
   #addRow(record: number): void {
     const start = this.#rowStart[this.#rowStart.length - 1]!;
     const end = start + this.list.length;
     if (end > this.#rows.length)
-      this.#rows = wider(this.#rows, new Uint32Array(Math.max(end, this.#rows.length * 2)));
+      this.#rows = copyInto(this.#rows, new Uint32Array(Math.max(end, this.#rows.length * 2)));
     this.#rows.set(this.#counts.subarray(0, this.list.length), start);
     this.#rowRecord.push(record);
     this.#rowStart.push(end);
@@ -162,7 +162,7 @@ export class EventClasses {
   #idOf(columns: Columns, record: number): number {
     const kind = columns.kind[record]!;
     const key = this.#keyOf(kind, columns.node[record]!, columns.peer[record]!, tagOf(columns, record));
-    const recent = key % RECENT;
+    const recent = key % CACHE_SIZE;
     if (this.#recentKeys[recent] === key) return this.#recentIds[recent]!;
     const id = this.#ids.get(key) ?? this.#addClass(columns, record, key);
     this.#recentKeys[recent] = key;
@@ -172,7 +172,7 @@ export class EventClasses {
 
   #addClass(columns: Columns, record: number, key: number): number {
     const id = this.list.length;
-    if (id >= this.#counts.length) this.#counts = wider(this.#counts, new Uint32Array(id * 2));
+    if (id >= this.#counts.length) this.#counts = copyInto(this.#counts, new Uint32Array(id * 2));
     this.#counts[id] = 0;
     this.list.push({
       kind: columns.kind[record]!,
@@ -188,13 +188,13 @@ export class EventClasses {
   /** Packs a class into a number. All out-of-range node IDs map to the same value. */
   #keyOf(kind: number, node: number, peer: number, tag: number): number {
     const nodes = this.#nodes;
-    const place = Math.min(node, nodes - 1) * nodes + Math.min(peer, nodes - 1);
-    return (place * this.#tags + Math.min(tag, this.#tags - 1)) * (EventKind.disconnect + 1) + kind;
+    const linkIndex = Math.min(node, nodes - 1) * nodes + Math.min(peer, nodes - 1);
+    return (linkIndex * this.#tags + Math.min(tag, this.#tags - 1)) * (EventKind.disconnect + 1) + kind;
   }
 
   #reserve(length: number): void {
     if (length <= this.#classOf.length) return;
-    this.#classOf = wider(this.#classOf, new Uint32Array(Math.max(length, this.#classOf.length * 2)));
+    this.#classOf = copyInto(this.#classOf, new Uint32Array(Math.max(length, this.#classOf.length * 2)));
   }
 }
 
@@ -208,7 +208,7 @@ function hasTag(kind: number): boolean {
   return kind !== EventKind.start && kind !== EventKind.disk && kind !== EventKind.fault;
 }
 
-function wider<T extends { set(from: T): void }>(from: T, to: T): T {
+function copyInto<T extends { set(from: T): void }>(from: T, to: T): T {
   to.set(from);
   return to;
 }

@@ -1,10 +1,10 @@
-import { disconnectWords, faultWords } from "../../../base/index.ts";
+import { formatDisconnect, formatFaultLabel } from "../../../base/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
-import { dropText, EventKind, isDrop } from "./kinds.ts";
+import { formatDropReason, EventKind, isDrop } from "./kinds.ts";
 import type { RunData } from "./run-data.ts";
 
 /** Formats a short event description from the UI's copy of the trace. The engine provides a longer one. */
-export function eventWords(info: RunInfo, { columns, faults }: RunData, event: number): string {
+export function formatEventLabel(info: RunInfo, { columns, faults }: RunData, event: number): string {
   const kind = columns.kind[event]!;
   const node = info.nodes[columns.node[event]!]?.name ?? "";
   const peer = info.nodes[columns.peer[event]!]?.name ?? "";
@@ -13,16 +13,16 @@ export function eventWords(info: RunInfo, { columns, faults }: RunData, event: n
   if (kind === EventKind.deliver) return `${node} hears ${tag} from ${peer}`;
   if (kind === EventKind.timer) return `${node}: the ${tag} timer fires`;
   if (kind === EventKind.disk) return `${node}: the disk has synced`;
-  if (kind === EventKind.disconnect) return disconnectWords(node, peer, tag);
-  if (isDrop(kind)) return `${tag} from ${peer} to ${node} is dropped: ${dropText(kind)}`;
-  return faultWords(faults.texts.get(event) ?? "a fault").replace(OPERATION, "operation by hand: ");
+  if (kind === EventKind.disconnect) return formatDisconnect(node, peer, tag);
+  if (isDrop(kind)) return `${tag} from ${peer} to ${node} is dropped: ${formatDropReason(kind)}`;
+  return formatFaultLabel(faults.texts.get(event) ?? "a fault").replace(OPERATION, "operation by hand: ");
 }
 
 /** Prefix of the notes for operations in the fault plan. They are recorded as faults but are not faults. */
 const OPERATION = /^operation /;
 
 /** Returns a one-word label of the event kind for the table and its filter. `text` is the record's note, if any. */
-export function kindWord(kind: number, text = ""): string {
+export function eventKindLabel(kind: number, text = ""): string {
   if (kind === EventKind.start) return "start";
   if (kind === EventKind.deliver) return "message";
   if (kind === EventKind.timer) return "timer";

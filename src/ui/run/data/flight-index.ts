@@ -2,7 +2,7 @@ import type { Columns } from "./columns.ts";
 import { isMessage, NO_CAUSE } from "./kinds.ts";
 
 /** Records are grouped in blocks of 2^10. */
-const BLOCK = 10;
+const BLOCK_BITS = 10;
 
 /**
  * Finds the messages in flight at any record: those sent at or before it and delivered or dropped after it.
@@ -22,8 +22,8 @@ export class FlightIndex {
     for (let record = this.#indexed; record < columns.length; record++) {
       const cause = columns.cause[record]!;
       if (cause === NO_CAUSE || !isMessage(columns.kind[record]!)) continue;
-      const block = record >>> BLOCK;
-      const level = 32 - Math.clz32((cause >>> BLOCK) ^ block);
+      const block = record >>> BLOCK_BITS;
+      const level = 32 - Math.clz32((cause >>> BLOCK_BITS) ^ block);
       if (level > 0) ((this.#levels[level - 1] ??= [])[block >>> level] ??= []).push(record);
     }
     this.#indexed = columns.length;
@@ -33,8 +33,8 @@ export class FlightIndex {
   at(columns: Columns, event: number): number[] {
     if (event < 0) return [];
     const found: number[] = [];
-    const block = event >>> BLOCK;
-    const blockEnd = Math.min(columns.length, (block + 1) << BLOCK);
+    const block = event >>> BLOCK_BITS;
+    const blockEnd = Math.min(columns.length, (block + 1) << BLOCK_BITS);
     for (let record = event + 1; record < blockEnd; record++)
       if (columns.cause[record]! <= event && isMessage(columns.kind[record]!)) found.push(record);
     for (const [index, groups] of this.#levels.entries())

@@ -1,5 +1,5 @@
 import type { Frame, NodeFrame } from "../../../session/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 
 /** A node property that an event changed, formatted for display. An empty string means that the property was absent. */
 export interface Change {
@@ -28,10 +28,10 @@ export function frameChanges(
 }
 
 function nodeChanges(before: NodeFrame, after: NodeFrame, termWord = "term"): Change[] {
-  const was = factsOf(before, termWord);
-  const is = factsOf(after, termWord);
-  const whats = new Set([...was.keys(), ...is.keys()]);
-  return Array.from(whats, (what): Change => ({
+  const was = nodeProperties(before, termWord);
+  const is = nodeProperties(after, termWord);
+  const labels = new Set([...was.keys(), ...is.keys()]);
+  return Array.from(labels, (what): Change => ({
     what,
     before: was.get(what) ?? "",
     after: is.get(what) ?? "",
@@ -39,22 +39,23 @@ function nodeChanges(before: NodeFrame, after: NodeFrame, termWord = "term"): Ch
 }
 
 /** Returns a node's properties by unique label. The clock is omitted because it always changes. */
-function factsOf(
+function nodeProperties(
   { status, role, term, rows, log, disk, timers }: NodeFrame,
   termWord: string,
 ): Map<string, string> {
-  const facts = new Map<string, string>([["status", status]]);
-  if (role !== undefined) facts.set("role", term === undefined ? role : `${role}, ${termWord} ${term}`);
-  for (const [label, value] of rows) facts.set(label, value);
+  const properties = new Map<string, string>([["status", status]]);
+  if (role !== undefined) properties.set("role", term === undefined ? role : `${role}, ${termWord} ${term}`);
+  for (const [label, value] of rows) properties.set(label, value);
   const last = log?.[log.length - 1];
-  if (last !== undefined) facts.set("last entry", `${last.index}: ${last.label}, ${termWord} ${last.term}`);
-  for (const [cell, value] of disk.cells) facts.set(`disk: ${cell}`, value);
-  for (const [file, length] of disk.files) facts.set(`disk: ${file}`, `length ${length}`);
-  if (disk.pendingWrites > 0) facts.set("disk: not synced", String(disk.pendingWrites));
+  if (last !== undefined)
+    properties.set("last entry", `${last.index}: ${last.label}, ${termWord} ${last.term}`);
+  for (const [cell, value] of disk.cells) properties.set(`disk: ${cell}`, value);
+  for (const [file, length] of disk.files) properties.set(`disk: ${file}`, `length ${length}`);
+  if (disk.pendingWrites > 0) properties.set("disk: not synced", String(disk.pendingWrites));
   for (const { name, dueUs } of timers) {
     const key = `timer: ${name}`;
-    const due = secondsText(dueUs, 6);
-    facts.set(key, facts.has(key) ? `${facts.get(key)}, ${due}` : due);
+    const due = formatSeconds(dueUs, 6);
+    properties.set(key, properties.has(key) ? `${properties.get(key)}, ${due}` : due);
   }
-  return facts;
+  return properties;
 }

@@ -37,5 +37,5 @@ export const spokenName = (name: string, shown: string): string =>
 /**
  * Returns whether the clients call more than one system, in which case the history does not describe a single object.
  */
-export const callsSeveral = (nodes: readonly NodeInfo[]): boolean =>
+export const callsMultipleSystems = (nodes: readonly NodeInfo[]): boolean =>
   new Set(nodes.flatMap(({ calls }) => calls ?? [])).size > 1;

@@ -34,7 +34,7 @@ export interface Flights {
 export function flightsAt(
   { columns, flights, pending }: RunData,
   event: number,
-  most: number,
+  limit: number,
   isWanted: (flight: Flight) => boolean = () => true,
 ): Flights {
   const open = flights.at(columns, event).map((record) => flightOf(columns, record));
@@ -56,7 +56,7 @@ export function flightsAt(
     });
   });
   const wanted = open.filter(isWanted).sort((a, b) => a.cause - b.cause || a.record - b.record);
-  return { all: wanted.length, newest: wanted.slice(-most) };
+  return { all: wanted.length, newest: wanted.slice(-limit) };
 }
 
 /** Returns the fraction of its transit time that a message has completed, in [0, 1]. */

@@ -33,7 +33,7 @@ export function isMessage(kind: number): boolean {
 }
 
 /** Formats the reason a message was dropped. */
-export function dropText(kind: number): string {
+export function formatDropReason(kind: number): string {
   if (kind === EventKind.dropCut) return "no link";
   if (kind === EventKind.dropDown) return "node is down";
   if (kind === EventKind.dropOverflow) return "buffer full";

@@ -26,7 +26,7 @@ const NEVER = Infinity;
  * Creates the light cone of record `event`, scanning at most `maxRecords` records of its past. Call `extendPast` to
  * finish the past and `extendCone` to compute the future.
  */
-export function coneOf(columns: Columns, event: number, nodes: number, most = Infinity): LightCone {
+export function coneOf(columns: Columns, event: number, nodes: number, maxRecords = Infinity): LightCone {
   const past = new Int32Array(nodes).fill(-1);
   const future = new Float64Array(nodes).fill(NEVER);
   const node = columns.node[event]!;
@@ -38,14 +38,14 @@ export function coneOf(columns: Columns, event: number, nodes: number, most = In
   const first = columns.cause[event]!;
   if (first !== NO_CAUSE) raise(past, columns.node[first]!, first);
   const cone = { event, past, future, reached: event + 1, scanned: event };
-  extendPast(cone, columns, most);
+  extendPast(cone, columns, maxRecords);
   return cone;
 }
 
 /** Scans up to `maxRecords` more records for the causal past. Returns true when the past is complete. */
-export function extendPast(cone: LightCone, columns: Columns, most: number): boolean {
+export function extendPast(cone: LightCone, columns: Columns, maxRecords: number): boolean {
   const { past } = cone;
-  const end = Math.max(0, cone.reached - most);
+  const end = Math.max(0, cone.reached - maxRecords);
   let floor = lowest(past);
   let record = cone.reached - 1;
   for (; record >= end; record--) {

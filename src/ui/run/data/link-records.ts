@@ -12,7 +12,7 @@ export interface LinkCounts {
 }
 
 /** Number of recent messages sampled for the latency distribution. */
-const SAMPLE = 500;
+const SAMPLE_SIZE = 500;
 
 /** The delivery and drop records of one directed link, in ascending order. */
 export class LinkRecords {
@@ -51,7 +51,7 @@ export class LinkRecords {
    */
   delaysUntil(event: number, columns: Columns): number[] {
     const delays: number[] = [];
-    for (let at = rank(this.#records, event + 1) - 1; at >= 0 && delays.length < SAMPLE; at--) {
+    for (let at = rank(this.#records, event + 1) - 1; at >= 0 && delays.length < SAMPLE_SIZE; at--) {
       const record = this.#records[at]!;
       const cause = columns.cause[record]!;
       if (isDrop(columns.kind[record]!) || cause === NO_CAUSE) continue;
@@ -62,6 +62,6 @@ export class LinkRecords {
 }
 
 /** Returns the nearest-rank percentile of an ascending list, as the metrics do; undefined for an empty list. */
-export function quantile(ascending: readonly number[], share: number): number | undefined {
-  return ascending.length === 0 ? undefined : percentile(ascending, share);
+export function quantile(ascending: readonly number[], fraction: number): number | undefined {
+  return ascending.length === 0 ? undefined : percentile(ascending, fraction);
 }

@@ -4,7 +4,7 @@ import { coneOf, extendPast } from "./light-cone.ts";
 import type { RunData } from "./run-data.ts";
 
 /** Maximum number of cached vectors. */
-const MOST_VECTORS = 20_000;
+const MAX_CACHED_VECTORS = 20_000;
 
 /**
  * Lamport timestamps and vector clocks of node events (Lamport 1978; Mattern 1988; Fidge 1988). Event a happens before
@@ -33,9 +33,9 @@ export class LogicalTime {
   }
 
   /** Processes up to `maxRecords` more records. Returns true when it reaches the end of the trace. */
-  extend(most = Infinity): boolean {
+  extend(maxRecords = Infinity): boolean {
     const { columns } = this.#data;
-    const end = Math.min(columns.length, this.#length + most);
+    const end = Math.min(columns.length, this.#length + maxRecords);
     this.#reserve(end);
     for (let record = this.#length; record < end; record++) {
       const node = columns.node[record]!;
@@ -67,7 +67,7 @@ export class LogicalTime {
   #past(event: number): Int32Array {
     const known = this.#pasts.get(event);
     if (known !== undefined) return known;
-    if (this.#pasts.size >= MOST_VECTORS) this.#pasts.clear();
+    if (this.#pasts.size >= MAX_CACHED_VECTORS) this.#pasts.clear();
     const past = this.#joined(event) ?? this.#walked(event);
     this.#pasts.set(event, past);
     return past;

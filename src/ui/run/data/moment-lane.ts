@@ -1,11 +1,11 @@
 import { countLeading } from "../../../base/index.ts";
-import { grown } from "./columns.ts";
+import { copyIntoLarger } from "./columns.ts";
 
 /**
  * Key events of one kind, ordered by event. Uses typed arrays because a run with a million events has hundreds of
  * thousands of key events. The meaning of `value` depends on the kind.
  */
-export class MomentLane {
+export class KeyEventLane {
   length = 0;
   event = new Uint32Array(16);
   timeUs = new Float64Array(16);
@@ -43,10 +43,10 @@ export class MomentLane {
   #reserve(length: number): void {
     if (length <= this.event.length) return;
     const capacity = this.event.length * 2;
-    this.event = grown(this.event, new Uint32Array(capacity));
-    this.timeUs = grown(this.timeUs, new Float64Array(capacity));
-    this.node = grown(this.node, new Uint16Array(capacity));
-    this.value = grown(this.value, new Uint32Array(capacity));
+    this.event = copyIntoLarger(this.event, new Uint32Array(capacity));
+    this.timeUs = copyIntoLarger(this.timeUs, new Float64Array(capacity));
+    this.node = copyIntoLarger(this.node, new Uint16Array(capacity));
+    this.value = copyIntoLarger(this.value, new Uint32Array(capacity));
   }
 }
 

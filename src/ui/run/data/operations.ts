@@ -1,6 +1,6 @@
 import { countLeading } from "../../../base/index.ts";
-import { TRANSACTION, transactionText, type Value } from "../../../history/index.ts";
-import { OutcomeCounts, type Ended } from "./outcome-counts.ts";
+import { TRANSACTION, formatTransactionSteps, type Value } from "../../../history/index.ts";
+import { OutcomeCounts, type FinalOutcome } from "./outcome-counts.ts";
 import type { RecordedEntry } from "./progress.ts";
 
 export type Outcome = "open" | "ok" | "fail" | "info";
@@ -52,7 +52,7 @@ export class Operations {
   }
 
   /** Returns whether a client has more than one process. A sequential client has only one. */
-  hasSeveral(node: number): boolean {
+  hasMultipleProcesses(node: number): boolean {
     return this.#several.has(node);
   }
 
@@ -100,7 +100,7 @@ export class Operations {
     const operation = this.#open.get(entry.process);
     if (operation === undefined) return undefined;
     this.#open.delete(entry.process);
-    operation.outcome = entry.type as Ended;
+    operation.outcome = entry.type as FinalOutcome;
     this.#countOutcome(operation.node, operation.outcome, entry.event);
     if (entry.type === "ok") operation.output = entry.value;
     if (entry.error !== undefined) operation.error = entry.error;
@@ -110,7 +110,7 @@ export class Operations {
     return operation;
   }
 
-  #countOutcome(node: number, outcome: Ended, event: number): void {
+  #countOutcome(node: number, outcome: FinalOutcome, event: number): void {
     let counts = this.#outcomes.get(node);
     if (counts === undefined) this.#outcomes.set(node, (counts = new OutcomeCounts()));
     counts.add(outcome, event);
@@ -126,41 +126,43 @@ export function outcomeAt(operation: Operation, event: number): Outcome {
  * Formats an operation, such as `write x 7`, `delete x`, `read x = 3`, `cas x 3 to 4`, `insert x "ab" at 0`, or
  * `r x = 1 2, append y 3`.
  */
-export function operationText(operation: Operation, outcome: Outcome): string {
+export function formatClientOperation(operation: Operation, outcome: Outcome): string {
   const { f, key, input, output } = operation;
   if (f === TRANSACTION)
-    return outcome === "ok" ? transactionText(output as Value, true) : transactionText(input as Value, false);
+    return outcome === "ok"
+      ? formatTransactionSteps(output as Value, true)
+      : formatTransactionSteps(input as Value, false);
   if (f === "write" && input === null) return `delete ${key}`;
-  const what = [f, key, inputText(f, input)].filter((word) => word !== "");
-  return what.join(" ") + (outcome === "ok" ? answerText(f, output) : "");
+  const what = [f, key, formatInput(f, input)].filter((word) => word !== "");
+  return what.join(" ") + (outcome === "ok" ? formatResult(f, output) : "");
 }
 
-function inputText(f: string, input: unknown): string {
-  if (!Array.isArray(input)) return valueText(input);
-  const [first, second] = (input as readonly unknown[]).map(valueText);
+function formatInput(f: string, input: unknown): string {
+  if (!Array.isArray(input)) return formatValue(input);
+  const [first, second] = (input as readonly unknown[]).map(formatValue);
   if (f === "cas") return `${first || "null"} to ${second || "null"}`;
   return f === "insert" || f === "delete"
     ? `${f === "insert" ? `"${second}"` : second} at ${first}`
-    : valueText(input);
+    : formatValue(input);
 }
 
 /** Formats the result of a read or the characters that a delete removed. Other operations return no new information. */
-function answerText(f: string, output: unknown): string {
-  if (f === "read") return ` = ${readText(output) || "null"}`;
-  return f === "delete" ? ` = "${valueText(output)}"` : "";
+function formatResult(f: string, output: unknown): string {
+  if (f === "read") return ` = ${formatReadValue(output) || "null"}`;
+  return f === "delete" ? ` = "${formatValue(output)}"` : "";
 }
 
 /** Formats the value of a read. A set is shown as a list of its elements. */
-function readText(output: unknown): string {
-  return Array.isArray(output) ? output.map(valueText).join(", ") || "[]" : valueText(output);
+function formatReadValue(output: unknown): string {
+  return Array.isArray(output) ? output.map(formatValue).join(", ") || "[]" : formatValue(output);
 }
 
-function valueText(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value === null || value === undefined) return "";
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
 /** Returns whether an operation got a valid response, as the metrics count it: `ok`, or a compare-and-set that found another value. */
-export function isAnswered({ outcome, f, error }: Operation): boolean {
+export function hasValidResponse({ outcome, f, error }: Operation): boolean {
   return outcome === "ok" || (outcome === "fail" && f === "cas" && error === undefined);
 }

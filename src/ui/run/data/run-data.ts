@@ -6,21 +6,21 @@ import type { FaultSpans } from "./fault-spans.ts";
 import { FlightIndex } from "./flight-index.ts";
 import { isMessage, NO_CAUSE } from "./kinds.ts";
 import { LaneIndex } from "./lane-index.ts";
-import { Moments } from "./moments.ts";
+import { KeyEventIndex } from "./moments.ts";
 import { NodeHistory } from "./node-history.ts";
 import { Operations } from "./operations.ts";
 import type { Note, RecordedEntry } from "./progress.ts";
 import { Samples } from "./samples.ts";
-import { TakenOut } from "./taken-out.ts";
+import { BackendHealthHistory } from "./taken-out.ts";
 
 /** The trace data in one engine response. */
-export type Known = Pick<Progress, "columns" | "notes" | "history" | "violations" | "faults" | "pending">;
+export type RunChunk = Pick<Progress, "columns" | "notes" | "history" | "violations" | "faults" | "pending">;
 
 /** Number of records copied per chunk, which takes a few milliseconds. */
-const PORTION = 20_000;
+const CHUNK_SIZE = 20_000;
 
 /** Number of messages sampled to estimate the median latency. */
-const SAMPLE = 512;
+const SAMPLE_SIZE = 512;
 
 /**
  * The UI's data for one run, with incrementally maintained indexes. Appending costs time proportional to the new data,
@@ -33,9 +33,9 @@ export class RunData {
   readonly flights = new FlightIndex();
   readonly nodes: NodeHistory;
   readonly faults: FaultSpans = { spans: [], texts: new Map() };
-  readonly takenOut = new TakenOut();
+  readonly takenOut = new BackendHealthHistory();
   readonly operations = new Operations();
-  readonly moments: Moments;
+  readonly moments: KeyEventIndex;
   readonly violations: ViolationInfo[] = [];
   /** Time series samples. Undefined if the run has no services. */
   readonly samples: Samples | undefined;
@@ -45,7 +45,7 @@ export class RunData {
   readonly #notes: Note[] = [];
   readonly #history: RecordedEntry[] = [];
   /** Messages that were neither handled nor dropped when the run stopped. Empty until then. */
-  pending: NonNullable<Known["pending"]> = [];
+  pending: NonNullable<RunChunk["pending"]> = [];
   /** The longest time that any message was in flight. */
   longestFlightUs = 0;
   /** Median message latency, which sets the time scale of all views. */
@@ -69,7 +69,7 @@ export class RunData {
     for (const [node, { kind, group }] of info.nodes.entries())
       if (kind === "replica") soleBySystem.set(group, soleBySystem.has(group) ? -1 : node);
     this.#soleReplicas = new Set(soleBySystem.values());
-    this.moments = new Moments(
+    this.moments = new KeyEventIndex(
       (node) => names[node] ?? "",
       (index) => this.operations.all[index],
       info.moments,
@@ -81,7 +81,7 @@ export class RunData {
     return this.#history;
   }
 
-  append(progress: Known): void {
+  append(progress: RunChunk): void {
     this.columns.append(progress.columns);
     this.lanes.extend(this.columns);
     this.classes.extend(this.columns);
@@ -113,20 +113,20 @@ export class RunData {
    * Yields a prefix of this run in chunks, to be appended to a run with the same prefix. Violations are omitted because
    * the engine resends them for that run.
    */
-  *beginning(records: number, notes: number, history: number): Generator<Known> {
-    let noted = 0;
-    let entered = 0;
-    for (let from = 0; from < records; from += PORTION) {
-      const end = Math.min(records, from + PORTION);
+  *prefixChunks(records: number, notes: number, history: number): Generator<RunChunk> {
+    let noteEnd = 0;
+    let entryEnd = 0;
+    for (let from = 0; from < records; from += CHUNK_SIZE) {
+      const end = Math.min(records, from + CHUNK_SIZE);
       const isLast = end === records;
-      const firstNote = noted;
-      const firstEntry = entered;
-      noted = isLast ? notes : Math.min(notes, countBefore(this.#notes, end));
-      entered = isLast ? history : Math.min(history, countBefore(this.#history, end));
+      const firstNote = noteEnd;
+      const firstEntry = entryEnd;
+      noteEnd = isLast ? notes : Math.min(notes, countBefore(this.#notes, end));
+      entryEnd = isLast ? history : Math.min(history, countBefore(this.#history, end));
       yield {
         columns: this.columns.slice(from, end),
-        notes: this.#notes.slice(firstNote, noted),
-        history: this.#history.slice(firstEntry, entered),
+        notes: this.#notes.slice(firstNote, noteEnd),
+        history: this.#history.slice(firstEntry, entryEnd),
         violations: [],
         faults: this.faults.spans
           .filter(({ event }) => event < end)
@@ -144,10 +144,10 @@ export class RunData {
       if (cause === NO_CAUSE || !isMessage(columns.kind[record]!)) continue;
       const lengthUs = columns.timeUs[record]! - columns.timeUs[cause]!;
       if (lengthUs > this.longestFlightUs) this.longestFlightUs = lengthUs;
-      if (this.#sample.length < SAMPLE) this.#sample.push(lengthUs);
+      if (this.#sample.length < SAMPLE_SIZE) this.#sample.push(lengthUs);
     }
-    if (this.#isSampling) this.usualFlightUs = Math.max(1, middleOf(this.#sample) ?? this.usualFlightUs);
-    this.#isSampling = this.#sample.length < SAMPLE;
+    if (this.#isSampling) this.usualFlightUs = Math.max(1, median(this.#sample) ?? this.usualFlightUs);
+    this.#isSampling = this.#sample.length < SAMPLE_SIZE;
     this.#measured = columns.length;
   }
 
@@ -161,7 +161,7 @@ export class RunData {
   }
 }
 
-function middleOf(values: readonly number[]): number | undefined {
+function median(values: readonly number[]): number | undefined {
   return values.slice().sort((a, b) => a - b)[values.length >> 1];
 }
 

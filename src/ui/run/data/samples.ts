@@ -1,5 +1,5 @@
 import type { SampleRows } from "../../../session/index.ts";
-import { grown } from "./columns.ts";
+import { copyIntoLarger } from "./columns.ts";
 
 /** Time series of node metrics computed so far, with one row per sample and one column per measure. */
 export class Samples {
@@ -12,8 +12,8 @@ export class Samples {
     const width = values.length / timesUs.length;
     const length = this.length + timesUs.length;
     if (length > this.timesUs.length) {
-      this.timesUs = grown(this.timesUs, new Float64Array(length * 2));
-      this.values = grown(this.values, new Float64Array(length * 2 * width));
+      this.timesUs = copyIntoLarger(this.timesUs, new Float64Array(length * 2));
+      this.values = copyIntoLarger(this.values, new Float64Array(length * 2 * width));
     }
     this.timesUs.set(timesUs, this.length);
     this.values.set(values, this.length * width);

@@ -12,7 +12,7 @@ interface Change {
 const HEALTH = /^(.+) (is out|is ejected|drains|is back)$/;
 
 /** Tracks when backends were out of a load balancer's rotation, based on its `health` notes. */
-export class TakenOut {
+export class BackendHealthHistory {
   /** Keyed by backend name, then by load balancer. */
   readonly #changes = new Map<string, Map<number, Change[]>>();
 

@@ -1,15 +1,15 @@
-import type { Judgement } from "../../../session/index.ts";
-import { TURNING_KINDS } from "./moments.ts";
+import type { RunReport } from "../../../session/index.ts";
+import { MAJOR_EVENT_KINDS } from "./moments.ts";
 import type { RunData } from "./run-data.ts";
 
 /**
  * Returns the event at which to open a finished run: the first violation, or else the last role change or fault.
  * Returns −1 if there is none.
  */
-export function tellingEvent({ moments, columns }: RunData, judgement: Judgement | undefined): number {
+export function mostRelevantEvent({ moments, columns }: RunData, judgement: RunReport | undefined): number {
   const violated = judgement?.checks.flatMap(({ verdict, event }) =>
     verdict === "invalid" && event !== undefined ? [event] : [],
   );
   if (violated !== undefined && violated.length > 0) return Math.min(...violated);
-  return moments.last(columns.length, TURNING_KINDS)?.event ?? -1;
+  return moments.last(columns.length, MAJOR_EVENT_KINDS)?.event ?? -1;
 }

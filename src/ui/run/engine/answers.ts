@@ -1,5 +1,5 @@
 /** Tracks pending requests to a worker. A terminated worker never responds, so `end` settles them all. */
-export interface Answers {
+export interface RequestTracker {
   /** Resolves to the response, or to undefined once `end` is called. Rejects if the request fails. */
   await<T>(answer: Promise<T>): Promise<T | undefined>;
   end(): void;
@@ -9,21 +9,21 @@ export interface Answers {
  * Creates a request tracker. Using `Promise.race` with one long-lived promise would retain every response for the
  * worker's lifetime.
  */
-export function createAnswers(): Answers {
-  const open = new Set<() => void>();
+export function createRequestTracker(): RequestTracker {
+  const pending = new Set<() => void>();
   let isOver = false;
   return {
-    await: (answer) =>
+    await: (response) =>
       new Promise((resolve, reject) => {
-        const giveUp = (): void => resolve(undefined);
-        if (isOver) giveUp();
-        else open.add(giveUp);
-        answer.then(resolve, reject).finally(() => open.delete(giveUp));
+        const abandon = (): void => resolve(undefined);
+        if (isOver) abandon();
+        else pending.add(abandon);
+        response.then(resolve, reject).finally(() => pending.delete(abandon));
       }),
     end: () => {
       isOver = true;
-      for (const giveUp of open) giveUp();
-      open.clear();
+      for (const abandon of pending) abandon();
+      pending.clear();
     },
   };
 }

@@ -1,26 +1,26 @@
-import type { Judgement, Progress, RunInfo } from "../../../session/index.ts";
+import type { RunReport, Progress, RunInfo } from "../../../session/index.ts";
 import { RunData } from "../data/run-data.ts";
 
 /** The UI's data for one branch, cached so that switching back to the branch is instant. */
-export interface BranchRun extends Known {
+export interface BranchRun extends BranchSnapshot {
   readonly branch: number;
 }
 
 /** The part of a branch's data that a run store exposes. */
-export interface Known {
+export interface BranchSnapshot {
   readonly data: RunData;
   readonly computedUs: number;
   readonly done: boolean;
   readonly budget: string | undefined;
   readonly fingerprint: string | undefined;
-  readonly judgement: Judgement | undefined;
+  readonly judgement: RunReport | undefined;
 }
 
 /**
  * Maximum number of records across all cached branches. Each takes 19 bytes in the columns and about as much in the
  * indexes.
  */
-const MOST_RECORDS = 4_000_000;
+const MAX_CACHED_RECORDS = 4_000_000;
 
 const runs = new Map<number, BranchRun>();
 
@@ -29,20 +29,20 @@ export function runOf(branch: number): BranchRun | undefined {
 }
 
 /** Caches a branch and evicts the least recently used ones if the cache is over capacity. */
-export function keepRun(run: BranchRun, inUse: readonly number[]): void {
+export function cacheBranchRun(run: BranchRun, inUse: readonly number[]): void {
   runs.delete(run.branch);
   runs.set(run.branch, run);
   let records = 0;
-  for (const known of runs.values()) records += known.data.columns.length;
+  for (const cached of runs.values()) records += cached.data.columns.length;
   for (const known of runs.values()) {
-    if (records <= MOST_RECORDS) return;
+    if (records <= MAX_CACHED_RECORDS) return;
     if (known.branch === run.branch || inUse.includes(known.branch)) continue;
     records -= known.data.columns.length;
     runs.delete(known.branch);
   }
 }
 
-export function forgetRuns(): void {
+export function clearBranchCache(): void {
   runs.clear();
 }
 
@@ -59,7 +59,7 @@ export function newRun(info: RunInfo): BranchRun {
 }
 
 /** Applies an engine response to a branch. `run.data` is mutated in place. */
-export function grown(run: BranchRun, progress: Progress): BranchRun {
+export function applyProgress(run: BranchRun, progress: Progress): BranchRun {
   run.data.append(progress);
   return {
     ...run,
@@ -75,13 +75,13 @@ export function isOver(run: BranchRun): boolean {
 }
 
 /** Copies the prefix that a new branch has in common with a cached one, yielding to the event loop between chunks. */
-export async function takeBeginning(run: BranchRun, info: RunInfo): Promise<BranchRun> {
+export async function copyCommonPrefix(run: BranchRun, info: RunInfo): Promise<BranchRun> {
   const from = runs.get(info.keepFrom);
   if (from === undefined || info.keepRecords === 0) return run;
   let sinceMs = performance.now();
-  for (const part of from.data.beginning(info.keepRecords, info.keepNotes, info.keepHistory)) {
+  for (const part of from.data.prefixChunks(info.keepRecords, info.keepNotes, info.keepHistory)) {
     run.data.append(part);
-    if (performance.now() - sinceMs < LONGEST_WORK_MS) continue;
+    if (performance.now() - sinceMs < TIME_SLICE_MS) continue;
     await new Promise((resolve) => setTimeout(resolve));
     sinceMs = performance.now();
   }
@@ -89,9 +89,9 @@ export async function takeBeginning(run: BranchRun, info: RunInfo): Promise<Bran
   return { ...run, computedUs: columns.timeUs[columns.length - 1] ?? 0 };
 }
 
-const LONGEST_WORK_MS = 12;
+const TIME_SLICE_MS = 12;
 
-export function knownOf(run: BranchRun): Known {
+export function toBranchSnapshot(run: BranchRun): BranchSnapshot {
   const { data, computedUs, done, budget, fingerprint, judgement } = run;
   return { data, computedUs, done, budget, fingerprint, judgement };
 }

@@ -3,7 +3,7 @@ import { wrap } from "comlink";
 // oxlint-disable-next-line import/default
 import workerAddress from "../../../../workers/session.worker.ts?worker&url";
 import type { SessionApi } from "../../../session/index.ts";
-import { createAnswers } from "./answers.ts";
+import { createRequestTracker } from "./answers.ts";
 import { startWorker } from "./start-worker.ts";
 
 /**
@@ -23,10 +23,10 @@ export function startEngine(onCrash: (message: string) => void): Engine {
   const worker = startWorker(workerAddress, "lightcone engine");
   // Every session method already returns a promise, so the proxy has the same type.
   const api = wrap(worker) as unknown as SessionApi;
-  const answers = createAnswers();
+  const tracker = createRequestTracker();
   const stop = (): void => {
     worker.terminate();
-    answers.end();
+    tracker.end();
   };
   const crash = (message: string): void => {
     stop();
@@ -37,5 +37,5 @@ export function startEngine(onCrash: (message: string) => void): Engine {
     crash(event.message || "the engine's worker could not be loaded");
   });
   worker.addEventListener("messageerror", () => crash("an answer of the engine could not be read"));
-  return { ask: (question) => answers.await(question(api)), stop };
+  return { ask: (request) => tracker.await(request(api)), stop };
 }

@@ -1,9 +1,9 @@
 import type { Frame } from "../../../session/index.ts";
 import { runNow } from "../state/run-store.ts";
-import { ask } from "./link.ts";
+import { queryEngine } from "./link.ts";
 
 /** Fetches the exact state of the displayed branch just after any event, independently of the playhead. */
 export function frameAt(event: number): Promise<Frame | undefined> {
   const branch = runNow().info?.branch;
-  return ask((api) => api.frame({ event, ...(branch === undefined ? {} : { branch }) }));
+  return queryEngine((api) => api.frame({ event, ...(branch === undefined ? {} : { branch }) }));
 }

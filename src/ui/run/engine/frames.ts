@@ -1,10 +1,10 @@
 import type { Frame } from "../../../session/index.ts";
 import { playheadNow } from "../state/playhead-store.ts";
 import type { RunState } from "../state/run-store.ts";
-import { ask, hasEngine } from "./link.ts";
+import { queryEngine, hasEngine } from "./link.ts";
 
 /** Minimum interval between frame requests during playback. */
-const FRAME_EVERY_MS = 70;
+const MIN_FRAME_INTERVAL_MS = 70;
 /** A frame is marked stale if its replacement takes longer than this. Normal playback stays below the limit. */
 const STALE_AFTER_MS = 250;
 
@@ -20,7 +20,7 @@ interface Store {
  * @param eventOf - Returns this run's event at the playhead, or undefined if there is none yet.
  */
 export function frameLoop(store: Store, eventOf: () => number | undefined): () => void {
-  let isAsking = false;
+  let isFetching = false;
   let staleTimer: ReturnType<typeof setTimeout> | undefined;
   const watch = (): void => {
     staleTimer ??= setTimeout(() => {
@@ -38,12 +38,12 @@ export function frameLoop(store: Store, eventOf: () => number | undefined): () =
   };
   const loop = async (): Promise<void> => {
     watch();
-    if (isAsking || store.getState().info === undefined) return;
-    isAsking = true;
+    if (isFetching || store.getState().info === undefined) return;
+    isFetching = true;
     try {
       while (await updateFrame(store, eventOf, show));
     } finally {
-      isAsking = false;
+      isFetching = false;
     }
   };
   return () => void loop();
@@ -59,17 +59,17 @@ async function updateFrame(
   const event = eventOf();
   // Do not start an engine just to fetch a frame. Without an engine there is no run.
   if (info === undefined || event === undefined || !hasEngine()) return false;
-  const askedMs = performance.now();
-  const frame = await ask((api) => api.frame({ event, branch: info.branch }));
+  const requestedMs = performance.now();
+  const frame = await queryEngine((api) => api.frame({ event, branch: info.branch }));
   // The run was changed or closed. Discard the response and retry, since a request for the next run may be waiting.
   if (store.getState().info !== info) return true;
   if (frame === undefined) return false;
   const isCurrent = eventOf() === event;
   // A late response for an earlier position is still marked stale, so that the indicator does not flicker while the
   // worker is slow.
-  show(frame, !isCurrent && performance.now() - askedMs >= STALE_AFTER_MS);
+  show(frame, !isCurrent && performance.now() - requestedMs >= STALE_AFTER_MS);
   if (isCurrent) return false;
-  const waitMs = playheadNow().isPlaying ? FRAME_EVERY_MS - (performance.now() - askedMs) : 0;
+  const waitMs = playheadNow().isPlaying ? MIN_FRAME_INTERVAL_MS - (performance.now() - requestedMs) : 0;
   if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs));
   return true;
 }

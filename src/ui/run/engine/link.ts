@@ -6,11 +6,11 @@ let engine: Engine | undefined;
 /** After a failure, no requests are sent and no engine is started until `stopEngine` clears this flag. */
 let hasFailed = false;
 let onFailure: (message: string) => void = () => {};
-let turn = 0;
+let generation = 0;
 /** Settles when the UI has handled the last request to open a scenario. Undefined if none is pending. */
 let opening: Promise<unknown> | undefined;
 
-type Question<T> = (api: SessionApi) => Promise<T>;
+type EngineRequest<T> = (api: SessionApi) => Promise<T>;
 
 /** Sets the listener that is called if the engine throws or dies. The engine has already been stopped by then. */
 export function onEngineFailure(listener: (message: string) => void): void {
@@ -18,22 +18,22 @@ export function onEngineFailure(listener: (message: string) => void): void {
 }
 
 /** Invalidates pending requests to the engine. Called when a scenario is opened or closed. */
-export function newTurn(): void {
-  turn++;
+export function nextGeneration(): void {
+  generation++;
 }
 
 /** Returns a token for the open scenario. Pass it to `isCurrent` to check whether that scenario is still open. */
-export function currentTurn(): number {
-  return turn;
+export function currentGeneration(): number {
+  return generation;
 }
 
 /** Returns false once the scenario has been closed or replaced. */
 export function isCurrent(mine: number): boolean {
-  return mine === turn;
+  return mine === generation;
 }
 
 /**
- * Runs `open`, which may replace the engine's scenario and then calls `newTurn`. Until it finishes, the UI and the
+ * Runs `open`, which may replace the engine's scenario and then calls `nextGeneration`. Until it finishes, the UI and the
  * engine can have different scenarios, so `queryEngine` waits.
  */
 export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
@@ -48,23 +48,23 @@ export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
  * Like `sendToEngine`, but for a request about the open scenario. Returns undefined if another scenario replaces it
  * first.
  */
-export async function ask<T>(question: Question<T>): Promise<T | undefined> {
-  const mine = turn;
+export async function queryEngine<T>(request: EngineRequest<T>): Promise<T | undefined> {
+  const mine = generation;
   // oxlint-disable-next-line no-unmodified-loop-condition -- `whileOpening` changes it.
   while (opening !== undefined) await opening;
-  return isCurrent(mine) ? send(question) : undefined;
+  return isCurrent(mine) ? sendToEngine(request) : undefined;
 }
 
 /**
  * Sends a request to the engine regardless of which scenario is open. Always settles. Resolves to undefined if the
  * engine fails to start, is stopped, throws, or dies. Every case except a deliberate stop also ends the run in the UI.
  */
-export async function send<T>(question: Question<T>): Promise<T | undefined> {
+export async function sendToEngine<T>(request: EngineRequest<T>): Promise<T | undefined> {
   if (hasFailed) return undefined;
   let mine: Engine | undefined;
   try {
     mine = engine ??= startEngine(fail);
-    return await mine.ask(question);
+    return await mine.ask(request);
   } catch (error) {
     if (mine === engine) fail(error instanceof Error ? error.message : String(error));
     return undefined;

@@ -3,9 +3,16 @@ import { comparedEvent } from "../state/difference-store.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { settle } from "../state/player.ts";
 import { runNow, useCompared, useRun } from "../state/run-store.ts";
-import { grown, isOver, keepRun, knownOf, runOf, type BranchRun } from "./branch-runs.ts";
+import {
+  applyProgress,
+  isOver,
+  cacheBranchRun,
+  toBranchSnapshot,
+  runOf,
+  type BranchRun,
+} from "./branch-runs.ts";
 import { frameLoop } from "./frames.ts";
-import { ask, currentTurn, isCurrent } from "./link.ts";
+import { queryEngine, currentGeneration, isCurrent } from "./link.ts";
 
 /**
  * Advances the engine until the displayed run and then the compared run are complete, and fetches frames at the
@@ -26,16 +33,16 @@ let pumping = -1;
  */
 let changing = 0;
 
-export const askFrame = frameLoop(useRun, () => {
+export const requestFrame = frameLoop(useRun, () => {
   // Keep the current frame until the engine reaches the playhead. Intermediate frames are not worth fetching.
   const { info, frame } = useRun.getState();
   const waits = frame !== undefined && isAwaited(info?.branch ?? -1);
   return waits ? undefined : playheadNow().event;
 });
-export const askComparedFrame = frameLoop(useCompared, comparedEvent);
+export const requestComparedFrame = frameLoop(useCompared, comparedEvent);
 
 usePlayhead.subscribe((now, before) => {
-  if (now.event !== before.event) askFrame();
+  if (now.event !== before.event) requestFrame();
   if (now.event !== before.event || now.timeUs !== before.timeUs) followCompared();
 });
 
@@ -51,30 +58,30 @@ export async function whileChanging<T>(change: () => Promise<T>): Promise<T> {
 
 export async function pump(): Promise<void> {
   if (isCurrent(pumping) || runNow().info === undefined) return;
-  const mine = (pumping = currentTurn());
-  let branch = unfinished();
-  while (branch !== undefined && isCurrent(mine)) {
-    await compute(branch, mine);
-    branch = unfinished();
+  const generation = (pumping = currentGeneration());
+  let branch = nextUnfinishedBranch();
+  while (branch !== undefined && isCurrent(generation)) {
+    await compute(branch, generation);
+    branch = nextUnfinishedBranch();
   }
-  if (pumping === mine) pumping = -1;
+  if (pumping === generation) pumping = -1;
 }
 
-async function compute(branch: number, mine: number): Promise<void> {
+async function compute(branch: number, generation: number): Promise<void> {
   const samples = runOf(branch)?.data.samples;
   // Send both requests together so that no edit can come between them.
-  const answers = await ask((api) =>
+  const responses = await queryEngine((api) =>
     Promise.all([
       api.advance(isAwaited(branch) ? SHORT_ADVANCE_MS : ADVANCE_MS, branch),
       samples && api.samples(samples.length, branch),
     ]),
   );
-  if (answers === undefined || !isCurrent(mine)) return;
-  const [progress, rows] = answers;
+  if (responses === undefined || !isCurrent(generation)) return;
+  const [progress, rows] = responses;
   if (rows !== undefined) samples?.append(rows);
-  take(branch, progress);
+  onProgress(branch, progress);
   const run = runOf(branch);
-  if (run !== undefined && isOver(run)) await judgeRun(run, mine);
+  if (run !== undefined && isOver(run)) await evaluateBranch(run, generation);
 }
 
 /** Returns whether the playhead is waiting for this branch to be simulated further. */
@@ -84,7 +91,7 @@ function isAwaited(branch: number): boolean {
 }
 
 /** Returns the next branch to simulate. The displayed branch has priority. */
-function unfinished(): number | undefined {
+function nextUnfinishedBranch(): number | undefined {
   if (changing > 0) return undefined;
   return inUse().find((branch) => {
     const run = runOf(branch);
@@ -92,28 +99,28 @@ function unfinished(): number | undefined {
   });
 }
 
-function take(branch: number, progress: Progress): void {
+function onProgress(branch: number, progress: Progress): void {
   const before = runOf(branch);
   if (before === undefined) return;
-  publish(grown(before, progress));
-  if (branch === useCompared.getState().info?.branch) askComparedFrame();
+  publish(applyProgress(before, progress));
+  if (branch === useCompared.getState().info?.branch) requestComparedFrame();
   if (branch !== runNow().info?.branch || !playheadNow().isUnsettled) return;
   settle();
-  askFrame();
+  requestFrame();
 }
 
-async function judgeRun(run: BranchRun, mine: number): Promise<void> {
-  const judgement = await ask((api) => api.judge(run.branch));
-  if (judgement === undefined || !isCurrent(mine) || runOf(run.branch) !== run) return;
+async function evaluateBranch(run: BranchRun, generation: number): Promise<void> {
+  const judgement = await queryEngine((api) => api.judge(run.branch));
+  if (judgement === undefined || !isCurrent(generation) || runOf(run.branch) !== run) return;
   publish({ ...run, judgement });
 }
 
 /** Caches a branch's data and updates every store that displays it. */
 function publish(run: BranchRun): void {
-  keepRun(run, inUse());
+  cacheBranchRun(run, inUse());
   for (const store of [useRun, useCompared]) {
     const { info, version } = store.getState();
-    if (info?.branch === run.branch) store.setState({ ...knownOf(run), version: version + 1 });
+    if (info?.branch === run.branch) store.setState({ ...toBranchSnapshot(run), version: version + 1 });
   }
 }
 
@@ -124,5 +131,5 @@ export function inUse(): number[] {
 
 function followCompared(): void {
   const { info, frame } = useCompared.getState();
-  if (info !== undefined && frame?.event !== comparedEvent()) askComparedFrame();
+  if (info !== undefined && frame?.event !== comparedEvent()) requestComparedFrame();
 }

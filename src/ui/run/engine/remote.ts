@@ -11,8 +11,8 @@ export interface Remote<T> {
 }
 
 /** Starts a worker from its build URL. `name` identifies it in error messages. */
-export function startRemote<T>(address: string, name: string): Remote<T> {
-  const worker = startWorker(address, `lightcone ${name}`);
+export function startRemote<T>(url: string, name: string): Remote<T> {
+  const worker = startWorker(url, `lightcone ${name}`);
   const death = new Promise<never>((_, reject) => {
     worker.addEventListener("error", (event) => {
       event.preventDefault();

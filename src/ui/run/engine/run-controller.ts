@@ -1,15 +1,15 @@
 import type { InputError, Result } from "../../../base/index.ts";
 import type {
   AttemptInfo,
-  AttemptsOf,
+  AttemptsQuery,
   Change,
   CheckView,
   Divergence,
   EventDetail,
   ExportedFile,
   ExportFormat,
-  Followed,
-  FollowOf,
+  FollowResult,
+  FollowQuery,
   RunInfo,
   SavedRun,
   ScenarioSource,
@@ -21,26 +21,34 @@ import { emptyRun, runNow, useCompared, useRun } from "../state/run-store.ts";
 import { isHidden } from "../state/view-store.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import { select, selectionNow } from "../state/selection-store.ts";
-import { forgetRuns, keepRun, knownOf, newRun, runOf, takeBeginning, type BranchRun } from "./branch-runs.ts";
 import {
-  ask,
-  currentTurn,
+  clearBranchCache,
+  cacheBranchRun,
+  toBranchSnapshot,
+  newRun,
+  runOf,
+  copyCommonPrefix,
+  type BranchRun,
+} from "./branch-runs.ts";
+import {
+  queryEngine,
+  currentGeneration,
   isCurrent,
-  newTurn,
+  nextGeneration,
   onEngineFailure,
-  send,
+  sendToEngine,
   stopEngine,
   whileOpening,
 } from "./link.ts";
 import { offerMoreTime } from "./offer-more-time.ts";
-import { askComparedFrame, askFrame, inUse, pump, whileChanging } from "./pump.ts";
+import { requestComparedFrame, requestFrame, inUse, pump, whileChanging } from "./pump.ts";
 
 /** The UI side of the session. Opens and edits scenarios, switches branches, and updates the run stores. */
 
 onEngineFailure((message) => {
-  newTurn();
+  nextGeneration();
   pause();
-  forgetRuns();
+  clearBranchCache();
   const event = (runNow().data?.columns.length ?? 0) - 1;
   useRun.setState({ phase: "bug", bug: { message, event } });
 });
@@ -59,26 +67,26 @@ export async function openSaved(saved: SavedRun, atUs = 0): Promise<boolean> {
 /** Serializes the open run and its branches. Returns undefined if no run is open. */
 export function saveRun(): Promise<SavedRun | undefined> {
   if (runNow().info === undefined) return Promise.resolve(undefined);
-  return ask((api) => api.save());
+  return queryEngine((api) => api.save());
 }
 
 type Opening = (
-  api: Parameters<Parameters<typeof ask>[0]>[0],
+  api: Parameters<Parameters<typeof queryEngine>[0]>[0],
 ) => Promise<Result<RunInfo, readonly InputError[]>>;
 
 async function begin(source: ScenarioSource, atUs: number, opening: Opening): Promise<boolean> {
   if (runNow().phase === "bug") stopEngine();
   if (runNow().info === undefined || runNow().phase === "bug") useRun.setState({ ...emptyRun, source });
-  const opened = await whileChanging(() => send(opening));
+  const opened = await whileChanging(() => sendToEngine(opening));
   if (opened === undefined) return false;
   if (opened.ok) {
-    newTurn();
-    forgetRuns();
+    nextGeneration();
+    clearBranchCache();
     useCompared.setState(emptyRun);
     useRun.setState({ ...emptyRun, source, opened: opened.value });
-    put(opened.value, newRun(opened.value));
+    showRun(opened.value, newRun(opened.value));
     resetPlayhead(atUs);
-    askFrame();
+    requestFrame();
   } else {
     useRun.setState({ errors: opened.error, refused: source, phase: "ready" });
   }
@@ -88,10 +96,10 @@ async function begin(source: ScenarioSource, atUs: number, opening: Opening): Pr
 
 /** Closes the run and stops the engine, so that no simulation continues in the background. */
 export function closeRun(): void {
-  newTurn();
+  nextGeneration();
   pause();
   stopEngine();
-  forgetRuns();
+  clearBranchCache();
   useRun.setState(emptyRun);
   useCompared.setState(emptyRun);
 }
@@ -115,36 +123,36 @@ export async function edit(change: Change, showsErrors = true): Promise<readonly
     offerMoreTime(untilUs, change, edit);
     return [];
   }
-  const answer = await whileChanging(() => ask((api) => api.edit(change)));
-  if (answer === undefined) {
+  const result = await whileChanging(() => queryEngine((api) => api.edit(change)));
+  if (result === undefined) {
     void pump();
     return [];
   }
   const { timeUs } = playheadNow();
   // A fault injected between two microseconds occurs at the later one, so move the playhead past it.
   const atUs = change.do === "inject" && change.atUs === Math.ceil(timeUs) ? change.atUs : timeUs;
-  if (answer.ok) await turnTo(answer.value, atUs);
-  else if (showsErrors) useRun.setState({ errors: answer.error });
+  if (result.ok) await switchToBranch(result.value, atUs);
+  else if (showsErrors) useRun.setState({ errors: result.error });
   void pump();
-  return answer.ok ? [] : answer.error;
+  return result.ok ? [] : result.error;
 }
 
 export function undo(): Promise<void> {
-  return goTo((api) => api.undo());
+  return navigateBranches((api) => api.undo());
 }
 
 export function redo(): Promise<void> {
-  return goTo((api) => api.redo());
+  return navigateBranches((api) => api.redo());
 }
 
 /** Switches to another branch at the same virtual time. */
 export function showBranch(branch: number): Promise<void> {
   if (branch === runNow().info?.branch) return Promise.resolve();
-  return goTo((api) => api.show(branch, runOf(branch) === undefined));
+  return navigateBranches((api) => api.show(branch, runOf(branch) === undefined));
 }
 
 export function renameBranch(branch: number, name: string): Promise<void> {
-  return goTo((api) => api.rename(branch, name));
+  return navigateBranches((api) => api.rename(branch, name));
 }
 
 /**
@@ -155,29 +163,30 @@ export async function removeBranch(branch: number): Promise<void> {
   const { info } = runNow();
   const parent = info?.branches.find(({ id }) => id === branch)?.parent;
   if (info === undefined || parent === undefined) return;
-  const gone = withThoseOf(branch, info.branches);
+  const removed = withDescendants(branch, info.branches);
   const compared = useCompared.getState().info?.branch ?? -1;
   // If the UI falls back to the parent and the parent is the compared branch, there is nothing left to compare.
-  if (gone.has(compared) || (gone.has(info.branch) && compared === parent)) compareWith(undefined);
-  const mine = currentTurn();
-  if (gone.has(info.branch)) await showBranch(parent);
-  if (isCurrent(mine)) await goTo((api) => api.remove(branch));
+  if (removed.has(compared) || (removed.has(info.branch) && compared === parent)) compareWith(undefined);
+  const generation = currentGeneration();
+  if (removed.has(info.branch)) await showBranch(parent);
+  if (isCurrent(generation)) await navigateBranches((api) => api.remove(branch));
 }
 
 /** Returns a branch and all of its descendants. Requires that parents precede their children in `branches`. */
-function withThoseOf(branch: number, branches: RunInfo["branches"]): Set<number> {
+function withDescendants(branch: number, branches: RunInfo["branches"]): Set<number> {
   const found = new Set([branch]);
   for (const { id, parent } of branches) if (parent !== undefined && found.has(parent)) found.add(id);
   return found;
 }
 
-async function goTo(question: Parameters<typeof ask<RunInfo>>[0]): Promise<void> {
+async function navigateBranches(request: Parameters<typeof queryEngine<RunInfo>>[0]): Promise<void> {
   const info = await whileChanging(async () => {
-    const told = await ask(question);
-    const isForgotten = told !== undefined && told.keepRecords > 0 && runOf(told.branch) === undefined;
-    return isForgotten ? ask((api) => api.show(told.branch, true)) : told;
+    const response = await queryEngine(request);
+    const isEvicted =
+      response !== undefined && response.keepRecords > 0 && runOf(response.branch) === undefined;
+    return isEvicted ? queryEngine((api) => api.show(response.branch, true)) : response;
   });
-  if (info !== undefined) await turnTo(info, playheadNow().timeUs);
+  if (info !== undefined) await switchToBranch(info, playheadNow().timeUs);
   void pump();
 }
 
@@ -192,57 +201,57 @@ export function compareWith(branch: number | undefined): void {
 }
 
 async function beginComparison(branch: number): Promise<void> {
-  const info = await whileChanging(() => ask((api) => api.info(branch, runOf(branch) === undefined)));
+  const info = await whileChanging(() => queryEngine((api) => api.info(branch, runOf(branch) === undefined)));
   if (info !== undefined) {
     const run = runOf(branch) ?? newRun(info);
-    keepRun(run, [...inUse(), branch]);
-    useCompared.setState({ ...emptyRun, phase: "ready", info, ...knownOf(run) });
-    askComparedFrame();
+    cacheBranchRun(run, [...inUse(), branch]);
+    useCompared.setState({ ...emptyRun, phase: "ready", info, ...toBranchSnapshot(run) });
+    requestComparedFrame();
   }
   void pump();
 }
 
 /** Returns the first event at which two branches differ, within the part simulated for both. */
 export function divergence(a: number, b: number): Promise<Divergence | undefined> {
-  return ask((api) => api.divergence(a, b));
+  return queryEngine((api) => api.divergence(a, b));
 }
 
 export function eventDetail(index: number): Promise<EventDetail | undefined> {
-  return ask((api) => api.event(index));
+  return queryEngine((api) => api.event(index));
 }
 
 /** Returns the causes of a violation in chronological order. */
-export async function storyOf({ event, witness }: CheckView): Promise<readonly StoryLine[]> {
-  const told = await ask((api) =>
+export async function explainViolation({ event, witness }: CheckView): Promise<readonly StoryLine[]> {
+  const response = await queryEngine((api) =>
     api.story({
       ...(event === undefined ? {} : { event }),
       ...(witness === undefined ? {} : { witness }),
     }),
   );
-  return told ?? [];
+  return response ?? [];
 }
 
-export async function attemptsOf(of: AttemptsOf): Promise<readonly AttemptInfo[]> {
-  return (await ask((api) => api.attempts(of))) ?? [];
+export async function attemptsOf(of: AttemptsQuery): Promise<readonly AttemptInfo[]> {
+  return (await queryEngine((api) => api.attempts(of))) ?? [];
 }
 
 /** Traces an update, or all requests for a key, across nodes. Returns undefined if the engine did not respond. */
-export function followed(of: FollowOf): Promise<Followed | undefined> {
-  return ask((api) => api.follow(of));
+export function traceRequests(of: FollowQuery): Promise<FollowResult | undefined> {
+  return queryEngine((api) => api.follow(of));
 }
 
 /** Validates a scenario text and returns its errors, or undefined if the engine did not respond. */
 export function checkText(text: string): Promise<readonly InputError[] | undefined> {
-  return send((api) => api.check(text));
+  return sendToEngine((api) => api.check(text));
 }
 
 export function exportRun(format: ExportFormat): Promise<ExportedFile | undefined> {
-  return ask((api) => api.exportRun(format));
+  return queryEngine((api) => api.exportRun(format));
 }
 
 /** Returns the hash of the exact state after an event in the displayed run. */
 export async function stateHash(event: number): Promise<string | undefined> {
-  const frame = await ask((api) => api.frame({ event, hash: true }));
+  const frame = await queryEngine((api) => api.frame({ event, hash: true }));
   return frame?.stateHash;
 }
 
@@ -256,33 +265,33 @@ export function dismissErrors(): void {
 }
 
 /** Closes the error list but leaves the rejected scenario in the editor. */
-export function correctRefused(): void {
+export function editRejectedScenario(): void {
   useRun.setState({ errors: [] });
 }
 
 /** Switches the UI to the engine's current branch. */
-async function turnTo(info: RunInfo, atUs: number): Promise<void> {
-  const mine = currentTurn();
+async function switchToBranch(info: RunInfo, atUs: number): Promise<void> {
+  const generation = currentGeneration();
   if (info.branch === runNow().info?.branch) {
     useRun.setState({ info, errors: [] });
     return;
   }
-  const kept = runOf(info.branch);
-  const run = kept ?? (await whileChanging(() => takeBeginning(newRun(info), info)));
-  if (!isCurrent(mine)) return;
-  const shared = sharedRecords(info, kept);
-  put(info, run);
+  const cached = runOf(info.branch);
+  const run = cached ?? (await whileChanging(() => copyCommonPrefix(newRun(info), info)));
+  if (!isCurrent(generation)) return;
+  const shared = sharedRecords(info, cached);
+  showRun(info, run);
   dropLostSelection(info, shared);
   unsettle(Math.min(shared, run.data.columns.length), atUs);
   settle();
-  askFrame();
+  requestFrame();
 }
 
 /** Returns the number of leading records that the next run is guaranteed to have in common with the displayed one. */
-function sharedRecords(info: RunInfo, kept: BranchRun | undefined): number {
+function sharedRecords(info: RunInfo, cached: BranchRun | undefined): number {
   const before = runNow().data?.columns;
-  if (kept === undefined || before === undefined) return info.keepRecords;
-  const after = kept.data.columns;
+  if (cached === undefined || before === undefined) return info.keepRecords;
+  const after = cached.data.columns;
   const divergeUs = info.branches.reduce(
     (least, branch) => (branch.id === 0 ? least : Math.min(least, branch.divergeUs)),
     Infinity,
@@ -290,10 +299,10 @@ function sharedRecords(info: RunInfo, kept: BranchRun | undefined): number {
   return Math.min(before.length, after.length, after.lastAt(divergeUs - 1) + 1);
 }
 
-function put(info: RunInfo, run: BranchRun): void {
-  keepRun(run, inUse());
+function showRun(info: RunInfo, run: BranchRun): void {
+  cacheBranchRun(run, inUse());
   const { version } = runNow();
-  useRun.setState({ phase: "ready", info, ...knownOf(run), version: version + 1, errors: [] });
+  useRun.setState({ phase: "ready", info, ...toBranchSnapshot(run), version: version + 1, errors: [] });
 }
 
 /** Drops a selection that exists only in the previous run. */

@@ -1,6 +1,6 @@
 import { hashValue } from "../../../base/index.ts";
 import type { SavedRun } from "../../../session/index.ts";
-import type { LinkState, Place } from "./link-state.ts";
+import type { LinkState, RunPosition } from "./link-state.ts";
 
 /**
  * The JSON payload of a link. A gallery scenario is referenced by name: `text` is omitted, and its hash detects whether
@@ -9,7 +9,7 @@ import type { LinkState, Place } from "./link-state.ts";
 export interface LinkJson {
   readonly link: typeof LINK_VERSION;
   readonly run: Omit<SavedRun, "text"> & { readonly text?: string; readonly textHash?: string };
-  readonly place: Place;
+  readonly place: RunPosition;
   readonly lesson?: string;
 }
 

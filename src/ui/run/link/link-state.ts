@@ -1,5 +1,5 @@
 import type { SavedRun } from "../../../session/index.ts";
-import type { Mark } from "../state/marks-store.ts";
+import type { Bookmark } from "../state/marks-store.ts";
 import type { DiagramFilter } from "../state/filter-store.ts";
 import type { Selection } from "../state/selection-store.ts";
 import type { ViewState } from "../state/view-store.ts";
@@ -7,24 +7,24 @@ import type { ViewState } from "../state/view-store.ts";
 /** The state stored in a link, a run file, or browser storage: a tree of branches and the user's position in it. */
 export interface LinkState {
   readonly run: SavedRun;
-  readonly place: Place;
+  readonly place: RunPosition;
   /** The lesson text for a scenario from outside the gallery. */
   readonly lesson?: string;
 }
 
 /** The user's position in the displayed branch, and the view state. */
-export interface Place {
+export interface RunPosition {
   /** −1 means before the first event. If omitted, the last event at `timeUs`. */
   readonly event?: number;
   readonly timeUs: number;
   /** The furthest time played, if the user has rewound since. The run stays visible up to this time. */
   readonly seenUs?: number;
   readonly selection: Selection;
-  readonly view: KeptView;
+  readonly view: SavedViewState;
   /** The diagram's filters and search. Default: none. */
   readonly filter?: DiagramFilter;
   /** The user's bookmarks. */
-  readonly marks?: readonly Mark[];
+  readonly marks?: readonly Bookmark[];
   /** The compared branch, indexed like `run.shown`. */
   readonly compared?: number;
   /**
@@ -35,7 +35,7 @@ export interface Place {
 }
 
 /** The view state that is saved with a run, as opposed to user preferences. */
-export type KeptView = Pick<
+export type SavedViewState = Pick<
   ViewState,
   | "tab"
   | "isLessonOpen"
@@ -49,7 +49,7 @@ export type KeptView = Pick<
   | "group"
 >;
 
-export const usualView: KeptView = {
+export const DEFAULT_SAVED_VIEW: SavedViewState = {
   tab: "",
   isLessonOpen: true,
   isFollowing: true,

@@ -3,7 +3,7 @@ import { err, ok, type Result } from "../../../base/index.ts";
 /** Encodes text for use in a URL: raw deflate, then base64url. */
 
 /** Maximum decompressed size, as a guard against decompression bombs. */
-const MOST_BYTES = 4_000_000;
+const MAX_BYTES = 4_000_000;
 
 export async function pack(text: string): Promise<string> {
   const deflated = new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"));
@@ -29,9 +29,9 @@ async function readText(stream: ReadableStream<Uint8Array>): Promise<Result<stri
   let size = 0;
   for (let part = await reader.read(); !part.done; part = await reader.read()) {
     size += part.value.length;
-    if (size > MOST_BYTES) {
+    if (size > MAX_BYTES) {
       void reader.cancel().catch(() => undefined);
-      return err(`it unfolds into more than ${MOST_BYTES / 1e6} MB`);
+      return err(`it unfolds into more than ${MAX_BYTES / 1e6} MB`);
     }
     text += decoder.decode(part.value, { stream: true });
   }

@@ -1,12 +1,12 @@
 import * as z from "zod";
-import { usualView } from "./link-state.ts";
+import { DEFAULT_SAVED_VIEW } from "./link-state.ts";
 
 // JSON schema of a position in a run. No field is required to open a run, so omitted fields get defaults.
 
 const name = z.string().max(1_000);
 const names = z.array(name).max(1_000);
 const count = z.int().nonnegative();
-const moment = z.number().nonnegative();
+const time = z.number().nonnegative();
 const event = z.int().min(-1);
 
 const selection = z.discriminatedUnion("kind", [
@@ -19,11 +19,11 @@ const selection = z.discriminatedUnion("kind", [
 ]);
 
 const view = z.object({
-  tab: name.default(usualView.tab),
-  isLessonOpen: z.boolean().default(usualView.isLessonOpen),
-  isFollowing: z.boolean().default(usualView.isFollowing),
-  fromUs: z.number().default(usualView.fromUs),
-  spanUs: moment.default(usualView.spanUs),
+  tab: name.default(DEFAULT_SAVED_VIEW.tab),
+  isLessonOpen: z.boolean().default(DEFAULT_SAVED_VIEW.isLessonOpen),
+  isFollowing: z.boolean().default(DEFAULT_SAVED_VIEW.isFollowing),
+  fromUs: z.number().default(DEFAULT_SAVED_VIEW.fromUs),
+  spanUs: time.default(DEFAULT_SAVED_VIEW.spanUs),
   models: name.optional(),
   isBuilding: z.boolean().optional(),
   path: name.optional(),
@@ -39,15 +39,15 @@ const filter = z.object({
   timestamps: z.enum(["own", "none", "lamport", "vector"]).default("own"),
 });
 
-export const placeShape = z.object({
+export const positionSchema = z.object({
   event: event.exactOptional(),
-  timeUs: moment.default(0),
-  seenUs: moment.exactOptional(),
+  timeUs: time.default(0),
+  seenUs: time.exactOptional(),
   selection: selection.default({ kind: "none" }),
   view: view.prefault({}),
   filter: filter.exactOptional(),
   marks: z
-    .array(z.object({ event, timeUs: moment, name }))
+    .array(z.object({ event, timeUs: time, name }))
     .max(1_000)
     .exactOptional(),
   compared: count.exactOptional(),

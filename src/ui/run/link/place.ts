@@ -1,7 +1,7 @@
 import { compareWith, stateHash } from "../engine/run-controller.ts";
-import { setMarks, useMarks } from "../state/marks-store.ts";
+import { setBookmarks, useBookmarks } from "../state/marks-store.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
-import { tellingEvent } from "../data/telling-moment.ts";
+import { mostRelevantEvent } from "../data/telling-moment.ts";
 import { filterNow, noFilter, setFilter, type DiagramFilter } from "../state/filter-store.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { playheadNow } from "../state/playhead-store.ts";
@@ -9,15 +9,15 @@ import { resetPlayhead, seek, seekEvent } from "../state/player.ts";
 import { runNow, useCompared, useRun } from "../state/run-store.ts";
 import { select, selectionNow, type Selection } from "../state/selection-store.ts";
 import { setView, useView } from "../state/view-store.ts";
-import type { KeptView, Place } from "./link-state.ts";
+import type { SavedViewState, RunPosition } from "./link-state.ts";
 
 /** Captures the user's position in the open run. */
-export function placeNow(): Place {
+export function capturePosition(): RunPosition {
   const { event, timeUs, seenUs } = playheadNow();
   const { tab, isLessonOpen, isFollowing, fromUs, spanUs, models, isBuilding, path, hide, group } =
     useView.getState();
   // While the diagram follows the playhead, its start time is derived and need not be saved.
-  const view: KeptView = {
+  const view: SavedViewState = {
     tab,
     isLessonOpen,
     isFollowing,
@@ -29,51 +29,55 @@ export function placeNow(): Place {
     ...(hide === undefined ? {} : { hide }),
     ...(group === undefined ? {} : { group }),
   };
-  const compared = comparedNow();
+  const compared = comparedBranchIndex();
   const filter = filterNow();
-  const { marks } = useMarks.getState();
+  const { marks } = useBookmarks.getState();
   return {
     event,
     timeUs: Math.floor(timeUs),
     ...(Math.floor(seenUs) > Math.floor(timeUs) ? { seenUs: Math.floor(seenUs) } : {}),
     selection: selectionNow(),
     view,
-    ...(isUsual(filter) ? {} : { filter }),
+    ...(isDefaultFilter(filter) ? {} : { filter }),
     ...(marks.length === 0 ? {} : { marks }),
     ...(compared === undefined ? {} : { compared }),
   };
 }
 
 /** Restores a position once the simulation has reached it. Stops early if the run is closed first. */
-export async function goToPlace(place: Place, isLeft: () => boolean): Promise<void> {
-  const { selection, timeUs, seenUs = timeUs, event = -1, compared } = place;
-  setView(place.view);
-  setFilter(place.filter ?? noFilter);
-  setMarks(place.marks ?? []);
+export async function restorePosition(position: RunPosition, isCanceled: () => boolean): Promise<void> {
+  const { selection, timeUs, seenUs = timeUs, event = -1, compared } = position;
+  setView(position.view);
+  setFilter(position.filter ?? noFilter);
+  setBookmarks(position.marks ?? []);
   // Simulating up to the position can take seconds, so show the target time meanwhile.
   if (runNow().computedUs < timeUs) resetPlayhead(timeUs);
-  await computed(seenUs, selection.kind === "event" ? Math.max(event, selection.event) : event, isLeft);
+  await waitUntilSimulated(
+    seenUs,
+    selection.kind === "event" ? Math.max(event, selection.event) : event,
+    isCanceled,
+  );
   const { data, info } = runNow();
-  if (isLeft() || data === undefined || info === undefined) return;
+  if (isCanceled() || data === undefined || info === undefined) return;
   if (seenUs > timeUs) seek(seenUs);
   seek(timeUs);
-  if (place.event !== undefined && playheadNow().event !== event) seekEvent(event);
-  select(isThere(selection) ? selection : { kind: "none" });
-  const beside = compared === undefined ? undefined : info.branches[compared];
-  if (beside !== undefined) compareWith(beside.id);
-  if (place.stateHash !== undefined) await compareState(place.stateHash, isLeft);
+  if (position.event !== undefined && playheadNow().event !== event) seekEvent(event);
+  select(selectionExists(selection) ? selection : { kind: "none" });
+  const comparedBranch = compared === undefined ? undefined : info.branches[compared];
+  if (comparedBranch !== undefined) compareWith(comparedBranch.id);
+  if (position.stateHash !== undefined) await compareState(position.stateHash, isCanceled);
 }
 
 /** Seeks to the most relevant event once the run has been checked, unless the user has moved the playhead. */
-export function goToTellingMoment(isLeft: () => boolean): Promise<void> {
+export function seekToMostRelevantEvent(isCanceled: () => boolean): Promise<void> {
   return new Promise((resolve) => {
     const go = (): void => {
       const { data, judgement, budget, phase } = runNow();
       const isOver = judgement !== undefined || budget !== undefined || phase === "bug";
-      if (!isOver && !isLeft()) return;
+      if (!isOver && !isCanceled()) return;
       stop();
-      const isUntouched = !isLeft() && playheadNow().event < 0;
-      const event = data === undefined ? -1 : tellingEvent(data, judgement);
+      const isUntouched = !isCanceled() && playheadNow().event < 0;
+      const event = data === undefined ? -1 : mostRelevantEvent(data, judgement);
       if (isUntouched && event >= 0) goToEvent(event);
       resolve();
     };
@@ -83,9 +87,9 @@ export function goToTellingMoment(isLeft: () => boolean): Promise<void> {
 }
 
 /** Warns if the locally computed state differs from the state that the link was created from. */
-async function compareState(expected: string, isLeft: () => boolean): Promise<void> {
+async function compareState(expected: string, isCanceled: () => boolean): Promise<void> {
   const found = await stateHash(playheadNow().event);
-  if (found === undefined || isLeft()) return;
+  if (found === undefined || isCanceled()) return;
   if (found !== expected)
     notify({
       subject: "result",
@@ -113,11 +117,11 @@ export function compareFingerprint(expected: string | undefined): void {
   compare();
 }
 
-function computed(timeUs: number, event: number, isLeft: () => boolean): Promise<void> {
+function waitUntilSimulated(timeUs: number, event: number, isCanceled: () => boolean): Promise<void> {
   return new Promise((resolve) => {
     const isReached = (): boolean => {
       const { data, computedUs, done, budget, phase } = runNow();
-      if (isLeft() || data === undefined || phase === "bug") return true;
+      if (isCanceled() || data === undefined || phase === "bug") return true;
       return done || budget !== undefined || (computedUs >= timeUs && data.columns.length > event);
     };
     if (isReached()) return resolve();
@@ -129,7 +133,7 @@ function computed(timeUs: number, event: number, isLeft: () => boolean): Promise
   });
 }
 
-function isThere(selection: Selection): boolean {
+function selectionExists(selection: Selection): boolean {
   const { info, data } = runNow();
   const nodes = info?.nodes.length ?? 0;
   switch (selection.kind) {
@@ -148,12 +152,12 @@ function isThere(selection: Selection): boolean {
   }
 }
 
-function isUsual(filter: DiagramFilter): boolean {
+function isDefaultFilter(filter: DiagramFilter): boolean {
   return JSON.stringify(filter) === JSON.stringify(noFilter);
 }
 
 /** Returns the index of the compared branch, as numbered in a saved run. */
-function comparedNow(): number | undefined {
+function comparedBranchIndex(): number | undefined {
   const compared = useCompared.getState().info?.branch;
   const index = runNow().info?.branches.findIndex(({ id }) => id === compared) ?? -1;
   return compared === undefined || index < 0 ? undefined : index;

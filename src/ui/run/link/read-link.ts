@@ -1,16 +1,16 @@
 import * as z from "zod";
 import { err, ok, type Result } from "../../../base/index.ts";
-import { savedRunShape } from "../../../session/index.ts";
+import { savedRunSchema } from "../../../session/index.ts";
 import { LINK_VERSION, shortHash } from "./link-json.ts";
 import type { LinkState } from "./link-state.ts";
 import { migrations, type JsonObject } from "./migrations.ts";
 import { unpack } from "./pack.ts";
-import { placeShape } from "./place-shape.ts";
+import { positionSchema } from "./place-shape.ts";
 
 /** Decodes untrusted input. The result is always either a valid state or an error message. */
 
 /** A decoded link, with an optional notice for the user. */
-export interface ReadLink {
+export interface DecodedLink {
   readonly state: LinkState;
   readonly notice?: string;
 }
@@ -18,7 +18,7 @@ export interface ReadLink {
 /** Looks up the text of a gallery scenario by a run's file name, such as `scenarios/consensus/split-vote.yaml`. */
 export type FindText = (file: string) => Promise<string | undefined>;
 
-export async function readLink(packed: string, findText: FindText): Promise<Result<ReadLink, string>> {
+export async function readLink(packed: string, findText: FindText): Promise<Result<DecodedLink, string>> {
   const text = await unpack(packed);
   if (!text.ok) return err(`This link cannot be read: ${text.error}`);
   let json: unknown;
@@ -35,24 +35,24 @@ export async function readState(
   json: unknown,
   what: string,
   findText: FindText,
-): Promise<Result<ReadLink, string>> {
-  const newest = migrated(json);
+): Promise<Result<DecodedLink, string>> {
+  const newest = migrate(json);
   if (!newest.ok) return err(`${what} cannot be opened: ${newest.error}`);
   const whole = await withText(newest.value, findText);
   if (!whole.ok) return err(`${what} cannot be opened: ${whole.error}`);
-  const checked = linkShape.safeParse(whole.value.json);
-  if (!checked.success) return err(`${what} cannot be opened: ${misfit(checked.error)}`);
+  const checked = linkSchema.safeParse(whole.value.json);
+  if (!checked.success) return err(`${what} cannot be opened: ${formatSchemaError(checked.error)}`);
   const { run, place, lesson } = checked.data;
   const { page: _, ...saved } = run;
   return ok({
     state: { run: saved, place, ...(lesson === undefined ? {} : { lesson }) },
-    ...(whole.value.isChanged ? { notice: changedSince } : {}),
+    ...(whole.value.isChanged ? { notice: SCENARIO_CHANGED_NOTICE } : {}),
   });
 }
 
-const changedSince = "The scenario was changed since this was made: the run may be another one.";
+const SCENARIO_CHANGED_NOTICE = "The scenario was changed since this was made: the run may be another one.";
 
-function migrated(json: unknown): Result<JsonObject, string> {
+function migrate(json: unknown): Result<JsonObject, string> {
   const version = isObject(json) ? json["link"] : undefined;
   if (!isObject(json) || typeof version !== "number" || !Number.isInteger(version) || version < 0)
     return err("it is not one of Lightcone's");
@@ -80,14 +80,14 @@ async function withText(
 }
 
 /** `place` is optional, but `run` is required. */
-const linkShape = z.object({
+const linkSchema = z.object({
   link: z.literal(LINK_VERSION),
-  run: savedRunShape,
-  place: placeShape.prefault({}),
+  run: savedRunSchema,
+  place: positionSchema.prefault({}),
   lesson: z.string().max(1_000_000).exactOptional(),
 });
 
-function misfit({ issues }: z.ZodError): string {
+function formatSchemaError({ issues }: z.ZodError): string {
   const [{ path, message }] = issues as [z.core.$ZodIssue];
   return path.length === 0 ? message : `${path.join(".")}: ${message}`;
 }

@@ -1,7 +1,7 @@
 import { err, ok, parseDuration, type Result } from "../../../base/index.ts";
-import type { RunAddress } from "../../shared/navigation/route.ts";
+import type { RunUrlParams } from "../../shared/navigation/route.ts";
 import type { Selection } from "../state/selection-store.ts";
-import { usualView, type KeptView, type Place } from "./link-state.ts";
+import { DEFAULT_SAVED_VIEW, type SavedViewState, type RunPosition } from "./link-state.ts";
 
 /**
  * Human-readable URLs, which encode a gallery scenario, its parameter values, and a position. A state with branches,
@@ -9,7 +9,7 @@ import { usualView, type KeptView, type Place } from "./link-state.ts";
  */
 
 /** Gallery metadata for the scenario, and the names of its nodes. */
-export interface Known {
+export interface ReadableUrlContext {
   readonly name: string;
   /** The scenario's own seed. */
   readonly seed: string | undefined;
@@ -21,34 +21,41 @@ export interface Known {
 }
 
 /** Extracts the course and class options from a URL. */
-export function prepared(address: Partial<RunAddress>): Pick<KeptView, "path" | "hide" | "group"> {
+export function classOptionsOf(
+  address: Partial<RunUrlParams>,
+): Pick<SavedViewState, "path" | "hide" | "group"> {
   return { path: address.path, hide: address.hide, group: address.class };
 }
 
 /** Returns whether the URL specifies a position or view in addition to the run. */
-export function namesPlace({ at, event, seen, select, tab, models }: RunAddress): boolean {
+export function specifiesPosition({ at, event, seen, select, tab, models }: RunUrlParams): boolean {
   return [at, event, seen, select, tab, models].some((word) => word !== undefined);
 }
 
 /** Parses the position in a human-readable URL. `selection` is the default if the URL has none. */
 export function fromReadable(
-  { at, event, seen, select, tab = usualView.tab, models, ...rest }: RunAddress,
-  { selection, nodes }: Pick<Known, "selection" | "nodes">,
-): Result<Place, string> {
-  const timeUs = at === undefined ? ok(0) : timeOf(at);
+  { at, event, seen, select, tab = DEFAULT_SAVED_VIEW.tab, models, ...rest }: RunUrlParams,
+  { selection, nodes }: Pick<ReadableUrlContext, "selection" | "nodes">,
+): Result<RunPosition, string> {
+  const timeUs = at === undefined ? ok(0) : parseTime(at);
   if (!timeUs.ok) return timeUs;
-  const seenUs = seen === undefined ? ok(undefined) : timeOf(seen);
+  const seenUs = seen === undefined ? ok(undefined) : parseTime(seen);
   if (!seenUs.ok) return seenUs;
   if (event !== undefined && !/^\d{1,15}$/.test(event))
     return err(`"${event}" is not the number of an event`);
-  const selected = select === undefined ? selection : selectionOf(select, nodes);
+  const selected = select === undefined ? selection : parseSelection(select, nodes);
   if (selected === undefined) return err(`there is nothing called "${select}" to select`);
   return ok({
     timeUs: timeUs.value,
     ...(event === undefined ? (at === undefined ? { event: -1 } : {}) : { event: Number(event) }),
     ...(seenUs.value === undefined ? {} : { seenUs: seenUs.value }),
     selection: selected,
-    view: { ...usualView, tab, ...(models === undefined ? {} : { models }), ...prepared(rest) },
+    view: {
+      ...DEFAULT_SAVED_VIEW,
+      tab,
+      ...(models === undefined ? {} : { models }),
+      ...classOptionsOf(rest),
+    },
   });
 }
 
@@ -57,13 +64,13 @@ export function versionOf(engine: string): string {
   return engine.replace(/^lightcone\//, "");
 }
 
-function timeOf(text: string): Result<number, string> {
+function parseTime(text: string): Result<number, string> {
   const us = parseDuration(text);
   if (us.ok && us.value >= 0) return us;
   return err(us.ok ? `"${text}" is before the start` : us.error.problem);
 }
 
-function selectionOf(word: string, nodes: readonly string[]): Selection | undefined {
+function parseSelection(word: string, nodes: readonly string[]): Selection | undefined {
   const node = nodes.indexOf(word);
   if (node >= 0) return { kind: "node", node };
   if (word === "none") return { kind: "none" };

@@ -11,10 +11,10 @@ import {
 } from "../../../session/index.ts";
 import { toLinkJson } from "./link-json.ts";
 import type { LinkState } from "./link-state.ts";
-import { placeShape } from "./place-shape.ts";
+import { positionSchema } from "./place-shape.ts";
 
 /** Serializes a run in the format that the command line and the session read. The UI state is stored under `page`. */
-export function runFileText(state: LinkState): string {
+export function serializeRunFile(state: LinkState): string {
   const { run, link: _, ...page } = toLinkJson(state, undefined);
   return `${JSON.stringify({ ...run, page }, undefined, 1)}\n`;
 }
@@ -41,13 +41,15 @@ export function readFile(
     return carried?.ok === true ? ok({ run: carried.value }) : carried;
   }
   const run = readRunFile(text, name);
-  return run.ok ? ok({ run: run.value, ...pageOf(text) }) : run;
+  return run.ok ? ok({ run: run.value, ...parsePageState(text) }) : run;
 }
 
-const pageShape = z.object({ page: z.object({ place: placeShape, lesson: z.string().exactOptional() }) });
+const pageSchema = z.object({
+  page: z.object({ place: positionSchema, lesson: z.string().exactOptional() }),
+});
 
 /** Parses the UI state in a run file. If it is missing or invalid, the run opens at its start. */
-function pageOf(text: string): Partial<Omit<LinkState, "run">> {
-  const read = pageShape.safeParse(JSON.parse(text.replace(/^\ufeff/, "")));
+function parsePageState(text: string): Partial<Omit<LinkState, "run">> {
+  const read = pageSchema.safeParse(JSON.parse(text.replace(/^\ufeff/, "")));
   return read.success ? read.data.page : {};
 }

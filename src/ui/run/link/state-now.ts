@@ -1,22 +1,22 @@
 import { saveRun, stateHash } from "../engine/run-controller.ts";
 import { galleryText, scenarioName } from "../../shared/catalog/scenarios.ts";
-import { openingNow, usualSelection } from "./opened.ts";
+import { currentRunOrigin, defaultSelection } from "./opened.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { playheadNow } from "../state/playhead-store.ts";
 import { runNow } from "../state/run-store.ts";
 import type { LinkState } from "./link-state.ts";
-import { placeNow } from "./place.ts";
+import { capturePosition } from "./place.ts";
 import { toReadable } from "./to-readable.ts";
 import { linkHash } from "./write-link.ts";
 
 /**
  * Captures the open run and the user's position. Returns undefined if no run is open or the playhead is still moving.
  */
-export async function stateNow(): Promise<LinkState | undefined> {
-  const { entry, lesson } = openingNow();
+export async function captureLinkState(): Promise<LinkState | undefined> {
+  const { entry, lesson } = currentRunOrigin();
   const { info, phase } = runNow();
   if (info === undefined || phase !== "ready" || playheadNow().isUnsettled) return undefined;
-  const place = placeNow();
+  const place = capturePosition();
   const [run, hash] = await Promise.all([saveRun(), stateHash(place.event ?? -1)]);
   const isMoved = playheadNow().event !== place.event || playheadNow().isUnsettled;
   if (run === undefined || hash === undefined || isMoved) return undefined;
@@ -28,9 +28,9 @@ export async function stateNow(): Promise<LinkState | undefined> {
  * Like `stateNow`, but for use right after an edit, when the event at the playhead may not be known yet. The state then
  * has only the time. It never has a state hash.
  */
-export async function editedNow(): Promise<LinkState | undefined> {
-  const { entry, lesson } = openingNow();
-  const { event, ...rest } = placeNow();
+export async function captureEditedState(): Promise<LinkState | undefined> {
+  const { entry, lesson } = currentRunOrigin();
+  const { event, ...rest } = capturePosition();
   const place = playheadNow().isUnsettled || event === undefined ? rest : { ...rest, event };
   const run = await saveRun();
   if (run === undefined) return undefined;
@@ -38,8 +38,8 @@ export async function editedNow(): Promise<LinkState | undefined> {
 }
 
 /** Returns the shortest URL fragment for a state: human-readable if possible, and packed otherwise. */
-export async function addressOf(state: LinkState): Promise<string> {
-  const { entry } = openingNow();
+export async function shortestHashFor(state: LinkState): Promise<string> {
+  const { entry } = currentRunOrigin();
   const known = await galleryText(state.run.file);
   const { info, data } = runNow();
   if (known === state.run.text && state.lesson === undefined && info !== undefined) {
@@ -48,7 +48,7 @@ export async function addressOf(state: LinkState): Promise<string> {
       {
         name: scenarioName(state.run.file) ?? "",
         seed: entry?.seed,
-        selection: usualSelection(),
+        selection: defaultSelection(),
         nodes: info.nodes.map(({ name }) => name),
         beginsAtStart: entry?.view?.from === undefined,
       },

@@ -1,31 +1,35 @@
 /** Formats the state of a run as a human-readable URL. `readable.ts` parses it. */
-import type { RunAddress } from "../../shared/navigation/route.ts";
+import type { RunUrlParams } from "../../shared/navigation/route.ts";
 import type { Selection } from "../state/selection-store.ts";
-import { usualView, type KeptView, type LinkState } from "./link-state.ts";
-import { prepared, versionOf, type Known } from "./readable.ts";
+import { DEFAULT_SAVED_VIEW, type SavedViewState, type LinkState } from "./link-state.ts";
+import { classOptionsOf, versionOf, type ReadableUrlContext } from "./readable.ts";
 
 /**
  * Returns the human-readable URL parameters for a state, or undefined if the state requires a packed link.
  *
  * @param isLast - Whether the event is the last one at its time. If so, the URL omits the event number.
  */
-export function toReadable({ run, place }: LinkState, known: Known, isLast: boolean): RunAddress | undefined {
+export function toReadable(
+  { run, place }: LinkState,
+  context: ReadableUrlContext,
+  isLast: boolean,
+): RunUrlParams | undefined {
   const { view, selection } = place;
-  const isUsual = restOf(view) === restOf(usualView);
+  const isDefaultView = restOf(view) === restOf(DEFAULT_SAVED_VIEW);
   const { compared, marks, filter } = place;
   const isPlain = run.branches.length === 0 && [compared, marks, filter].every((one) => one === undefined);
-  if (!isUsual || !isPlain) return undefined;
-  const isSame = JSON.stringify(selection) === JSON.stringify(known.selection);
+  if (!isDefaultView || !isPlain) return undefined;
+  const isSame = JSON.stringify(selection) === JSON.stringify(context.selection);
   const isAtStart = place.event === -1 && place.timeUs === 0;
   return {
-    name: known.name,
-    ...(run.seed === known.seed ? {} : { seed: run.seed }),
+    name: context.name,
+    ...(run.seed === context.seed ? {} : { seed: run.seed }),
     ...(run.set.length > 0 ? { set: run.set } : {}),
-    ...(isAtStart && known.beginsAtStart !== false ? {} : { at: timeWord(place.timeUs) }),
+    ...(isAtStart && context.beginsAtStart !== false ? {} : { at: formatTimeParam(place.timeUs) }),
     ...(isAtStart || isLast || place.event === undefined ? {} : { event: String(place.event) }),
-    ...(place.seenUs === undefined ? {} : { seen: timeWord(place.seenUs) }),
-    ...(isSame ? {} : { select: selectionWord(selection, known.nodes) }),
-    ...(view.tab === usualView.tab ? {} : { tab: view.tab }),
+    ...(place.seenUs === undefined ? {} : { seen: formatTimeParam(place.seenUs) }),
+    ...(isSame ? {} : { select: formatSelection(selection, context.nodes) }),
+    ...(view.tab === DEFAULT_SAVED_VIEW.tab ? {} : { tab: view.tab }),
     ...(view.models === undefined ? {} : { models: view.models }),
     ...(view.path === undefined ? {} : { path: view.path }),
     ...(view.hide === undefined ? {} : { hide: view.hide }),
@@ -35,15 +39,15 @@ export function toReadable({ run, place }: LinkState, known: Known, isLast: bool
 }
 
 /** Returns the part of a view that a human-readable URL cannot express. */
-function restOf(view: KeptView): string {
-  return JSON.stringify({ ...view, tab: "", models: undefined, ...prepared({}) });
+function restOf(view: SavedViewState): string {
+  return JSON.stringify({ ...view, tab: "", models: undefined, ...classOptionsOf({}) });
 }
 
-function timeWord(us: number): string {
+function formatTimeParam(us: number): string {
   return `${us / 1e6}s`;
 }
 
-function selectionWord(selection: Selection, nodes: readonly string[]): string {
+function formatSelection(selection: Selection, nodes: readonly string[]): string {
   switch (selection.kind) {
     case "none":
       return "none";

@@ -3,7 +3,7 @@ import type { LinkState } from "./link-state.ts";
 import { pack } from "./pack.ts";
 
 /** Maximum link length. Email and chat clients truncate longer links, so a file is used instead. */
-export const LONGEST_LINK = 8_000;
+export const MAX_LINK_LENGTH = 8_000;
 
 /** Packs the whole state into a URL fragment, without a length limit. */
 export async function linkHash(state: LinkState, galleryText: string | undefined): Promise<string> {

@@ -1,19 +1,19 @@
 import type { LinkState } from "../link/link-state.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
-import { entryNote } from "../../shared/navigation/address.ts";
-import { openingNow } from "../link/opened.ts";
-import { keepWithoutName } from "./library.ts";
+import { historyEntryState } from "../../shared/navigation/address.ts";
+import { currentRunOrigin } from "../link/opened.ts";
+import { storeUnnamedRun } from "./library.ts";
 
-let hasTold = false;
+let hasReportedFailure = false;
 
 /**
  * Autosaves edits in case the tab is closed. Resolves to the run's ID, or to undefined if storage fails. Only the first
  * failure is reported.
  */
-export async function keepUnsaved(state: LinkState): Promise<string | undefined> {
-  const kept = await keepWithoutName(state, entryNote().unsaved ?? openingNow().keptId);
-  if (kept.ok) return kept.value;
-  if (!hasTold) notify({ subject: "library", text: kept.error });
-  hasTold = true;
+export async function autosaveRun(state: LinkState): Promise<string | undefined> {
+  const saved = await storeUnnamedRun(state, historyEntryState().unsaved ?? currentRunOrigin().keptId);
+  if (saved.ok) return saved.value;
+  if (!hasReportedFailure) notify({ subject: "library", text: saved.error });
+  hasReportedFailure = true;
   return undefined;
 }

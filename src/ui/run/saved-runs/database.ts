@@ -3,7 +3,7 @@ import { err, ok, type Result } from "../../../base/index.ts";
 import type { LinkJson } from "../link/link-json.ts";
 
 /** A run in browser storage. A run without a name is an autosave. */
-export interface KeptRun {
+export interface StoredRun {
   readonly id: string;
   readonly name?: string;
   readonly title: string;
@@ -15,39 +15,41 @@ export interface KeptRun {
 }
 
 interface Schema extends DBSchema {
-  readonly runs: { readonly key: string; readonly value: KeptRun };
+  readonly runs: { readonly key: string; readonly value: StoredRun };
 }
 
-type Library = IDBPDatabase<Schema>;
+type RunDatabase = IDBPDatabase<Schema>;
 
-let opened: Promise<Library> | undefined;
+let opened: Promise<RunDatabase> | undefined;
 
 /**
  * Runs `work` against the database. Storage failures are expected, so they are returned as user-facing messages instead
  * of being thrown.
  */
-export async function withLibrary<T>(work: (library: Library) => Promise<T>): Promise<Result<T, string>> {
+export async function withRunDatabase<T>(
+  work: (library: RunDatabase) => Promise<T>,
+): Promise<Result<T, string>> {
   try {
-    opened ??= openLibrary();
+    opened ??= openRunDatabase();
     return ok(await work(await opened));
   } catch (error) {
     opened = undefined;
-    return err(inWords(error));
+    return err(formatStorageError(error));
   }
 }
 
 /** Begins a read-write transaction. */
-export function beginChange(library: Library): IDBPTransaction<Schema, ["runs"], "readwrite"> {
-  const transaction = library.transaction("runs", "readwrite");
+export function beginTransaction(db: RunDatabase): IDBPTransaction<Schema, ["runs"], "readwrite"> {
+  const transaction = db.transaction("runs", "readwrite");
   // A failed request reports its own error.
   transaction.done.catch(() => undefined);
   return transaction;
 }
 
-function openLibrary(): Promise<Library> {
+function openRunDatabase(): Promise<RunDatabase> {
   return new Promise((resolve, reject) => {
     openDB<Schema>("lightcone", 1, {
-      upgrade: (library) => void library.createObjectStore("runs", { keyPath: "id" }),
+      upgrade: (db) => void db.createObjectStore("runs", { keyPath: "id" }),
       blocked: () => reject(new Error("another tab has an older Lightcone open: close it")),
       // Another tab needs to upgrade the schema. Close this connection so that it does not block the upgrade.
       blocking: (_, __, event) => {
@@ -59,7 +61,7 @@ function openLibrary(): Promise<Library> {
   });
 }
 
-function inWords(error: unknown): string {
+function formatStorageError(error: unknown): string {
   const name = error instanceof DOMException ? error.name : "";
   if (name === "QuotaExceededError")
     return "There is no room left for this page on this device. Delete something that is kept, or download a run file.";

@@ -2,25 +2,29 @@ import type { Result } from "../../../base/index.ts";
 import { toLinkJson } from "../link/link-json.ts";
 import type { LinkState } from "../link/link-state.ts";
 import { runNow } from "../state/run-store.ts";
-import { beginChange, withLibrary, type KeptRun } from "./database.ts";
+import { beginTransaction, withRunDatabase, type StoredRun } from "./database.ts";
 
 /** Runs saved in this browser: all named runs and the most recent autosaves. */
 
 /** Maximum number of autosaves. Each closed tab leaves one. */
-const MOST_UNSAVED = 3;
+const MAX_AUTOSAVES = 3;
 
 /** Lists the saved runs, newest first. */
-export function listKept(): Promise<Result<readonly KeptRun[], string>> {
-  return withLibrary(async (library) => {
-    const runs = await library.getAll("runs");
+export function listStoredRuns(): Promise<Result<readonly StoredRun[], string>> {
+  return withRunDatabase(async (db) => {
+    const runs = await db.getAll("runs");
     return runs.sort((a, b) => b.savedMs - a.savedMs);
   });
 }
 
 /** Saves a run under a name, replacing any run with that name. Resolves to its ID. */
-export function keepAs(name: string, state: LinkState, unsaved?: string): Promise<Result<string, string>> {
-  return withLibrary(async (library) => {
-    const transaction = beginChange(library);
+export function storeNamedRun(
+  name: string,
+  state: LinkState,
+  unsaved?: string,
+): Promise<Result<string, string>> {
+  return withRunDatabase(async (db) => {
+    const transaction = beginTransaction(db);
     const same = (await transaction.store.getAll()).find((run) => run.name === name);
     const id = same?.id ?? newId();
     await transaction.store.put({ ...recordOf(id, state), name });
@@ -31,9 +35,9 @@ export function keepAs(name: string, state: LinkState, unsaved?: string): Promis
 }
 
 /** Autosaves a run, overwriting the run with ID `before` unless that run has a name. Resolves to the ID. */
-export function keepWithoutName(state: LinkState, before?: string): Promise<Result<string, string>> {
-  return withLibrary(async (library) => {
-    const transaction = beginChange(library);
+export function storeUnnamedRun(state: LinkState, before?: string): Promise<Result<string, string>> {
+  return withRunDatabase(async (db) => {
+    const transaction = beginTransaction(db);
     const all = await transaction.store.getAll();
     const isNamed = all.some((run) => run.id === before && run.name !== undefined);
     const id = before === undefined || isNamed ? newId() : before;
@@ -41,34 +45,34 @@ export function keepWithoutName(state: LinkState, before?: string): Promise<Resu
     const others = all
       .filter((run) => run.name === undefined && run.id !== id)
       .sort((a, b) => b.savedMs - a.savedMs);
-    for (const run of others.slice(MOST_UNSAVED - 1)) await transaction.store.delete(run.id);
+    for (const run of others.slice(MAX_AUTOSAVES - 1)) await transaction.store.delete(run.id);
     await transaction.done;
     return id;
   });
 }
 
 /** Writes a run record, to restore or rename it. */
-export function putKept(run: KeptRun): Promise<Result<string, string>> {
-  return withLibrary((library) => library.put("runs", run));
+export function putStoredRun(run: StoredRun): Promise<Result<string, string>> {
+  return withRunDatabase((db) => db.put("runs", run));
 }
 
-export function deleteKept(id: string): Promise<Result<void, string>> {
-  return withLibrary((library) => library.delete("runs", id));
+export function deleteStoredRun(id: string): Promise<Result<void, string>> {
+  return withRunDatabase((db) => db.delete("runs", id));
 }
 
 /** Looks up a saved run. The value is undefined if the run no longer exists on this device. */
-export function findKept(id: string): Promise<Result<KeptRun | undefined, string>> {
-  return withLibrary((library) => library.get("runs", id));
+export function findStoredRun(id: string): Promise<Result<StoredRun | undefined, string>> {
+  return withRunDatabase((db) => db.get("runs", id));
 }
 
 /** Returns an unused name: the title, with a number appended if necessary. */
-export function freeName(title: string, taken: readonly (string | undefined)[]): string {
+export function unusedRunName(title: string, taken: readonly (string | undefined)[]): string {
   let name = title;
   for (let count = 2; taken.includes(name); count++) name = `${title} ${count}`;
   return name;
 }
 
-function recordOf(id: string, state: LinkState): KeptRun {
+function recordOf(id: string, state: LinkState): StoredRun {
   const { run, place } = state;
   return {
     id,

@@ -1,11 +1,11 @@
 import { err, type Result } from "../../../base/index.ts";
 import { galleryText } from "../../shared/catalog/scenarios.ts";
-import { readState, type ReadLink } from "../link/read-link.ts";
-import { findKept } from "./library.ts";
+import { readState, type DecodedLink } from "../link/read-link.ts";
+import { findStoredRun } from "./library.ts";
 
 /** Loads a saved run and validates it like a link, since an older version of the app may have written it. */
-export async function readKept(id: string): Promise<Result<ReadLink, string>> {
-  const found = await findKept(id);
+export async function loadStoredRun(id: string): Promise<Result<DecodedLink, string>> {
+  const found = await findStoredRun(id);
   if (!found.ok) return found;
   if (found.value === undefined) return err("The run kept under this address is no longer on this device");
   const { state, name = "What was kept" } = found.value;

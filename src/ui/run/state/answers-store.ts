@@ -1,5 +1,5 @@
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
-import { createKept } from "../../shared/components/create-kept.ts";
+import { createPersistedStore } from "../../shared/components/create-kept.ts";
 
 /** The part of a question that is needed to tally its answers. */
 export type Question = Pick<Prediction, "question" | "choices" | "answer">;
@@ -25,7 +25,7 @@ export interface Answers {
   readonly given: readonly GivenAnswer[];
 }
 
-export const useAnswers = createKept<Answers>("lightcone-answers", {
+export const useAnswers = createPersistedStore<Answers>("lightcone-answers", {
   id: crypto.getRandomValues(new Uint32Array(1))[0]!.toString(36),
   student: "",
   group: "",
@@ -38,7 +38,7 @@ export const setAnswers = (change: Partial<Answers>): void => useAnswers.setStat
  * Records an answer. Only the first answer to a question counts, because the student has seen the explanation
  * afterward.
  */
-export function keepAnswer(answer: GivenAnswer): void {
+export function recordAnswer(answer: GivenAnswer): void {
   const { given } = useAnswers.getState();
   if (given.every((other) => questionKey(other) !== questionKey(answer)))
     setAnswers({ given: [...given, answer] });

@@ -38,6 +38,6 @@ export function toggleFilterBar(): void {
 }
 
 /** Returns the list with `name` removed if it is present, and added otherwise. */
-export function toggled(names: readonly string[], name: string): readonly string[] {
+export function toggleName(names: readonly string[], name: string): readonly string[] {
   return names.includes(name) ? names.filter((one) => one !== name) : [...names, name];
 }

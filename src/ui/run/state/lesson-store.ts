@@ -94,7 +94,7 @@ export function beginLesson(
   predict: Prediction | undefined,
 ): void {
   useLesson.setState({ ...none, predict });
-  wanted = "";
+  requestedLesson = "";
   // A text or a question that came with the run was written for it, even if the scenario was replaced.
   setDetached(text === undefined && predict === undefined && runNow().info?.isLessonDetached === true);
   if (text !== undefined) useLesson.setState({ status: "ready", text });
@@ -108,13 +108,13 @@ export function commitPrediction(answer: number | "skipped", reason: string): vo
   setGate(Infinity);
 }
 
-let wanted = "";
+let requestedLesson = "";
 
 async function fetchLesson(entry: GalleryHead): Promise<void> {
-  wanted = entry.name;
+  requestedLesson = entry.name;
   useLesson.setState({ status: "loading" });
   const text = await readText(entry);
-  if (wanted === entry.name)
+  if (requestedLesson === entry.name)
     useLesson.setState(text === undefined ? { status: "none" } : { status: "ready", text });
 }
 

@@ -1,5 +1,5 @@
 import { details } from "virtual:gallery-details";
-import { listed } from "../../shared/format/listed.ts";
+import { formatWordList } from "../../shared/format/listed.ts";
 import { scenarioFile, type GalleryHead } from "../../shared/catalog/scenarios.ts";
 import { expectedViolations } from "./expected-violations.ts";
 
@@ -8,5 +8,5 @@ export async function readSummary({ name }: GalleryHead): Promise<string | undef
   const summary = details[name]?.summary;
   const violated = expectedViolations((await scenarioFile(name))?.text ?? "");
   if (summary === undefined || violated.length === 0) return summary;
-  return `${summary}\n\nAs written, the scenario violates ${listed(violated.map((check) => `\`${check}\``))}.`;
+  return `${summary}\n\nAs written, the scenario violates ${formatWordList(violated.map((check) => `\`${check}\``))}.`;
 }

@@ -16,7 +16,7 @@ const QUIET_SECONDS = 3;
 const STRETCH_SECONDS = 15;
 /** Time in which the speed changes by a factor of e near a key event. */
 const RAMP_SECONDS = 0.4;
-const LEAST_QUIET_FACTOR = 16;
+const MIN_IDLE_SPEEDUP = 16;
 
 /** Times of the previous and next slowdown points, or ±Infinity if there is none. */
 export interface Around {
@@ -25,22 +25,30 @@ export interface Around {
 }
 
 /** The segment from the start of the run to a question or to the end. */
-interface Way {
+interface Segment {
   readonly toUs: number;
   readonly moments: number;
   /** Target wall-clock duration of the segment. */
   readonly seconds: number;
 }
 
-export function paceAt({ lastUs, nextUs }: Around, timeUs: number, usualFlightUs: number, way: Way): number {
-  const slow = usualFlightUs / 1e6 / FLIGHT_SECONDS;
-  const isShort = way.toUs / 1e6 / slow <= way.seconds;
-  const share = isShort ? 1 : Math.min(1, way.seconds / STRETCH_SECONDS / (way.moments + 1));
-  const untilNext = nextUs - timeUs - LEAD * share * usualFlightUs;
+export function paceAt(
+  { lastUs, nextUs }: Around,
+  timeUs: number,
+  medianLatencyUs: number,
+  segment: Segment,
+): number {
+  const slow = medianLatencyUs / 1e6 / FLIGHT_SECONDS;
+  const isShort = segment.toUs / 1e6 / slow <= segment.seconds;
+  const timeFraction = isShort ? 1 : Math.min(1, segment.seconds / STRETCH_SECONDS / (segment.moments + 1));
+  const untilNext = nextUs - timeUs - LEAD * timeFraction * medianLatencyUs;
   // Do not slow down for the initial state.
-  const sinceLast = lastUs > 0 ? timeUs - lastUs - TRAIL * share * usualFlightUs : Infinity;
+  const sinceLast = lastUs > 0 ? timeUs - lastUs - TRAIL * timeFraction * medianLatencyUs : Infinity;
   const distanceUs = Math.max(0, Math.min(untilNext, sinceLast));
-  const stretchUs = Math.min(nextUs, way.toUs) - Math.max(0, lastUs);
-  const quiet = Math.max(slow * LEAST_QUIET_FACTOR, stretchUs / 1e6 / (QUIET_SECONDS * share));
-  return Math.min(1000, Math.max(0.001, Math.min(quiet, slow + distanceUs / 1e6 / (RAMP_SECONDS * share))));
+  const stretchUs = Math.min(nextUs, segment.toUs) - Math.max(0, lastUs);
+  const quiet = Math.max(slow * MIN_IDLE_SPEEDUP, stretchUs / 1e6 / (QUIET_SECONDS * timeFraction));
+  return Math.min(
+    1000,
+    Math.max(0.001, Math.min(quiet, slow + distanceUs / 1e6 / (RAMP_SECONDS * timeFraction))),
+  );
 }

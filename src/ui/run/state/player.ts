@@ -1,6 +1,6 @@
 import { paceAt } from "./pace.ts";
-import { turningPoints } from "./turning-points.ts";
-import type { Moment } from "../data/moments.ts";
+import { slowdownPoints } from "./turning-points.ts";
+import type { KeyEvent } from "../data/moments.ts";
 import type { RunData } from "../data/run-data.ts";
 import { playheadNow, startOfRun, usePlayhead, type Direction, type Playhead } from "./playhead-store.ts";
 import { runNow } from "./run-store.ts";
@@ -11,7 +11,7 @@ import { useView } from "./view-store.ts";
  */
 
 /** Caps the time step so that playback does not jump after the tab was suspended. */
-const LONGEST_TICK_MS = 100;
+const MAX_TICK_MS = 100;
 
 let frameRequest = 0;
 let lastTickMs = 0;
@@ -70,7 +70,7 @@ export function step(direction: Direction, node?: number): void {
  * Seeks to the next or previous key event of the selected kinds and returns it, if any. Stops at an unanswered
  * question.
  */
-export function stepMoment(direction: Direction): Moment | undefined {
+export function stepKeyEvent(direction: Direction): KeyEvent | undefined {
   pause();
   const { event, timeUs, gateUs } = playheadNow();
   const { momentKinds } = useView.getState();
@@ -110,12 +110,12 @@ export function resetPlayhead(wantedUs = 0): void {
   const timeUs = withinRun(wantedUs);
   const { isPlaying, pace, speed, gateUs } = playheadNow();
   const isUnsettled = timeUs > 0;
-  const usual = runNow().data?.samples === undefined ? startOfRun.speed : 1;
+  const defaultSpeed = runNow().data?.samples === undefined ? startOfRun.speed : 1;
   usePlayhead.setState({
     ...startOfRun,
     isPlaying,
     pace,
-    speed: pace === "auto" ? usual : speed,
+    speed: pace === "auto" ? defaultSpeed : speed,
     gateUs,
     timeUs,
     seenUs: timeUs,
@@ -153,7 +153,7 @@ function withinRun(timeUs: number): number {
 
 function onFrame(nowMs: number): void {
   if (!playheadNow().isPlaying) return;
-  tick(Math.min(LONGEST_TICK_MS, Math.max(0, nowMs - lastTickMs)));
+  tick(Math.min(MAX_TICK_MS, Math.max(0, nowMs - lastTickMs)));
   lastTickMs = nowMs;
   frameRequest = requestAnimationFrame(onFrame);
 }
@@ -184,9 +184,9 @@ function tick(elapsedMs: number): void {
  * individual requests.
  */
 function paceOf({ moments, samples, usualFlightUs }: RunData, timeUs: number): number {
-  const { toUs, seconds } = wayNow();
+  const { toUs, seconds } = currentSegment();
   if (samples !== undefined) return Math.max(1, toUs / 1e6 / seconds);
-  const points = turningPoints(moments, toUs, usualFlightUs);
+  const points = slowdownPoints(moments, toUs, usualFlightUs);
   const lastUs = points.findLast((at) => at <= timeUs) ?? -Infinity;
   const nextUs = points.find((at) => at > timeUs) ?? Infinity;
   return paceAt({ lastUs, nextUs }, timeUs, usualFlightUs, { toUs, seconds, moments: points.length });
@@ -196,10 +196,13 @@ function paceOf({ moments, samples, usualFlightUs }: RunData, timeUs: number): n
  * Returns the current playback segment and its target duration: 15 seconds to a question, or a minute for the whole
  * run.
  */
-function wayNow(): { readonly toUs: number; readonly seconds: number } {
+function currentSegment(): { readonly toUs: number; readonly seconds: number } {
   const { timeUs, gateUs } = playheadNow();
-  const isAsked = timeUs <= gateUs && gateUs < Infinity;
-  return { toUs: isAsked ? gateUs : runNow().info!.untilUs, seconds: isAsked ? 15 : 60 };
+  const hasPendingQuestion = timeUs <= gateUs && gateUs < Infinity;
+  return {
+    toUs: hasPendingQuestion ? gateUs : runNow().info!.untilUs,
+    seconds: hasPendingQuestion ? 15 : 60,
+  };
 }
 
 /** Returns how far playback may advance: to the end of the simulated part or to an unanswered question. */
@@ -213,7 +216,7 @@ function limitUs(): number {
  * Returns the first key event between record `event` and time `atUs` at which playback should pause, if that option is
  * enabled.
  */
-function stopBefore(event: number, atUs: number, direction: Direction): Moment | undefined {
+function stopBefore(event: number, atUs: number, direction: Direction): KeyEvent | undefined {
   const { stopsAtMoments, momentKinds } = useView.getState();
   const moments = runNow().data?.moments;
   if (!stopsAtMoments || moments === undefined) return undefined;

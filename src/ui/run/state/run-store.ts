@@ -1,6 +1,6 @@
 import { create } from "zustand";
 import type { InputError } from "../../../base/index.ts";
-import type { Frame, Judgement, RunInfo, ScenarioSource } from "../../../session/index.ts";
+import type { Frame, RunReport, RunInfo, ScenarioSource } from "../../../session/index.ts";
 import type { RunData } from "../data/run-data.ts";
 import { createSided } from "./sided-store.ts";
 
@@ -8,7 +8,7 @@ import { createSided } from "./sided-store.ts";
 export type Phase = "opening" | "ready" | "bug";
 
 /** The reason the engine stopped: a failed internal assertion or a dead worker. */
-export interface Bug {
+export interface EngineFailure {
   readonly message: string;
   readonly event: number;
 }
@@ -26,7 +26,7 @@ export interface RunState {
   readonly done: boolean;
   readonly budget: string | undefined;
   readonly fingerprint: string | undefined;
-  readonly judgement: Judgement | undefined;
+  readonly judgement: RunReport | undefined;
   /** The latest exact state received from the engine. */
   readonly frame: Frame | undefined;
   /**
@@ -37,7 +37,7 @@ export interface RunState {
   readonly errors: readonly InputError[];
   /** The scenario that failed to open with `errors`. The editor shows it until another scenario opens. */
   readonly refused: ScenarioSource | undefined;
-  readonly bug: Bug | undefined;
+  readonly bug: EngineFailure | undefined;
 }
 
 export const emptyRun: RunState = {

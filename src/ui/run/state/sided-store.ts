@@ -13,8 +13,8 @@ export interface SidedStore<T> extends StoreApi<T> {
 }
 
 export function createSided<T>(initial: T): SidedStore<T> {
-  const page = createStore<T>(() => initial);
-  const Side = createContext<StoreApi<T>>(page);
+  const mainStore = createStore<T>(() => initial);
+  const Side = createContext<StoreApi<T>>(mainStore);
   const useSide = <U>(selector: (state: T) => U): U => useStore(useContext(Side), selector);
-  return Object.assign(useSide, page, { Side });
+  return Object.assign(useSide, mainStore, { Side });
 }

@@ -1,23 +1,23 @@
-import { TURNING_KINDS, type Moments } from "../data/moments.ts";
+import { MAJOR_EVENT_KINDS, type KeyEventIndex } from "../data/moments.ts";
 
 /** Maximum number of slowdown points that a viewer can follow in a minute of playback. */
-const MOST = 12;
+const MAX_POINTS = 12;
 /** Key events closer than this many median message latencies are merged into one point. */
-const TOGETHER = 12;
+const MIN_SPACING = 12;
 
 /**
  * Returns the times up to `toUs` at which playback slows down. If there are too many, as when a minority partition
  * repeatedly starts elections, role changes are dropped first and then nearby points are merged.
  */
-export function turningPoints(
-  moments: Pick<Moments, "around">,
+export function slowdownPoints(
+  moments: Pick<KeyEventIndex, "around">,
   toUs: number,
-  usualFlightUs: number,
+  medianLatencyUs: number,
 ): readonly number[] {
-  let apartUs = Math.max(1, TOGETHER * usualFlightUs);
-  let points = pointsOf(moments, TURNING_KINDS, toUs, apartUs);
-  const rarer = TURNING_KINDS.filter((kind) => kind !== "role");
-  for (; points.length > MOST; apartUs *= 2) points = pointsOf(moments, rarer, toUs, apartUs);
+  let apartUs = Math.max(1, MIN_SPACING * medianLatencyUs);
+  let points = pointsOf(moments, MAJOR_EVENT_KINDS, toUs, apartUs);
+  const rarer = MAJOR_EVENT_KINDS.filter((kind) => kind !== "role");
+  for (; points.length > MAX_POINTS; apartUs *= 2) points = pointsOf(moments, rarer, toUs, apartUs);
   return points;
 }
 
@@ -26,14 +26,14 @@ export function turningPoints(
  * one.
  */
 function pointsOf(
-  moments: Pick<Moments, "around">,
-  kinds: typeof TURNING_KINDS,
+  moments: Pick<KeyEventIndex, "around">,
+  kinds: typeof MAJOR_EVENT_KINDS,
   toUs: number,
   apartUs: number,
 ): number[] {
   const points: number[] = [];
   let { nextUs } = moments.around(0, kinds);
-  while (nextUs <= toUs && points.length <= MOST) {
+  while (nextUs <= toUs && points.length <= MAX_POINTS) {
     points.push(nextUs);
     ({ nextUs } = moments.around(nextUs + apartUs, kinds));
   }

@@ -8,11 +8,11 @@ import { playheadNow, usePlayhead } from "./playhead-store.ts";
 export function useSeenEvent(): number {
   const [seen, setSeen] = useState(() => playheadNow().seenEvent);
   useEffect(() => {
-    let toldMs = 0;
+    let lastUpdateMs = 0;
     return usePlayhead.subscribe(({ seenEvent, isPlaying }) => {
       const nowMs = performance.now();
-      if (isPlaying && nowMs - toldMs < 250) return;
-      toldMs = nowMs;
+      if (isPlaying && nowMs - lastUpdateMs < 250) return;
+      lastUpdateMs = nowMs;
       setSeen(seenEvent);
     });
   }, []);

@@ -1,5 +1,5 @@
 import { create } from "zustand";
-import { MOMENT_KINDS, type MomentKind } from "../data/moments.ts";
+import { KEY_EVENT_KINDS, type KeyEventKind } from "../data/moments.ts";
 
 /** UI layout state. It does not affect the simulation. */
 export interface ViewState {
@@ -33,7 +33,7 @@ export interface ViewState {
   readonly isPaletteOpen: boolean;
   readonly singleKeys: boolean;
   /** The kinds of key events that stepping visits and, if `stopsAtMoments` is set, that pause playback. */
-  readonly momentKinds: readonly MomentKind[];
+  readonly momentKinds: readonly KeyEventKind[];
   readonly stopsAtMoments: boolean;
 }
 
@@ -49,7 +49,7 @@ export const useView = create<ViewState>(() => ({
   isHelpOpen: false,
   isPaletteOpen: false,
   singleKeys: true,
-  momentKinds: MOMENT_KINDS,
+  momentKinds: KEY_EVENT_KINDS,
   stopsAtMoments: false,
 }));
 

@@ -1,12 +1,12 @@
 import type { Remote } from "../engine/remote.ts";
-import type { Laboratory } from "../../../experiments/index.ts";
-import { startLaboratory } from "./laboratory-worker.ts";
+import type { ExperimentWorker } from "../../../experiments/index.ts";
+import { startExperimentWorker } from "./laboratory-worker.ts";
 
 /** Maximum number of workers, regardless of the CPU count. */
-const MOST_WORKERS = 4;
+const MAX_WORKERS = 4;
 
 /** A pool of workers that runs the jobs of an experiment. */
-export interface Crew {
+export interface WorkerPool {
   readonly size: number;
   /**
    * Runs all jobs, starting them in order, and resolves to their results in that order. Each result is also passed to
@@ -14,7 +14,7 @@ export interface Crew {
    */
   doAll<Job, Answer>(
     jobs: readonly Job[],
-    ask: (api: Remote<Laboratory>["api"], job: Job) => Promise<Answer>,
+    ask: (api: Remote<ExperimentWorker>["api"], job: Job) => Promise<Answer>,
     onAnswer?: (answer: Answer, job: Job) => void,
   ): Promise<Answer[]>;
   /** Terminates the workers immediately. Pending jobs never settle. */
@@ -22,30 +22,30 @@ export interface Crew {
 }
 
 /** Returns the number of workers to start, leaving one CPU for the UI. */
-export function crewSize(mostJobs = MOST_WORKERS): number {
-  return Math.max(1, Math.min(MOST_WORKERS, navigator.hardwareConcurrency - 1, mostJobs));
+export function workerPoolSize(maxJobs = MAX_WORKERS): number {
+  return Math.max(1, Math.min(MAX_WORKERS, navigator.hardwareConcurrency - 1, maxJobs));
 }
 
-export function startCrew(mostJobs?: number): Crew {
-  const size = crewSize(mostJobs);
-  const workers = Array.from({ length: size }, () => startLaboratory());
+export function startWorkerPool(maxJobs?: number): WorkerPool {
+  const size = workerPoolSize(maxJobs);
+  const workers = Array.from({ length: size }, () => startExperimentWorker());
   let isOver = false;
   return {
     size,
-    async doAll(jobs, ask, onAnswer) {
-      const answers: Awaited<ReturnType<typeof ask>>[] = [];
+    async doAll(jobs, runJob, onResult) {
+      const results: Awaited<ReturnType<typeof runJob>>[] = [];
       let next = 0;
       await Promise.all(
         workers.map(async ({ api, death }) => {
           while (next < jobs.length) {
             const index = next++;
-            const answer = await Promise.race([ask(api, jobs[index]!), death]);
-            answers[index] = answer;
-            if (!isOver) onAnswer?.(answer, jobs[index]!);
+            const result = await Promise.race([runJob(api, jobs[index]!), death]);
+            results[index] = result;
+            if (!isOver) onResult?.(result, jobs[index]!);
           }
         }),
       );
-      return answers;
+      return results;
     },
     stop() {
       isOver = true;

@@ -1,14 +1,14 @@
 import { err, ok, type Result } from "../../../base/index.ts";
 import type { SweepSet, SweepSource } from "../../../experiments/index.ts";
-import type { RunMoment } from "../../../scenario/index.ts";
+import type { RunPosition } from "../../../scenario/index.ts";
 import { galleryText, scenarioFile } from "../../shared/catalog/scenarios.ts";
-import { usualView } from "../link/link-state.ts";
+import { DEFAULT_SAVED_VIEW } from "../link/link-state.ts";
 import { readLink } from "../link/read-link.ts";
 import { linkHash } from "../link/write-link.ts";
 import { runHash, type Settings } from "../../shared/navigation/route.ts";
 
 /** The scenario reference in an experiment's URL. */
-export interface DocumentAddress {
+export interface ScenarioRef {
   /** The name of a gallery scenario, or `x/` followed by a packed link. */
   readonly of: string;
   readonly seed?: string;
@@ -24,18 +24,18 @@ export interface RunSource {
    * Returns the URL fragment of a single run with additional settings. By default, the run uses the source's seed and
    * opens at its start.
    */
-  hashOf(set: SweepSet, seed?: string, moment?: RunMoment): Promise<string>;
+  hashOf(set: SweepSet, seed?: string, moment?: RunPosition): Promise<string>;
 }
 
-export async function runSource(address: DocumentAddress): Promise<Result<RunSource, string>> {
-  return address.of.startsWith("x/") ? ofLink(address) : ofGallery(address);
+export async function loadRunSource(ref: ScenarioRef): Promise<Result<RunSource, string>> {
+  return ref.of.startsWith("x/") ? fromLink(ref) : fromGallery(ref);
 }
 
-async function ofGallery({
+async function fromGallery({
   of: name,
   seed: own,
   set: common = [],
-}: DocumentAddress): Promise<Result<RunSource, string>> {
+}: ScenarioRef): Promise<Result<RunSource, string>> {
   const file = await scenarioFile(name);
   if (file === undefined) return err(`There is no scenario "${name}".`);
   return ok({
@@ -46,12 +46,12 @@ async function ofGallery({
         name,
         set: [...common, ...set],
         ...(seed === undefined ? {} : { seed }),
-        ...(moment === undefined ? {} : placeWords(moment)),
+        ...(moment === undefined ? {} : positionParams(moment)),
       }),
   });
 }
 
-async function ofLink({ of, set: common = [] }: DocumentAddress): Promise<Result<RunSource, string>> {
+async function fromLink({ of, set: common = [] }: ScenarioRef): Promise<Result<RunSource, string>> {
   const read = await readLink(of.slice(2), galleryText);
   if (!read.ok) return err(`${read.error}.`);
   const { run } = read.value.state;
@@ -66,12 +66,12 @@ async function ofLink({ of, set: common = [] }: DocumentAddress): Promise<Result
       const alone = { lightcone: "run", version: 1, branches: [], shown: 0 } as const;
       const one = { ...alone, engine, file, text, seed, set: [...source.set, ...set] };
       const { atUs: timeUs, ...event } = moment;
-      const place = { timeUs, ...event, selection: { kind: "none" }, view: usualView } as const;
+      const place = { timeUs, ...event, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
       return linkHash({ run: one, place }, undefined);
     },
   });
 }
 
-function placeWords({ atUs, event }: RunMoment): { readonly at: string; readonly event?: string } {
+function positionParams({ atUs, event }: RunPosition): { readonly at: string; readonly event?: string } {
   return { at: `${atUs / 1e6}s`, ...(event === undefined ? {} : { event: String(event) }) };
 }

@@ -30,7 +30,7 @@ export function findScenario(name: string): GalleryHead | undefined {
 export async function scenarioFile(name: string): Promise<ScenarioFile | undefined> {
   const entry = findScenario(name);
   if (entry === undefined) return undefined;
-  const document = await (await import("virtual:gallery-details")).readGalleryDocument(entry.file);
+  const document = await (await import("virtual:gallery-details")).readGalleryScenario(entry.file);
   return document && { file: `scenarios/${name}.yaml`, text: document.text, data: document.data };
 }
 
@@ -65,6 +65,6 @@ export async function readNext({ name }: GalleryHead): Promise<GalleryHead | und
 }
 
 /** Finds a scenario by title, which is how lessons refer to each other. */
-export function scenarioTitled(title: string): GalleryHead | undefined {
+export function findScenarioByTitle(title: string): GalleryHead | undefined {
   return gallery.find((entry) => entry.title === title);
 }

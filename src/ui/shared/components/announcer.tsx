@@ -9,7 +9,7 @@ export function announce(text: string): void {
 }
 
 /** Clears an outdated announcement, unless a newer one has replaced it. */
-export function withdraw(text: string): void {
+export function clearAnnouncement(text: string): void {
   if (useAnnouncement.getState().text === text) announce("");
 }
 

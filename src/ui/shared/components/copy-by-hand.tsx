@@ -1,17 +1,17 @@
 import type { ReactNode } from "react";
-import { useRefusedCopy } from "./copy-text.ts";
+import { useDeniedCopy } from "./copy-text.ts";
 import { Dialog } from "./dialog.tsx";
 import "./copy-by-hand.css";
 
 /** Shows text for the user to copy manually when clipboard access is denied. */
 export function CopyByHand(): ReactNode {
-  const refused = useRefusedCopy((state) => state.refused);
+  const refused = useDeniedCopy((state) => state.refused);
   if (refused === undefined) return null;
   return (
     <Dialog
       title={`Copy ${refused.what}`}
       className="copy-by-hand"
-      onClose={() => useRefusedCopy.setState({ refused: undefined })}
+      onClose={() => useDeniedCopy.setState({ refused: undefined })}
     >
       <p>The browser does not let this page copy. The text is selected: press Ctrl+C, or ⌘C on a Mac.</p>
       <textarea

@@ -1,13 +1,13 @@
 import { create } from "zustand";
 
 /** Text that could not be written to the clipboard and must be copied manually. */
-interface Refused {
+interface DeniedCopy {
   readonly text: string;
   /** Name of the text for use in a sentence, such as `the link`. */
   readonly what: string;
 }
 
-export const useRefusedCopy = create<{ readonly refused: Refused | undefined }>(() => ({
+export const useDeniedCopy = create<{ readonly refused: DeniedCopy | undefined }>(() => ({
   refused: undefined,
 }));
 
@@ -20,7 +20,7 @@ export async function copyText(text: string, what: string): Promise<boolean> {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
-    useRefusedCopy.setState({ refused: { text, what } });
+    useDeniedCopy.setState({ refused: { text, what } });
     return false;
   }
 }

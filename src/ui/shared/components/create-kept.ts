@@ -4,11 +4,11 @@ import { create, type StoreApi, type UseBoundStore } from "zustand";
  * Creates a store that persists in `localStorage` and syncs across tabs. If storage is unavailable, the state lasts
  * until the page unloads.
  */
-export function createKept<T extends object>(key: string, initial: T): UseBoundStore<StoreApi<T>> {
+export function createPersistedStore<T extends object>(key: string, initial: T): UseBoundStore<StoreApi<T>> {
   const stored = (): Partial<T> => {
     try {
-      const kept: unknown = JSON.parse(localStorage.getItem(key) ?? "{}");
-      return typeof kept === "object" && kept !== null && !Array.isArray(kept) ? kept : {};
+      const parsed: unknown = JSON.parse(localStorage.getItem(key) ?? "{}");
+      return typeof parsed === "object" && parsed !== null && !Array.isArray(parsed) ? parsed : {};
     } catch {
       return {};
     }

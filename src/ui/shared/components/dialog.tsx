@@ -13,7 +13,7 @@ interface Props {
 /** A modal dialog that traps focus and restores it on close. Mount it only while it is open. */
 export function Dialog({ title, className, onClose, children }: Props): ReactNode {
   const [opener] = useState(() => document.activeElement);
-  const giveFocusBack = (event: Event): void => {
+  const restoreFocus = (event: Event): void => {
     event.preventDefault();
     if (opener instanceof HTMLElement) opener.focus();
   };
@@ -24,7 +24,7 @@ export function Dialog({ title, className, onClose, children }: Props): ReactNod
         <Radix.Content
           className={`dialog ${className}`}
           aria-describedby={undefined}
-          onCloseAutoFocus={giveFocusBack}
+          onCloseAutoFocus={restoreFocus}
         >
           <header>
             <Radix.Title>{title}</Radix.Title>

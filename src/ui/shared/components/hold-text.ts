@@ -1,5 +1,5 @@
 /** Prevents text selection during a drag, until the pointer is released. */
-export function holdText(): void {
+export function suppressTextSelection(): void {
   const refuse = (event: Event): void => event.preventDefault();
   document.addEventListener("selectstart", refuse);
   const release = (): void => {

@@ -28,13 +28,13 @@ export const PlayBackIcon = (): ReactNode => (
     <path d="M12 2L2 8l10 6z" fill="currentColor" stroke="none" />
   </Icon>
 );
-export const LastMomentIcon = (): ReactNode => (
+export const PreviousKeyEventIcon = (): ReactNode => (
   <Icon>
     <path d="M7.5 3.5L3 8l4.5 4.5" strokeWidth="1.5" />
     <circle cx="11.5" cy="8" r="2.5" strokeWidth="1.5" />
   </Icon>
 );
-export const NextMomentIcon = (): ReactNode => (
+export const NextKeyEventIcon = (): ReactNode => (
   <Icon>
     <path d="M8.5 3.5L13 8l-4.5 4.5" strokeWidth="1.5" />
     <circle cx="4.5" cy="8" r="2.5" strokeWidth="1.5" />

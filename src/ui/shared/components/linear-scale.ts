@@ -16,8 +16,8 @@ export interface LinearScale {
 type Span = readonly [from: number, to: number];
 
 export function linearScale(domain: Span, range: Span): LinearScale {
-  return Object.assign((value: number) => between(range, shareIn(domain, value)), {
-    invert: (place: number) => between(domain, shareIn(range, place)),
+  return Object.assign((value: number) => interpolate(range, normalize(domain, value)), {
+    invert: (position: number) => interpolate(domain, normalize(range, position)),
     ticks: (count: number) => ticks(...domain, count),
     domain,
     range,
@@ -27,21 +27,21 @@ export function linearScale(domain: Span, range: Span): LinearScale {
 /** Returns a linear scale that clamps its input to the domain. */
 export function clampedScale(domain: Span, range: Span): LinearScale {
   const scale = linearScale(domain, range);
-  return Object.assign((value: number) => scale(within(domain, value)), {
+  return Object.assign((value: number) => scale(clamp(domain, value)), {
     ...scale,
-    invert: (place: number) => within(domain, scale.invert(place)),
+    invert: (position: number) => clamp(domain, scale.invert(position)),
   });
 }
 
 /** Returns the fractional position of a value in a span, or 0.5 if the span has zero length. */
-function shareIn([from, to]: Span, value: number): number {
+function normalize([from, to]: Span, value: number): number {
   return to === from ? 0.5 : (value - from) / (to - from);
 }
 
-function between([from, to]: Span, share: number): number {
-  return from * (1 - share) + to * share;
+function interpolate([from, to]: Span, fraction: number): number {
+  return from * (1 - fraction) + to * fraction;
 }
 
-function within([from, to]: Span, value: number): number {
+function clamp([from, to]: Span, value: number): number {
   return Math.max(from, Math.min(to, value));
 }

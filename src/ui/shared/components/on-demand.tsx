@@ -21,7 +21,7 @@ export function onDemand<P extends object>(
  * Like `onDemand`, but without Suspense, for primary content. During playback, constant updates make React defer
  * suspended content indefinitely. This component renders as soon as it loads, and shows `before` until then.
  */
-export function soonOnDemand<P extends object>(
+export function onDemandWithoutSuspense<P extends object>(
   load: () => Promise<ComponentType<P>>,
   before: ReactNode = null,
 ): ComponentType<P> {

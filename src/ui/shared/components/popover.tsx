@@ -17,7 +17,7 @@ const GAP = 6;
 const EDGE = 8;
 
 /** Positions a panel above or below its button, on the side with more space. Call it before the panel opens. */
-export function placeBeside(button: HTMLElement | null, panel: HTMLElement | null): void {
+export function positionPopover(button: HTMLElement | null, panel: HTMLElement | null): void {
   const at = button?.getBoundingClientRect();
   const style = panel?.style;
   if (at === undefined || style === undefined) return;
@@ -30,7 +30,7 @@ export function placeBeside(button: HTMLElement | null, panel: HTMLElement | nul
 }
 
 /** Shifts a panel horizontally to stay within the window. Call it after layout, when its width is known. */
-export function keepInside(element: HTMLElement | null): void {
+export function clampToWindow(element: HTMLElement | null): void {
   if (element === null) return;
   const { left, right } = element.getBoundingClientRect();
   if (left < EDGE) Object.assign(element.style, { left: `${EDGE}px`, right: "auto" });
@@ -50,7 +50,7 @@ export function Popover(props: Props): ReactNode {
         className={className}
         aria-label={label}
         popoverTarget={id}
-        onClick={() => placeBeside(button.current, panel.current)}
+        onClick={() => positionPopover(button.current, panel.current)}
       >
         {words}
       </button>
@@ -61,7 +61,7 @@ export function Popover(props: Props): ReactNode {
         id={id}
         popover="auto"
         className={`popover ${panelClass}`}
-        onToggle={() => keepInside(panel.current)}
+        onToggle={() => clampToWindow(panel.current)}
         onClick={closesOnClick ? () => panel.current?.hidePopover() : undefined}
       >
         {children}

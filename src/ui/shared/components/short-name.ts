@@ -3,11 +3,11 @@
  * becomes `postgr…lica-1`.
  */
 export function shortName(name: string, letters: number): string {
-  const most = Math.max(3, Math.floor(letters));
-  if (name.length <= most) return name;
-  const end = Math.ceil((most - 1) / 2);
-  return `${name.slice(0, most - 1 - end)}…${name.slice(name.length - end)}`;
+  const maxLength = Math.max(3, Math.floor(letters));
+  if (name.length <= maxLength) return name;
+  const end = Math.ceil((maxLength - 1) / 2);
+  return `${name.slice(0, maxLength - 1 - end)}…${name.slice(name.length - end)}`;
 }
 
 /** Approximate character width of a bold label, in ems. */
-export const LETTER = 0.6;
+export const CHAR_WIDTH_EM = 0.6;

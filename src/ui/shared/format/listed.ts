@@ -1,5 +1,5 @@
 /** Formats a list as `a`, `a and b`, or `a, b and c`. */
-export function listed(words: readonly string[]): string {
+export function formatWordList(words: readonly string[]): string {
   const last = words.at(-1) ?? "";
   return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} and ${last}`;
 }

@@ -1,18 +1,18 @@
 /** Playback speed is in virtual seconds per wall-clock second. The slider is logarithmic, from 1/1000× to 1000×. */
-export const SLOWEST = 0.001;
-export const FASTEST = 1000;
+export const MIN_SPEED = 0.001;
+export const MAX_SPEED = 1000;
 
 const STEPS = [1, 2, 5];
 
 /** Formats a speed: `0.01` becomes `1/100×`, and `2.5` becomes `2.5×`. */
-export function speedText(speed: number): string {
-  if (speed >= 1) return `${figure(speed)}×`;
-  return `1/${figure(1 / speed)}×`;
+export function formatSpeed(speed: number): string {
+  if (speed >= 1) return `${formatFactor(speed)}×`;
+  return `1/${formatFactor(1 / speed)}×`;
 }
 
 /** Returns the slider position of a speed, in [−3, 3]. */
 export function speedToSlider(speed: number): number {
-  return Math.log10(Math.min(FASTEST, Math.max(SLOWEST, speed)));
+  return Math.log10(Math.min(MAX_SPEED, Math.max(MIN_SPEED, speed)));
 }
 
 /** Returns the round speed nearest to a slider position: a factor of 1, 2, or 5 times a power of ten. */
@@ -29,6 +29,6 @@ function nearestRound(factor: number): number {
   return candidates.reduce((best, one) => (distance(one) < distance(best) ? one : best));
 }
 
-function figure(value: number): string {
+function formatFactor(value: number): string {
   return String(value >= 10 ? Math.round(value) : Number(value.toPrecision(2)));
 }

@@ -2,34 +2,34 @@ import { groupDigits } from "../../../base/index.ts";
 /** Number and time formatting. Virtual time is always in microseconds. */
 
 /** Formats a count with digit grouping: `12431` becomes `12,431`. */
-export function countText(count: number): string {
+export function formatInteger(count: number): string {
   return groupDigits(Math.round(count));
 }
 
 /** Formats a mean or a rate, with two significant digits below 10: `0.33`, `2.5`, `12,431`. */
 export function formatMean(value: number): string {
-  return value < 10 ? String(Number(value.toPrecision(2))) : countText(value);
+  return value < 10 ? String(Number(value.toPrecision(2))) : formatInteger(value);
 }
 
 /** Formats the clock display as seconds with six decimals in two groups, such as `2.173 000`. */
-export function clockText(us: number): string {
+export function formatClock(us: number): string {
   const whole = Math.max(0, Math.floor(us));
   const micros = String(whole % 1_000_000).padStart(6, "0");
-  return `${countText(Math.floor(whole / 1_000_000))}.${micros.slice(0, 3)} ${micros.slice(3)}`;
+  return `${formatInteger(Math.floor(whole / 1_000_000))}.${micros.slice(0, 3)} ${micros.slice(3)}`;
 }
 
 /**
  * Formats seconds with `digits` decimals. Truncates instead of rounding so that the time shown is never later than the
  * actual time.
  */
-export function secondsText(us: number, digits = 3): string {
+export function formatSeconds(us: number, digits = 3): string {
   const unit = 10 ** (6 - digits);
   return (Math.floor(us / unit) / 10 ** digits).toFixed(digits);
 }
 
 /** Formats a time in seconds with microsecond precision and no trailing zeros, such as `3.1025 s`. */
-export function momentText(us: number): string {
-  return `${Number(secondsText(us, 6))} s`;
+export function formatTimestamp(us: number): string {
+  return `${Number(formatSeconds(us, 6))} s`;
 }
 
 /** Returns the number of decimals needed to distinguish axis ticks that are `stepUs` apart. */

@@ -12,7 +12,7 @@ let visit: Visit | undefined;
 const listeners = new Set<() => void>();
 /** The fragment that the app last wrote or navigated to. */
 let ownHash = "";
-const entryListeners = new Set<(note: EntryNote) => void>();
+const entryListeners = new Set<(note: HistoryEntryState) => void>();
 
 /** Returns the current visit. URL updates made by the app itself do not count as visits. */
 export function visitNow(): Visit {
@@ -21,7 +21,7 @@ export function visitNow(): Visit {
     ownHash = location.hash;
     addEventListener("popstate", onPopState);
     addEventListener("hashchange", onHashChange);
-    preserveNoteAcrossReload();
+    preserveStateAcrossReload();
   }
   return (visit ??= { hash: location.hash, count: 0 });
 }
@@ -31,7 +31,7 @@ export function useVisit(): Visit {
 }
 
 /** State attached to the current browser history entry. It survives a reload but is never part of a link. */
-export interface EntryNote {
+export interface HistoryEntryState {
   /** ID of the autosave for this entry. */
   readonly unsaved?: string;
   /** The class link that was originally opened. The URL itself tracks the student's changes. */
@@ -49,14 +49,14 @@ export interface EntryNote {
   readonly isAbove?: boolean;
 }
 
-export function entryNote(): EntryNote {
+export function historyEntryState(): HistoryEntryState {
   const state: unknown = history.state;
   return typeof state === "object" && state !== null ? state : {};
 }
 
 /** Replaces the current URL and history state if they changed. Does not trigger navigation or add a history entry. */
-export function replaceAddress(hash: string, note: EntryNote): void {
-  const whole = { ...note, visit: visitName() };
+export function replaceUrl(hash: string, note: HistoryEntryState): void {
+  const whole = { ...note, visit: visitId() };
   if (hash === location.hash && JSON.stringify(whole) === JSON.stringify(history.state)) return;
   history.replaceState(whole, "", hash);
   ownHash = hash;
@@ -68,18 +68,18 @@ export function replaceAddress(hash: string, note: EntryNote): void {
  * @param here - State for the entry being left, which may not have been written yet.
  * @param there - State for the new entry.
  */
-export function pushEntry(here: EntryNote, there: EntryNote): void {
-  replaceAddress(location.hash, { ...entryNote(), ...here });
-  history.pushState({ ...entryNote(), ...there }, "", location.hash);
+export function pushEntry(here: HistoryEntryState, there: HistoryEntryState): void {
+  replaceUrl(location.hash, { ...historyEntryState(), ...here });
+  history.pushState({ ...historyEntryState(), ...there }, "", location.hash);
 }
 
 /** Returns false if the user has started navigating to another URL. */
-export function isAtOwnAddress(): boolean {
+export function isUrlInSync(): boolean {
   return location.hash === ownHash;
 }
 
 /** Subscribes to back and forward navigation between entries of the open run. Returns a function that unsubscribes. */
-export function onEntry(listener: (note: EntryNote) => void): () => void {
+export function onEntry(listener: (note: HistoryEntryState) => void): () => void {
   entryListeners.add(listener);
   return () => entryListeners.delete(listener);
 }
@@ -95,7 +95,7 @@ function onVisit(listener: () => void): () => void {
 }
 
 /** Chromium clears `history.state` if the page changes its URL after a reload starts and before the new page loads. */
-function preserveNoteAcrossReload(): void {
+function preserveStateAcrossReload(): void {
   try {
     const saved = sessionStorage.getItem(NOTE_KEY);
     const [load] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
@@ -108,19 +108,19 @@ function preserveNoteAcrossReload(): void {
 }
 
 /** Returns an ID for the current visit that is unique across page loads. */
-function visitName(): string {
+function visitId(): string {
   return `${performance.timeOrigin} ${visitNow().count}`;
 }
 
 /** Handles `popstate`, which fires before `hashchange` and also when the URL is unchanged. */
 function onPopState(): void {
-  if (entryNote().visit !== visitName()) return;
+  if (historyEntryState().visit !== visitId()) return;
   ownHash = location.hash;
-  for (const listener of entryListeners) listener(entryNote());
+  for (const listener of entryListeners) listener(historyEntryState());
 }
 
 function onHashChange(): void {
-  if (entryNote().visit === visitName()) return;
+  if (historyEntryState().visit === visitId()) return;
   ownHash = location.hash;
   visit = { hash: location.hash, count: visitNow().count + 1 };
   for (const listener of listeners) listener();

@@ -2,11 +2,11 @@
 export type Route =
   | { readonly page: "gallery" }
   | { readonly page: "matrix"; readonly seed?: string }
-  | ({ readonly page: "find" } & FindAddress)
+  | ({ readonly page: "find" } & FindUrlParams)
   | { readonly page: "boundary"; readonly of: string; readonly query: string }
   | { readonly page: "failures"; readonly of: string; readonly query: string }
   | { readonly page: "sweep"; readonly of: string; readonly query: string }
-  | ({ readonly page: "lab"; readonly isFirst: boolean } & RunAddress)
+  | ({ readonly page: "lab"; readonly isFirst: boolean } & RunUrlParams)
   | { readonly page: "file" }
   | { readonly page: "answers" }
   | { readonly page: "exam" }
@@ -20,18 +20,18 @@ export type Route =
   | { readonly page: "mistake"; readonly id: string }
   | { readonly page: "unknown"; readonly path: string };
 
-const LAB_PAGES = ["lab", "file", "build", "link", "kept", "mistake"] as const;
+const RUN_PAGES = ["lab", "file", "build", "link", "kept", "mistake"] as const;
 
-export type LabRoute = Extract<Route, { page: (typeof LAB_PAGES)[number] }>;
+export type RunRoute = Extract<Route, { page: (typeof RUN_PAGES)[number] }>;
 
-export function isLabRoute(route: Route): route is LabRoute {
-  return LAB_PAGES.some((page) => page === route.page);
+export function isRunRoute(route: Route): route is RunRoute {
+  return RUN_PAGES.some((page) => page === route.page);
 }
 
 export type Settings = readonly (readonly [path: string, value: string])[];
 
 /** The parameters of a human-readable URL: a gallery scenario and a position in its run. */
-export interface RunAddress {
+export interface RunUrlParams {
   readonly name: string;
   readonly seed?: string;
   readonly set?: Settings;
@@ -58,7 +58,7 @@ export interface RunAddress {
   readonly v?: string;
 }
 
-const WORDS = [
+const QUERY_KEYS = [
   "seed",
   "at",
   "event",
@@ -81,7 +81,7 @@ export function parseRoute(hash: string, first: string): Route {
   const mark = text.indexOf("?");
   const path = mark < 0 ? text : text.slice(0, mark);
   const query = mark < 0 ? "" : text.slice(mark + 1);
-  if (path === "") return { page: "lab", isFirst: true, ...runAddress(first, query) };
+  if (path === "") return { page: "lab", isFirst: true, ...parseRunUrlParams(first, query) };
   if (path === "gallery") return { page: "gallery" };
   if (path === "matrix") return { page: "matrix", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "find") return { page: "find", ...Object.fromEntries(new URLSearchParams(query)) };
@@ -97,24 +97,24 @@ export function parseRoute(hash: string, first: string): Route {
   if (kind === "path" || kind === "history") return { page: kind, packed: rest };
   if ((kind === "kept" || kind === "mistake") && rest !== "") return { page: kind, id: rest };
   return kind === "run" && /^[\w-]+(?:\/[\w-]+)*$/.test(rest)
-    ? { page: "lab", isFirst: false, ...runAddress(rest, query) }
+    ? { page: "lab", isFirst: false, ...parseRunUrlParams(rest, query) }
     : { page: "unknown", path };
 }
 
-export function runHash({ name, set = [], ...words }: RunAddress): string {
+export function runHash({ name, set = [], ...words }: RunUrlParams): string {
   const query = new URLSearchParams();
   if (words.seed !== undefined) query.set("seed", words.seed);
   for (const [path, value] of set) query.append("set", `${path}=${value}`);
-  for (const word of WORDS) {
-    const value = words[word];
-    if (value !== undefined && word !== "seed") query.set(word, value);
+  for (const key of QUERY_KEYS) {
+    const value = words[key];
+    if (value !== undefined && key !== "seed") query.set(key, value);
   }
   const text = query.toString();
   return `#/run/${name}${text === "" ? "" : `?${text}`}`;
 }
 
 /** The two models that a history must distinguish. Invalid names fall back to the defaults. */
-export interface FindAddress {
+export interface FindUrlParams {
   readonly family?: string;
   readonly holds?: string;
   readonly broken?: string;
@@ -122,34 +122,34 @@ export interface FindAddress {
   readonly question?: string;
 }
 
-export const findHash = (address: Required<Omit<FindAddress, "question">>): string =>
+export const findHash = (address: Required<Omit<FindUrlParams, "question">>): string =>
   `#/find?${new URLSearchParams({ ...address }).toString()}`;
 
 /** Returns the URL fragment of an exam question. The answer is obfuscated, not encrypted. */
-export const questionHash = (address: Required<Omit<FindAddress, "question">>): string =>
+export const questionHash = (address: Required<Omit<FindUrlParams, "question">>): string =>
   `#/find?question=${btoa(`${address.family} ${address.holds} ${address.broken}`).replace(/=+$/, "")}`;
 
 /**
  * Decodes the models encoded by `questionHash`. Falls back to the plain fields if `question` is absent or has
  * characters outside base64.
  */
-export function openQuestion({ question, ...address }: FindAddress): FindAddress {
+export function decodeExamQuestion({ question, ...address }: FindUrlParams): FindUrlParams {
   if (question === undefined || !/^[A-Za-z0-9+/]+$/.test(question)) return address;
   const [family = "", holds = "", broken = ""] = atob(question).split(" ");
   return { family, holds, broken };
 }
 
-export const keptHash = (id: string): string => `#/kept/${id}`;
+export const storedRunHash = (id: string): string => `#/kept/${id}`;
 
-export function runAddress(name: string, query: string): RunAddress {
+export function parseRunUrlParams(name: string, query: string): RunUrlParams {
   const fields = new URLSearchParams(query);
   const set = fields.getAll("set").flatMap((text): [string, string][] => {
     const at = text.indexOf("=");
     return at > 0 ? [[text.slice(0, at), text.slice(at + 1)]] : [];
   });
-  const words = WORDS.flatMap((word) => {
-    const value = fields.get(word);
-    return value === null ? [] : [[word, value] as const];
+  const params = QUERY_KEYS.flatMap((key) => {
+    const value = fields.get(key);
+    return value === null ? [] : [[key, value] as const];
   });
-  return { name, ...(set.length > 0 ? { set } : {}), ...Object.fromEntries(words) };
+  return { name, ...(set.length > 0 ? { set } : {}), ...Object.fromEntries(params) };
 }

@@ -4,10 +4,10 @@ import { notify } from "../notice/notice-store.ts";
  * Registers the generated service worker, which precaches the whole app. A new version is downloaded in the background
  * and activates only when the user confirms or all tabs are closed, never in the middle of a run.
  */
-export async function keepOffline(): Promise<void> {
+export async function registerServiceWorker(): Promise<void> {
   const { serviceWorker } = navigator;
   const isFirst = serviceWorker.controller === null;
-  let isAsked = false;
+  let isReloadRequested = false;
   const offer = (waiting: ServiceWorker): void =>
     notify({
       subject: "version",
@@ -15,7 +15,7 @@ export async function keepOffline(): Promise<void> {
       action: {
         word: "Reload with it",
         run: () => {
-          isAsked = true;
+          isReloadRequested = true;
           // `ServiceWorker.postMessage` takes no target origin.
           // oxlint-disable-next-line unicorn/require-post-message-target-origin
           waiting.postMessage({ type: "SKIP_WAITING" });
@@ -23,7 +23,7 @@ export async function keepOffline(): Promise<void> {
       },
     });
   serviceWorker.addEventListener("controllerchange", () => {
-    if (isAsked) location.reload();
+    if (isReloadRequested) location.reload();
     else if (!isFirst) notify(changedElsewhere);
   });
   const registration = await serviceWorker.register(new URL("./sw.js", document.baseURI));

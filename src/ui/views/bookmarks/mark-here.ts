@@ -1,9 +1,9 @@
-import { momentText } from "../../shared/format/time.ts";
+import { formatTimestamp } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { markHere } from "../../run/state/marks-store.ts";
+import { addBookmarkAtPlayhead } from "../../run/state/marks-store.ts";
 
 /** Bookmarks the playhead position and announces it to screen readers. */
-export function markAndSay(): void {
-  const mark = markHere();
-  if (mark !== undefined) announce(`Marked ${momentText(mark.timeUs)}: ${mark.name}`);
+export function bookmarkAndAnnounce(): void {
+  const mark = addBookmarkAtPlayhead();
+  if (mark !== undefined) announce(`Marked ${formatTimestamp(mark.timeUs)}: ${mark.name}`);
 }

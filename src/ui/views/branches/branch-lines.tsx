@@ -3,7 +3,7 @@ import type { BranchInfo } from "../../../session/index.ts";
 import { runOf } from "../../run/engine/branch-runs.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useCompared } from "../../run/state/run-store.ts";
-import { groupMoments } from "../timeline/moment-groups.ts";
+import { groupKeyEvents } from "../timeline/moment-groups.ts";
 import type { TimelineRows, TimeScale } from "../timeline/timeline-scale.ts";
 import type { BranchRow } from "./branch-tree.ts";
 
@@ -54,7 +54,7 @@ function Leaders({ branch, fromUs, x, y }: LeadersProps): ReactNode {
   );
   if (data === undefined) return null;
   const firstRank = data.moments.rankFrom("leader", data.columns.lastAt(fromUs) + 1);
-  return groupMoments(data.moments, "leader", count, x, firstRank).map(({ first }) => (
+  return groupKeyEvents(data.moments, "leader", count, x, firstRank).map(({ first }) => (
     <circle key={first.event} className="leader-mark" cx={x(first.timeUs)} cy={y} r="3" />
   ));
 }

@@ -2,7 +2,7 @@ import { Popover } from "radix-ui";
 import { useState, type FormEvent, type ReactNode } from "react";
 import type { BranchInfo } from "../../../session/index.ts";
 import { compareWith, removeBranch, renameBranch, showBranch } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { inTreeOrder } from "./branch-depths.ts";
@@ -21,7 +21,7 @@ export function BranchList({ children }: { readonly children: ReactNode }): Reac
           side="top"
           collisionPadding={8}
           aria-label="Branches of this run"
-          onOpenAutoFocus={toShown}
+          onOpenAutoFocus={focusShownBranch}
           onInteractOutside={(event) => isOpener(event.target) && event.preventDefault()}
         >
           <h2>Branches</h2>
@@ -38,7 +38,7 @@ export function BranchList({ children }: { readonly children: ReactNode }): Reac
 }
 
 /** Focuses the displayed branch and scrolls it into view. */
-function toShown(event: Event): void {
+function focusShownBranch(event: Event): void {
   const list = event.currentTarget instanceof Element ? event.currentTarget : undefined;
   const shown = list?.querySelector<HTMLElement>('[aria-current="true"]');
   if (shown === undefined || shown === null) return;
@@ -61,7 +61,7 @@ interface BranchProps {
   readonly isShown: boolean;
 }
 
-const MOST_DEPTH = 6;
+const MAX_INDENT_DEPTH = 6;
 
 function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
   const [isNaming, setNaming] = useState(false);
@@ -71,7 +71,7 @@ function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
     void showBranch(id).then(() => announce(`Branch ${name}, at the same time`));
   };
   return (
-    <li style={{ paddingLeft: Math.min(depth, MOST_DEPTH) * 16 }} className={isShown ? "shown" : ""}>
+    <li style={{ paddingLeft: Math.min(depth, MAX_INDENT_DEPTH) * 16 }} className={isShown ? "shown" : ""}>
       {isNaming ? (
         <NameField branch={branch} onDone={() => setNaming(false)} />
       ) : (
@@ -79,7 +79,7 @@ function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
           {name}
         </button>
       )}
-      <Facts branch={branch} isShown={isShown} />
+      <BranchDetails branch={branch} isShown={isShown} />
       <span className="branch-actions">
         {!isShown && <CompareButton branch={branch} />}
         <button type="button" className="small" aria-label={`Rename ${name}`} onClick={() => setNaming(true)}>
@@ -101,7 +101,7 @@ function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
 }
 
 /** Shows the branch's change, divergence time, and fingerprint. */
-function Facts({ branch, isShown }: Omit<BranchProps, "depth">): ReactNode {
+function BranchDetails({ branch, isShown }: Omit<BranchProps, "depth">): ReactNode {
   const fingerprint = useRun((state) => (isShown ? state.fingerprint : undefined)) ?? branch.fingerprint;
   const { name, what, divergeUs, parent, computedUs } = branch;
   const facts = [
@@ -111,13 +111,17 @@ function Facts({ branch, isShown }: Omit<BranchProps, "depth">): ReactNode {
       ? ""
       : divergeUs === Infinity
         ? "changes nothing"
-        : `from ${secondsText(divergeUs)} s`,
+        : `from ${formatSeconds(divergeUs)} s`,
   ].filter(Boolean);
   return (
     <span className="branch-facts">
       {facts.join(" · ")}
       {facts.length > 0 && " · "}
-      {fingerprint === undefined ? `computed to ${secondsText(computedUs, 1)} s` : <code>{fingerprint}</code>}
+      {fingerprint === undefined ? (
+        `computed to ${formatSeconds(computedUs, 1)} s`
+      ) : (
+        <code>{fingerprint}</code>
+      )}
     </span>
   );
 }

@@ -1,6 +1,6 @@
 import { Suspense, type ReactNode } from "react";
 import { showBranch } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { MoreIcon } from "../../shared/components/icons.tsx";
 import { useRun } from "../../run/state/run-store.ts";
@@ -29,7 +29,7 @@ export function BranchNames({
           className="small branch-name"
           style={{ top: branches + index * pitch - 12 }}
           title={name === what || what === "" ? name : `${name}: ${what}`}
-          aria-label={`Show branch ${name}, another run from ${secondsText(startUs)} seconds on`}
+          aria-label={`Show branch ${name}, another run from ${formatSeconds(startUs)} seconds on`}
           onClick={() => switchTo(id, name)}
         >
           <span>{name}</span>

@@ -99,20 +99,20 @@ function linksOf<T extends TreeBranch>(branches: readonly T[]): Map<number, Link
 export function visibleBranches<T extends TreeBranch>(
   branches: readonly T[],
   shown: number,
-  room: number,
+  maxRows: number,
   wanted = -1,
 ): T[] {
   const first = branches[0];
-  const isMust = (branch: T): boolean => branch === first || branch.id === shown || branch.id === wanted;
-  const others = branches.filter((branch) => !isMust(branch));
-  const taken = branches.filter((branch) => isMust(branch) && branch.id !== shown).length;
-  const newest = new Set(others.slice(Math.max(0, others.length - Math.max(0, room - taken))));
-  const isVisible = (branch: T): boolean => isMust(branch) || newest.has(branch);
+  const isRequired = (branch: T): boolean => branch === first || branch.id === shown || branch.id === wanted;
+  const others = branches.filter((branch) => !isRequired(branch));
+  const taken = branches.filter((branch) => isRequired(branch) && branch.id !== shown).length;
+  const newest = new Set(others.slice(Math.max(0, others.length - Math.max(0, maxRows - taken))));
+  const isVisible = (branch: T): boolean => isRequired(branch) || newest.has(branch);
   const byId = new Map(branches.map((branch) => [branch.id, branch]));
-  return branches.filter(isVisible).map((branch) => hung(branch, byId, isVisible));
+  return branches.filter(isVisible).map((branch) => reattachToVisibleAncestor(branch, byId, isVisible));
 }
 
-function hung<T extends TreeBranch>(
+function reattachToVisibleAncestor<T extends TreeBranch>(
   branch: T,
   byId: ReadonlyMap<number, T>,
   isVisible: (branch: T) => boolean,

@@ -1,4 +1,6 @@
-import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 
 export const BranchList = onDemand(async () => (await import("./branch-list.tsx")).BranchList);
-export const BranchLines = soonOnDemand(async () => (await import("./branch-lines.tsx")).BranchLines);
+export const BranchLines = onDemandWithoutSuspense(
+  async () => (await import("./branch-lines.tsx")).BranchLines,
+);

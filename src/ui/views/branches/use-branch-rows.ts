@@ -13,8 +13,8 @@ export interface BranchRows {
 }
 
 const NONE: readonly BranchInfo[] = [];
-const MOST_ROWS = 3;
-const MOST_ROWS_LOW = 2;
+const MAX_ROWS = 3;
+const MAX_ROWS_SHORT_WINDOW = 2;
 
 /**
  * Returns rows for only the newest branches, so that a large tree does not displace the topology view. The branch list
@@ -25,13 +25,13 @@ export function useBranchRows(): BranchRows {
   const shown = useRun((state) => state.info?.branch ?? 0);
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const compared = useCompared((state) => state.info?.branch);
-  const most = useIsTall() ? MOST_ROWS : MOST_ROWS_LOW;
+  const maxRows = useIsTall() ? MAX_ROWS : MAX_ROWS_SHORT_WINDOW;
   return useMemo(() => {
     const others = branches.length - 1;
-    const room = others > most ? most - 1 : most;
-    const visible = visibleBranches(branches, shown, room, compared);
+    const availableRows = others > maxRows ? maxRows - 1 : maxRows;
+    const visible = visibleBranches(branches, shown, availableRows, compared);
     const rows = branchRows(visible, shown, untilUs);
     const hidden = Math.max(0, branches.length - visible.length);
     return { rows, hidden, count: rows.length + (hidden > 0 ? 1 : 0) };
-  }, [branches, shown, untilUs, most, compared]);
+  }, [branches, shown, untilUs, maxRows, compared]);
 }

@@ -32,7 +32,7 @@ const SETTINGS: Readonly<Record<Kind, Data>> = {
 const SENDERS: Data = { count: 5, rate: "20/s", mix: { write: 100 } };
 
 /** Default number of replicas behind a new load balancer. A single replica would not need one. */
-const BEHIND_BALANCER = 3;
+const DEFAULT_BALANCED_REPLICAS = 3;
 
 interface Added {
   readonly data: Data;
@@ -49,27 +49,28 @@ interface Added {
  */
 export function addComponent(data: Data, kind: Kind, selected?: string): Added {
   const all = componentsOf(data);
-  const name = freeName(kind, all);
+  const name = unusedName(kind, all);
   const section = sectionOf(kind);
   const chosen = all.find((one) => one.name === selected);
   const put = (settings: Data, into: Data = data): Data => ({
     ...into,
     [section]: { ...mapAt(into, section), [name]: { ...SETTINGS[kind], ...settings } },
   });
-  if (kind === "clients") return { name, data: put({ calls: entrance(all, chosen) }) };
-  if (kind === "cache") return { name, data: stepIn(put, all, data, { name, to: cached(all, chosen) }) };
+  if (kind === "clients") return { name, data: put({ calls: entryPoint(all, chosen) }) };
+  if (kind === "cache")
+    return { name, data: insertInFront(put, all, data, { name, to: cacheBackend(all, chosen) }) };
   if (kind === "queue") {
     const consumers = chosen?.kind === "service" ? chosen : all.find((one) => one.kind === "service");
     if (consumers === undefined) return addComponent(addComponent(data, "service").data, kind);
     const senders = { ...SENDERS, calls: name };
-    const clients = { ...mapAt(data, "clients"), [freeName("clients", all)]: senders };
+    const clients = { ...mapAt(data, "clients"), [unusedName("clients", all)]: senders };
     return { name, data: put({ consumer: consumers.name }, { ...data, clients }) };
   }
   if (kind === "load-balancer") return { name, data: withBalancer(data, all, put, { name, chosen }) };
   const caller = chosen?.kind === "service" ? chosen : lastService(all);
   if (caller !== undefined) return { name, data: connect(put({}), caller.name, name) };
   // There is no service yet, so insert the new component between the clients and their current target.
-  const target = entrance(all, undefined);
+  const target = entryPoint(all, undefined);
   const callers = all.filter(({ calls }) => calls.includes(target));
   const added = put({ calls: target });
   return { name, data: callers.reduce((now, one) => disconnect(now, one.name, target, name), added) };
@@ -85,16 +86,16 @@ function withBalancer(
     all.some(({ kind, calls }) => kind === "load-balancer" && calls.includes(one.name));
   const free = all.filter((one) => one.kind === "service" && !isBehind(one));
   const target = free.find((one) => one === chosen) ?? free[0];
-  const to = target?.name ?? entrance(all, chosen);
+  const to = target?.name ?? entryPoint(all, chosen);
   const grown =
     target === undefined || target.settings["replicas"] !== undefined
       ? data
-      : withSettings(data, target, { replicas: BEHIND_BALANCER, ...target.settings });
-  return stepIn(put, all, grown, { name, to });
+      : withSettings(data, target, { replicas: DEFAULT_BALANCED_REPLICAS, ...target.settings });
+  return insertInFront(put, all, grown, { name, to });
 }
 
 /** Inserts the new component in front of `to` by redirecting all callers of `to` to it. */
-function stepIn(
+function insertInFront(
   put: (settings: Data, into?: Data) => Data,
   all: readonly Component[],
   data: Data,
@@ -108,14 +109,14 @@ function stepIn(
 }
 
 /** Returns the backend for a new cache: the selected store or service, or else the first store. */
-function cached(all: readonly Component[], chosen: Component | undefined): string {
+function cacheBackend(all: readonly Component[], chosen: Component | undefined): string {
   const isBehind = ({ kind }: Component): boolean => kind === "store" || kind === "service";
   const target = chosen !== undefined && isBehind(chosen) ? chosen : all.find(({ kind }) => kind === "store");
-  return target?.name ?? entrance(all, chosen);
+  return target?.name ?? entryPoint(all, chosen);
 }
 
 /** Returns the system that clients call. */
-function entrance(all: readonly Component[], chosen: Component | undefined): string {
+function entryPoint(all: readonly Component[], chosen: Component | undefined): string {
   if (chosen !== undefined && chosen.kind !== "clients") return chosen.name;
   const called = chosen?.calls[0] ?? all.find(({ kind }) => kind === "clients")?.calls[0];
   return called ?? all.find(({ kind }) => kind !== "clients")?.name ?? "";
@@ -127,7 +128,7 @@ function lastService(all: readonly Component[]): Component | undefined {
   return services.find(({ calls }) => !services.some(({ name }) => calls.includes(name)));
 }
 
-function freeName(kind: Kind, all: readonly Component[]): string {
+function unusedName(kind: Kind, all: readonly Component[]): string {
   const isFree = (name: string): boolean => !all.some((one) => one.name === name);
   const names = NAMES[kind];
   for (let round = 0; ; round++) {

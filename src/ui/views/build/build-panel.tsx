@@ -1,15 +1,15 @@
 import type { ReactNode } from "react";
 import { selectionNow } from "../../run/state/selection-store.ts";
 import { addComponent } from "./add-component.ts";
-import { move } from "./moves.ts";
+import { applyBuilderEdit } from "./moves.ts";
 import { DragWire } from "./drag-wire.tsx";
-import { PieceIcon } from "./piece-icon.tsx";
-import { Refusal } from "./refusal.tsx";
+import { ComponentIcon } from "./piece-icon.tsx";
+import { EditError } from "./refusal.tsx";
 import { Trial } from "./trial.tsx";
 import type { Kind } from "./systems.ts";
 import "./build.css";
 
-const PIECES: readonly { readonly kind: Kind; readonly title: string; readonly says: string }[] = [
+const COMPONENT_TYPES: readonly { readonly kind: Kind; readonly title: string; readonly says: string }[] = [
   { kind: "clients", title: "Clients", says: "ask, give up, ask again" },
   { kind: "load-balancer", title: "Balancer", says: "spreads requests over many" },
   { kind: "service", title: "Service", says: "works in slots, lets the rest wait" },
@@ -24,10 +24,10 @@ export function BuildPanel(): ReactNode {
     <section className="build" aria-label="Build">
       <h2>Add</h2>
       <ul className="pieces">
-        {PIECES.map(({ kind, title, says }) => (
+        {COMPONENT_TYPES.map(({ kind, title, says }) => (
           <li key={kind}>
             <button type="button" onClick={() => void add(kind)}>
-              <PieceIcon kind={kind} />
+              <ComponentIcon kind={kind} />
               <span>
                 <b>{title}</b>
                 <span className="piece-says">{says}</span>
@@ -36,7 +36,7 @@ export function BuildPanel(): ReactNode {
           </li>
         ))}
       </ul>
-      <Refusal at="add" />
+      <EditError at="add" />
       <Trial />
       <DragWire />
       <p className="build-foot">
@@ -49,6 +49,6 @@ export function BuildPanel(): ReactNode {
 function add(kind: Kind): Promise<boolean> {
   const selection = selectionNow();
   const selected = selection.kind === "group" ? selection.name : undefined;
-  const { title } = PIECES.find((piece) => piece.kind === kind)!;
-  return move("add", (data) => addComponent(data, kind, selected).data, `${title} added`);
+  const { title } = COMPONENT_TYPES.find((piece) => piece.kind === kind)!;
+  return applyBuilderEdit("add", (data) => addComponent(data, kind, selected).data, `${title} added`);
 }

@@ -2,9 +2,9 @@ import { useMemo, type ReactNode } from "react";
 import { dataOf } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
-import { move } from "./moves.ts";
+import { applyBuilderEdit } from "./moves.ts";
 import { PolicyPanel } from "./policy-panel.tsx";
-import { Refusal } from "./refusal.tsx";
+import { EditError } from "./refusal.tsx";
 import { componentsOf, type Component } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 import { connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
@@ -46,7 +46,7 @@ function Wiring({ component: { name, kind, calls }, all }: Props): ReactNode {
   const others = all.filter((one) => one.kind !== "clients" && one.name !== name);
   const rename = async (next: string): Promise<void> => {
     if (next === "") return;
-    const isDone = await move(
+    const isDone = await applyBuilderEdit(
       "component",
       (data) => renameComponent(data, name, next),
       `${name} is now ${next}`,
@@ -54,12 +54,12 @@ function Wiring({ component: { name, kind, calls }, all }: Props): ReactNode {
     if (isDone) select({ kind: "group", name: next });
   };
   const remove = async (): Promise<void> => {
-    if (await move("component", (data) => removeComponent(data, name), `${name} removed`))
+    if (await applyBuilderEdit("component", (data) => removeComponent(data, name), `${name} removed`))
       select({ kind: "none" });
   };
   const wire = (to: string): void => {
     const isWired = calls.includes(to);
-    void move(
+    void applyBuilderEdit(
       "component",
       (data) => (isWired ? disconnect(data, name, to) : connect(data, name, to)),
       `${name} ${isWired ? "no longer calls" : "calls"} ${to}`,
@@ -88,7 +88,7 @@ function Wiring({ component: { name, kind, calls }, all }: Props): ReactNode {
       <button type="button" className="small outline" onClick={() => void remove()}>
         Remove {name}
       </button>
-      <Refusal at="component" />
+      <EditError at="component" />
     </section>
   );
 }

@@ -1,5 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { move } from "./moves.ts";
+import { applyBuilderEdit } from "./moves.ts";
 import { connect } from "./wiring.ts";
 
 /** A connection being dragged from a component to the pointer, in viewport pixels. */
@@ -13,7 +13,7 @@ interface Wire {
 }
 
 /** Minimum drag distance in pixels. Shorter movements count as a click. */
-const LEAST = 8;
+const MIN_DRAG_DISTANCE = 8;
 
 /**
  * Lets the user connect components in the topology view by dragging with the mouse. The inspector has equivalent
@@ -49,7 +49,7 @@ function followDrags(show: (wire: Wire | undefined) => void): () => void {
     const { target, clientX: x1, clientY: y1 } = event;
     const over = groupAt(target);
     wire = { ...wire, x1, y1, to: over === wire.from ? undefined : over };
-    if (Math.hypot(x1 - wire.x0, y1 - wire.y0) >= LEAST) show(wire);
+    if (Math.hypot(x1 - wire.x0, y1 - wire.y0) >= MIN_DRAG_DISTANCE) show(wire);
   };
   const up = (): void => {
     const done = wire;
@@ -57,9 +57,9 @@ function followDrags(show: (wire: Wire | undefined) => void): () => void {
     show(undefined);
     if (done?.to === undefined) return;
     const { from, to } = done;
-    void move("add", (data) => connect(data, from, to), `${from} calls ${to}`);
+    void applyBuilderEdit("add", (data) => connect(data, from, to), `${from} calls ${to}`);
   };
-  const keepText = (event: Event): void => {
+  const preventSelection = (event: Event): void => {
     if (wire !== undefined) event.preventDefault();
   };
   const ended = new AbortController();
@@ -67,7 +67,7 @@ function followDrags(show: (wire: Wire | undefined) => void): () => void {
   addEventListener("pointerdown", down, { signal });
   addEventListener("pointermove", drag, { signal });
   addEventListener("pointerup", up, { signal });
-  addEventListener("selectstart", keepText, { signal });
+  addEventListener("selectstart", preventSelection, { signal });
   return () => ended.abort();
 }
 

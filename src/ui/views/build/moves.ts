@@ -8,10 +8,10 @@ import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import type { Change, Data } from "./systems.ts";
 
 /** The part of the builder in which an edit was made and where its error is shown. */
-export type Place = "add" | "component" | "policy" | "trial";
+export type BuilderSection = "add" | "component" | "policy" | "trial";
 
 /** The reason the last edit was rejected, or an empty string if it succeeded. */
-export const useRefusedMove = create<{ readonly at: Place; readonly why: string }>(() => ({
+export const useRejectedEdit = create<{ readonly at: BuilderSection; readonly why: string }>(() => ({
   at: "add",
   why: "",
 }));
@@ -22,22 +22,22 @@ let last = Promise.resolve(true);
  * Applies a builder edit: changes the scenario data, updates its text, and reruns the simulation. Edits are applied
  * sequentially. Resolves to false if the edit is rejected.
  */
-export function move(at: Place, change: Change, says: string): Promise<boolean> {
-  last = last.then(() => make(at, change, says));
+export function applyBuilderEdit(at: BuilderSection, change: Change, announcement: string): Promise<boolean> {
+  last = last.then(() => executeEdit(at, change, announcement));
   return last;
 }
 
-async function make(at: Place, change: Change, says: string): Promise<boolean> {
+async function executeEdit(at: BuilderSection, change: Change, announcement: string): Promise<boolean> {
   const { info } = runNow();
   if (info === undefined) return false;
   const before = dataOf(info.text);
   const data = change(before);
   if (data === before) return true;
   const why = typeof data === "string" ? data : await write(info, data);
-  useRefusedMove.setState({ at, why });
+  useRejectedEdit.setState({ at, why });
   if (why !== "") return false;
-  announce(says);
-  goOn(at === "add" || at === "component");
+  announce(announcement);
+  resumePlayback(at === "add" || at === "component");
   return true;
 }
 
@@ -52,13 +52,13 @@ async function write({ text, file }: RunInfo, data: Data): Promise<string> {
  * Resumes playback to show the effect of an edit, unless the user prefers reduced motion. A topology change restarts
  * the run, whereas a policy change is best compared at the same time.
  */
-function goOn(isAnotherStory: boolean): void {
+function resumePlayback(shouldRestart: boolean): void {
   if (prefersReducedMotion()) return;
-  if (isAnotherStory) seek(0);
+  if (shouldRestart) seek(0);
   play();
 }
 
 // An error does not apply once the scenario text has changed.
 useRun.subscribe(({ info }, before) => {
-  if (info?.text !== before.info?.text) useRefusedMove.setState({ why: "" });
+  if (info?.text !== before.info?.text) useRejectedEdit.setState({ why: "" });
 });

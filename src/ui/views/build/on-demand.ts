@@ -1,4 +1,4 @@
-import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 
 /** Loaded on demand because the builder depends on the YAML library. */
-export const BuildPanel = soonOnDemand(async () => (await import("./build-panel.tsx")).BuildPanel);
+export const BuildPanel = onDemandWithoutSuspense(async () => (await import("./build-panel.tsx")).BuildPanel);

@@ -53,7 +53,7 @@ const DRAWINGS: Readonly<Record<Kind, ReactNode>> = {
 };
 
 /** Draws a miniature of a component as it appears in the topology view. */
-export function PieceIcon({ kind }: { readonly kind: Kind }): ReactNode {
+export function ComponentIcon({ kind }: { readonly kind: Kind }): ReactNode {
   return (
     <svg viewBox="0 0 48 40" aria-hidden="true">
       {DRAWINGS[kind]}

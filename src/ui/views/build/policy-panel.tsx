@@ -1,18 +1,18 @@
 import type { ReactNode } from "react";
 import { AttemptsBar } from "./attempts-bar.tsx";
-import { move } from "./moves.ts";
+import { applyBuilderEdit } from "./moves.ts";
 import {
-  ownValue,
+  explicitPolicyValue,
   POLICY_FIELDS,
   presetNames,
   presetOf,
   retriesOfBudget,
-  usualValue,
+  defaultPolicyValue,
   withPolicy,
   withPreset,
   withValue,
 } from "./policy.ts";
-import { Refusal } from "./refusal.tsx";
+import { EditError } from "./refusal.tsx";
 import { componentsOf, mapAt, type Component, type Data } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 
@@ -22,14 +22,14 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
   const policy = mapAt(settings, "policy");
   const preset = presetOf(policy);
   const retries = retriesOfBudget(policy);
-  const change = (next: (before: Data) => Data, says: string): void =>
-    void move(
+  const change = (next: (before: Data) => Data, announcement: string): void =>
+    void applyBuilderEdit(
       "policy",
       (data) => {
         const now = componentsOf(data).find((one) => one.name === name) ?? caller;
         return withPolicy(data, now, next(mapAt(now.settings, "policy")));
       },
-      says,
+      announcement,
     );
   return (
     <fieldset className="build-policy">
@@ -64,8 +64,8 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
         <ValueField
           key={field.label}
           label={field.label}
-          value={ownValue(policy, field)}
-          usual={usualValue(policy, field)}
+          value={explicitPolicyValue(policy, field)}
+          usual={defaultPolicyValue(policy, field)}
           choices={field.choices}
           commit={(text) =>
             change(
@@ -78,7 +78,7 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
       {retries !== undefined && (
         <p className="xs second">A client whose calls all fail sends {retries} retries, then none.</p>
       )}
-      <Refusal at="policy" />
+      <EditError at="policy" />
     </fieldset>
   );
 }

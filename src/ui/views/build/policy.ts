@@ -52,7 +52,7 @@ export const POLICY_FIELDS: readonly PolicyField[] = [
 ];
 
 /** Shown instead of a number when attempts are unlimited. */
-const NO_END = "no end";
+const UNLIMITED = "no end";
 
 export const presetNames: readonly string[] = Object.keys(policyPresets);
 
@@ -63,12 +63,12 @@ export function presetOf(policy: Data): string {
 }
 
 /** Returns the value set in the scenario, or an empty string if it is unset. */
-export function ownValue(policy: Data, { path }: PolicyField): string {
+export function explicitPolicyValue(policy: Data, { path }: PolicyField): string {
   return textOf(valueAt(policy, path));
 }
 
 /** Returns the value that applies if the scenario sets none: the preset's value or the default. */
-export function usualValue(policy: Data, { path, without, within }: PolicyField): string {
+export function defaultPolicyValue(policy: Data, { path, without, within }: PolicyField): string {
   const name = presetOf(policy).split("@")[0]!;
   const preset = (Object.hasOwn(policyPresets, name) ? policyPresets[name]!.policy : {}) as Data;
   const [layer] = path;
@@ -88,19 +88,19 @@ export interface Attempts {
   readonly tries: number;
 }
 
-const MOST_DRAWN = 5;
+const MAX_DRAWN_ATTEMPTS = 5;
 
 /** Returns the attempt schedule of a policy, or undefined if its timeout is absent or not a fixed duration. */
 export function attemptsOf(policy: Data): Attempts | undefined {
   const [timeout, tries, wait] = POLICY_FIELDS.map(
-    (field) => ownValue(policy, field) || usualValue(policy, field),
+    (field) => explicitPolicyValue(policy, field) || defaultPolicyValue(policy, field),
   );
   const timeoutUs = parseDuration(timeout!);
   if (!timeoutUs.ok || timeoutUs.value === 0) return undefined;
-  const count = tries === NO_END ? Infinity : Number(tries);
+  const count = tries === UNLIMITED ? Infinity : Number(tries);
   const waitUs = parseDuration(wait!);
   const firstUs = waitUs.ok ? waitUs.value : 0;
-  const retries = Math.min(MOST_DRAWN, count) - 1;
+  const retries = Math.min(MAX_DRAWN_ATTEMPTS, count) - 1;
   const waitsUs = Array.from({ length: Math.max(0, retries) }, (_, index) => firstUs * 2 ** index);
   return { timeoutUs: timeoutUs.value, waitsUs, tries: count };
 }
@@ -111,7 +111,9 @@ export function attemptsOf(policy: Data): Attempts | undefined {
  */
 export function retriesOfBudget(policy: Data): number | undefined {
   const valueOf = (key: string, within: string): number =>
-    Number(ownValue(policy, fieldOf(key, within)) || usualValue(policy, fieldOf(key, within)));
+    Number(
+      explicitPolicyValue(policy, fieldOf(key, within)) || defaultPolicyValue(policy, fieldOf(key, within)),
+    );
   const tokens = valueOf("maxTokens", "500");
   const price = valueOf("retryCost", "5");
   return price > 0 && tokens > 0 ? Math.floor(tokens / price) : undefined;
@@ -155,8 +157,8 @@ export function withPolicy(data: Data, caller: Component, policy: Data): Data {
 /** Sets a key, or removes it if the value is undefined or an empty object. */
 function withKey(map: Data, key: string, value: unknown): Data {
   const { [key]: _, ...others } = map;
-  const isNothing = value === undefined || (typeof value === "object" && Object.keys(value!).length === 0);
-  return isNothing ? others : { ...map, [key]: value };
+  const isEmpty = value === undefined || (typeof value === "object" && Object.keys(value!).length === 0);
+  return isEmpty ? others : { ...map, [key]: value };
 }
 
 function valueAt(policy: Data, [first, second]: PolicyField["path"]): unknown {
@@ -165,6 +167,6 @@ function valueAt(policy: Data, [first, second]: PolicyField["path"]): unknown {
 
 function textOf(value: unknown): string {
   // Presets use this value for unlimited retries.
-  if (value === Number.MAX_SAFE_INTEGER) return NO_END;
+  if (value === Number.MAX_SAFE_INTEGER) return UNLIMITED;
   return typeof value === "string" || typeof value === "number" ? String(value) : "";
 }

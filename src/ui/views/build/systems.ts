@@ -31,16 +31,16 @@ export function componentsOf(data: Data): readonly Component[] {
 
 function componentOf(name: string, kind: Kind, value: unknown): Component {
   const settings = entryOf(value);
-  return { name, kind, calls: kind === "store" ? [] : calledBy(settings[callsKey(kind)]), settings };
+  return { name, kind, calls: kind === "store" ? [] : calleeNames(settings[callsKey(kind)]), settings };
 }
 
 /**
  * Extracts the system names from a `calls` value such as `store`, `[cache, store]`, or `[[users, stock], { to: store,
  * share: 10% }]`.
  */
-function calledBy(calls: unknown): readonly string[] {
+function calleeNames(calls: unknown): readonly string[] {
   if (typeof calls === "string") return [calls];
-  if (Array.isArray(calls)) return calls.flatMap(calledBy);
+  if (Array.isArray(calls)) return calls.flatMap(calleeNames);
   const { to } = entryOf(calls);
   return typeof to === "string" ? [to] : [];
 }

@@ -1,13 +1,13 @@
 import { useMemo, useState, type ReactNode } from "react";
 import { formatRecovery, type Recovery } from "../../../metrics/index.ts";
 import { dataOf } from "../../../session/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
-import { move } from "./moves.ts";
-import { Refusal } from "./refusal.tsx";
+import { applyBuilderEdit } from "./moves.ts";
+import { EditError } from "./refusal.tsx";
 import { componentsOf } from "./systems.ts";
 import { describeTrial, trialOf, withoutTrial, withTrial } from "./trials.ts";
 
@@ -21,7 +21,7 @@ export function Trial(): ReactNode {
     systems.find(({ name }) => name === selected) ?? systems.find(({ kind }) => kind === "service");
   const trial = trialOf(data);
   const begin = (name: string): void =>
-    void move(
+    void applyBuilderEdit(
       "trial",
       (before) => withTrial(before, name, playheadNow().timeUs, runNow().info?.untilUs ?? 0),
       `${name} pauses for three seconds`,
@@ -40,20 +40,20 @@ export function Trial(): ReactNode {
           <button
             type="button"
             className="textual xs"
-            onClick={() => void move("trial", withoutTrial, "Without a trial")}
+            onClick={() => void applyBuilderEdit("trial", withoutTrial, "Without a trial")}
           >
             End the trial
           </button>
         </>
       )}
-      <Refusal at="trial" />
+      <EditError at="trial" />
     </section>
   );
 }
 
 const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive: "unknown" } as const;
 
-interface Told {
+interface TrialSummary {
   readonly text: string;
   /** Description of the fault and its result. */
   readonly words: string;
@@ -64,29 +64,29 @@ interface Told {
 function Result({ text, what }: { readonly text: string; readonly what: string }): ReactNode {
   const judgement = useRun((state) => state.judgement);
   const computedUs = useRun((state) => state.computedUs);
-  const [told, setTold] = useState<Told>();
-  const words = judgement === undefined ? undefined : wordsOf(judgement.recovery);
-  if (words !== undefined && told?.text !== text)
-    setTold({ text, words: `${what}: ${words}`, before: told?.words });
+  const [summary, setSummary] = useState<TrialSummary>();
+  const words = judgement === undefined ? undefined : recoveryLabel(judgement.recovery);
+  if (words !== undefined && summary?.text !== text)
+    setSummary({ text, words: `${what}: ${words}`, before: summary?.words });
   const verdict = VERDICTS[judgement?.recovery?.kind ?? "inconclusive"];
   return (
     <output className="trial-result">
       <span className="xs second">{what}: </span>
       {words === undefined ? (
-        <span className="second">computed to {secondsText(computedUs, 0)} s</span>
+        <span className="second">computed to {formatSeconds(computedUs, 0)} s</span>
       ) : (
         <b className={verdict}>
           <VerdictShape verdict={verdict} />
           {words}
         </b>
       )}
-      {words !== undefined && told?.before !== undefined && told.before !== told.words && (
-        <span className="xs second">before your last move: {told.before}</span>
+      {words !== undefined && summary?.before !== undefined && summary.before !== summary.words && (
+        <span className="xs second">before your last move: {summary.before}</span>
       )}
     </output>
   );
 }
 
-function wordsOf(recovery: Recovery | undefined): string {
+function recoveryLabel(recovery: Recovery | undefined): string {
   return recovery === undefined ? "No load to recover" : formatRecovery(recovery).title;
 }

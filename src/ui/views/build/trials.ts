@@ -1,7 +1,7 @@
 import type { Data } from "./systems.ts";
 
 /** Duration of the pause that a trial injects. */
-const TRIAL = "3s";
+const TRIAL_DURATION = "3s";
 
 interface Trial {
   readonly at: string;
@@ -12,8 +12,8 @@ const SECOND = 1_000_000;
 /**
  * Earliest start of a trial, by which all components are running, and the time reserved afterward to observe recovery.
  */
-const FIRST_US = 3 * SECOND;
-const REST_US = 20 * SECOND;
+const EARLIEST_START_US = 3 * SECOND;
+const RECOVERY_WINDOW_US = 20 * SECOND;
 
 /** Returns the scenario's trial pause fault, if any. */
 export function trialOf({ faults }: Data): Trial | undefined {
@@ -33,9 +33,9 @@ export function describeTrial(data: Data): string {
  */
 export function withTrial(data: Data, pause: string, nowUs: number, untilUs: number): Data {
   const faults: readonly unknown[] = Array.isArray(data["faults"]) ? data["faults"] : [];
-  const isLate = nowUs > untilUs - REST_US;
-  const atUs = isLate ? FIRST_US : Math.max(FIRST_US, nowUs);
-  const trial = { at: `${Math.ceil(atUs / 100_000) / 10}s`, pause, for: TRIAL };
+  const isLate = nowUs > untilUs - RECOVERY_WINDOW_US;
+  const atUs = isLate ? EARLIEST_START_US : Math.max(EARLIEST_START_US, nowUs);
+  const trial = { at: `${Math.ceil(atUs / 100_000) / 10}s`, pause, for: TRIAL_DURATION };
   const last = faults.findLastIndex(isTrial);
   return { ...data, faults: last < 0 ? [...faults, trial] : faults.with(last, trial) };
 }
@@ -49,5 +49,5 @@ export function withoutTrial(data: Data): Data {
 
 function isTrial(fault: unknown): fault is Trial {
   const { pause, for: length } = (fault ?? {}) as Data;
-  return typeof pause === "string" && length === TRIAL;
+  return typeof pause === "string" && length === TRIAL_DURATION;
 }

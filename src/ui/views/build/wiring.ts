@@ -38,12 +38,12 @@ export function removeComponent(data: Data, name: string): Data | string {
   const rewired = callers.reduce((all, caller) => rewire(all, caller, name, gone.calls[0]), data);
   const { faults, ...rest } = withSettings(rewired, gone, undefined);
   if (!Array.isArray(faults)) return rest;
-  const others = faults.filter((fault) => isSame(renamed(fault, name, `${name}-gone`), fault));
+  const others = faults.filter((fault) => isSame(replaceName(fault, name, `${name}-gone`), fault));
   return others.length === 0 ? rest : { ...rest, faults: others };
 }
 
 /** Sections that can reference a component, in addition to its own definition and those of its callers. */
-const NAMING = ["faults", "metrics", "claims", "params", "view"];
+const REFERENCING_SECTIONS = ["faults", "metrics", "claims", "params", "view"];
 
 /** Renames a component throughout the scenario. Returns an error message if the name is taken. */
 export function renameComponent(data: Data, name: string, next: string): Data | string {
@@ -55,8 +55,8 @@ export function renameComponent(data: Data, name: string, next: string): Data | 
     const entries = Object.entries((renamedCalls[section] ?? {}) as Data);
     return [section, Object.fromEntries(entries.map(([key, value]) => [key === name ? next : key, value]))];
   });
-  const naming = NAMING.filter((key) => data[key] !== undefined);
-  const others = naming.map((key) => [key, renamed(data[key], name, next)]);
+  const naming = REFERENCING_SECTIONS.filter((key) => data[key] !== undefined);
+  const others = naming.map((key) => [key, replaceName(data[key], name, next)]);
   const present = sections.filter(([section]) => data[section as string] !== undefined);
   return { ...renamedCalls, ...Object.fromEntries([...present, ...others]) } as Data;
 }
@@ -90,17 +90,17 @@ function withCall(calls: unknown, from: string, to: string | undefined): unknown
 }
 
 /** Keys that hold free text, which a rename must not change. */
-const PROSE = ["description", "label"];
+const FREE_TEXT_KEYS = ["description", "label"];
 
 /** Replaces a component name in all nested strings, including in forms such as `orders2` and `store.leader`. */
-function renamed(value: unknown, name: string, next: string): unknown {
+function replaceName(value: unknown, name: string, next: string): unknown {
   if (typeof value === "string")
     return value.replaceAll(new RegExp(`(?<![\\w-])${name}(?=\\d*(?![\\w-]))`, "g"), next);
-  if (Array.isArray(value)) return value.map((item) => renamed(item, name, next));
+  if (Array.isArray(value)) return value.map((item) => replaceName(item, name, next));
   if (typeof value !== "object" || value === null) return value;
   const entries = Object.entries(value as Data);
   return Object.fromEntries(
-    entries.map(([key, part]) => [key, PROSE.includes(key) ? part : renamed(part, name, next)]),
+    entries.map(([key, part]) => [key, FREE_TEXT_KEYS.includes(key) ? part : replaceName(part, name, next)]),
   );
 }
 

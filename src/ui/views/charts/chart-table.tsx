@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import type { Chart } from "./chart.ts";
 import type { TimeBins } from "./time-bins.ts";
 
@@ -22,7 +22,7 @@ export function ChartTable({ charts, bins, shown }: Props): ReactNode {
             {charts.flatMap((chart) =>
               chart.series.map(({ label }) => (
                 <th key={`${chart.id} ${label}`} className="number" title={chart.title}>
-                  {HEADS[chart.id]} {label}
+                  {HEADER_PREFIXES[chart.id]} {label}
                 </th>
               )),
             )}
@@ -31,7 +31,7 @@ export function ChartTable({ charts, bins, shown }: Props): ReactNode {
         <tbody>
           {Array.from({ length: shown }, (_, bin) => (
             <tr key={bin}>
-              <td className="number">{secondsText(bin * bins.widthUs, 2)}</td>
+              <td className="number">{formatSeconds(bin * bins.widthUs, 2)}</td>
               {charts.map((chart) => (
                 <Values key={chart.id} chart={chart} bin={bin} />
               ))}
@@ -44,7 +44,7 @@ export function ChartTable({ charts, bins, shown }: Props): ReactNode {
 }
 
 /** Column header prefixes, by chart ID. */
-const HEADS: Readonly<Record<string, string>> = {
+const HEADER_PREFIXES: Readonly<Record<string, string>> = {
   latency: "latency of all completed:",
   completions: "completed",
   messages: "sent",

@@ -1,5 +1,5 @@
 import { useState, type KeyboardEvent, type ReactNode } from "react";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -70,7 +70,7 @@ export function ChartView({ chart, bins, shown }: Props): ReactNode {
 function Readout({ chart, bins, bin, shown }: Props & { readonly bin: number }): ReactNode {
   return (
     <span className="chart-readout">
-      <span className="quiet">{secondsText(bin * bins.widthUs, 2)}</span>
+      <span className="quiet">{formatSeconds(bin * bins.widthUs, 2)}</span>
       {chart.series.map(({ label, color, dash, values }) => {
         const value = bin < shown ? (values[bin] ?? null) : null;
         return (
@@ -98,5 +98,5 @@ function valueText(chart: Chart, { widthUs }: TimeBins, bin: number): string {
     return `${label} ${value === null ? "none" : chart.text(value)}`;
   });
   const note = chart.note?.(bin) ?? "";
-  return `${secondsText(bin * widthUs, 2)} s: ${[...values, note].filter(Boolean).join(", ")}`;
+  return `${formatSeconds(bin * widthUs, 2)} s: ${[...values, note].filter(Boolean).join(", ")}`;
 }

@@ -1,5 +1,5 @@
 import { formatTime } from "../../../base/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { MESSAGE_FAMILIES, type Completion, type MessageFamily, type RunBins } from "./run-bins.ts";
@@ -35,7 +35,7 @@ export function chartsOf(bins: RunBins): Chart[] {
     latency(bins),
     completions(bins),
     messages(bins),
-    onTheirWay(bins),
+    messagesInFlight(bins),
     losses(bins),
     terms(bins),
   ].filter((chart) => chart.series.length > 0);
@@ -44,7 +44,7 @@ export function chartsOf(bins: RunBins): Chart[] {
 function latency(bins: RunBins): Chart {
   const all = Array.from({ length: bins.bins.count }, (_, bin) => bin);
   const isEmpty = Object.values(bins.completed).every(({ total }) => total === 0);
-  const at = (share: number): (number | null)[] => all.map((bin) => bins.latency(bin, share));
+  const at = (fraction: number): (number | null)[] => all.map((bin) => bins.latency(bin, fraction));
   return {
     id: "latency",
     title: "Latency of operations",
@@ -58,7 +58,7 @@ function latency(bins: RunBins): Chart {
       const count = Object.values(bins.completed).reduce((sum, { counts }) => sum + counts[bin]!, 0);
       return count === 0
         ? ""
-        : `100% of ${countText(count)} completed, ${countText(bins.completed.ok.counts[bin]!)} ok`;
+        : `100% of ${formatInteger(count)} completed, ${formatInteger(bins.completed.ok.counts[bin]!)} ok`;
     },
     text: (us) => (us === 0 ? "0" : formatTime(us)),
     goTo: (bin) => goToOperation(bins.slowestOperation(bin)),
@@ -77,7 +77,7 @@ function completions(bins: RunBins): Chart {
     id: "completions",
     title: "Operations completed per second",
     series: kinds.map((kind) => ({ ...COMPLETIONS[kind], values: bins.perSecond(bins.completed[kind]) })),
-    text: rateText,
+    text: formatRate,
     // Prefer failures, which are more informative than successes.
     goTo: (bin) => goToFirst(bin, bins.completed.fail, bins.completed.info, bins.completed.ok),
   };
@@ -97,18 +97,18 @@ function messages(bins: RunBins): Chart {
     id: "messages",
     title: "Messages sent per second",
     series: families.map((family) => ({ ...FAMILIES[family], values: bins.perSecond(bins.sent[family]) })),
-    text: rateText,
+    text: formatRate,
     goTo: (bin) => goToFirst(bin, ...counters),
   };
 }
 
-function onTheirWay(bins: RunBins): Chart {
+function messagesInFlight(bins: RunBins): Chart {
   const values = bins.peakInFlight();
   return {
     id: "on-their-way",
     title: "Messages in flight or waiting",
     series: values.some((value) => value > 0) ? [{ label: "peak", color: "--ink-2", values }] : [],
-    text: countText,
+    text: formatInteger,
     goTo: (bin) => goToTime((bin + 1) * bins.bins.widthUs),
   };
 }
@@ -119,7 +119,7 @@ function losses(bins: RunBins): Chart {
     id: "losses",
     title: "Messages dropped per second",
     series: lost.total === 0 ? [] : [{ label: "dropped", color: "--fault", values: bins.perSecond(lost) }],
-    text: rateText,
+    text: formatRate,
     goTo: (bin) => goToFirst(bin, lost),
   };
 }
@@ -132,13 +132,13 @@ function terms(bins: RunBins): Chart {
     note: (bin) => bins.leader(bin),
     series: values.some((value) => value > 0) ? [{ label: "term", color: "--ink", values }] : [],
     isStepped: true,
-    text: countText,
+    text: formatInteger,
     goTo: (bin) => goToEventOf(bins.roleEvent(bin)) || goToTime((bin + 1) * bins.bins.widthUs),
   };
 }
 
-function rateText(value: number): string {
-  return `${value >= 100 ? countText(value) : Number(value.toPrecision(3))}/s`;
+function formatRate(value: number): string {
+  return `${value >= 100 ? formatInteger(value) : Number(value.toPrecision(3))}/s`;
 }
 
 function goToFirst(bin: number, ...counters: readonly BinCounter[]): boolean {

@@ -3,12 +3,14 @@ import { formatPercent } from "../../../base/index.ts";
 import { ChartTable } from "./chart-table.tsx";
 import { ChartView } from "./chart-view.tsx";
 import { chartsOf } from "./chart.ts";
-import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { useRunBins } from "./use-run-bins.ts";
 import "./charts.css";
 
-const LoadCharts = soonOnDemand(async () => (await import("../services/charts/load-charts.tsx")).LoadCharts);
+const LoadCharts = onDemandWithoutSuspense(
+  async () => (await import("../services/charts/load-charts.tsx")).LoadCharts,
+);
 
 /** Shows a run's metrics over time. A run with services shows the load charts first. */
 export function Charts(): ReactNode {

@@ -1,6 +1,6 @@
 import { line, curveStepAfter, scaleLinear } from "d3";
 import { memo, useEffect, useMemo, useRef, type MouseEvent, type ReactNode } from "react";
-import { axisDigits, secondsText } from "../../shared/format/time.ts";
+import { axisDigits, formatSeconds } from "../../shared/format/time.ts";
 import { useSize } from "../../shared/components/use-size.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
@@ -30,7 +30,7 @@ export function Plot({ chart, bins, untilUs, shown, pointed, onPoint }: Props): 
     () => scaleLinear([0, Math.max(1, untilUs)], [left, Math.max(left + 1, width - 8)]),
     [untilUs, left, width],
   );
-  const top = useMemo(() => highest(chart, shown), [chart, shown]);
+  const top = useMemo(() => axisMaximum(chart, shown), [chart, shown]);
   const y = useMemo(() => scaleLinear([0, top], [bottom, textSize * 0.7]).nice(2), [top, bottom, textSize]);
   const binAt = (event: MouseEvent): number =>
     binOf(bins, x.invert(event.clientX - event.currentTarget.getBoundingClientRect().left));
@@ -56,7 +56,7 @@ export function Plot({ chart, bins, untilUs, shown, pointed, onPoint }: Props): 
               <Dots chart={chart} bin={pointed} x={at} y={y} />
             </>
           )}
-          <Head x={x} bottom={bottom} />
+          <PlayheadLine x={x} bottom={bottom} />
         </>
       )}
     </svg>
@@ -94,7 +94,7 @@ const Axes = memo(function Axes({ x, y, bottom, textSize, text }: AxesProps): Re
           y={bottom + textSize + 3}
           textAnchor={anchorOf(x(us), from, to)}
         >
-          {secondsText(us, digits)}
+          {formatSeconds(us, digits)}
         </text>
       ))}
     </g>
@@ -162,7 +162,7 @@ function Dots({ chart, bin, x, y }: DotsProps): ReactNode {
 }
 
 /** Draws the playhead. Updates the DOM directly so that moving it does not rerender the lines. */
-function Head({ x, bottom }: { readonly x: Scale; readonly bottom: number }): ReactNode {
+function PlayheadLine({ x, bottom }: { readonly x: Scale; readonly bottom: number }): ReactNode {
   const head = useRef<SVGPathElement>(null);
   useEffect(() => {
     const move = (): void =>
@@ -176,7 +176,7 @@ function Head({ x, bottom }: { readonly x: Scale; readonly bottom: number }): Re
 }
 
 /** Returns the maximum of the y-axis. The axis starts at 0 so that differences are not exaggerated. */
-function highest({ series }: Chart, shown: number): number {
+function axisMaximum({ series }: Chart, shown: number): number {
   let top = 0;
   for (const { values } of series) {
     for (let bin = 0; bin < shown; bin++) top = Math.max(top, values[bin] ?? 0);

@@ -1,6 +1,6 @@
 import { countLeading } from "../../../base/index.ts";
 import type { RunInfo, TagInfo } from "../../../session/index.ts";
-import { grown } from "../../run/data/columns.ts";
+import { copyIntoLarger } from "../../run/data/columns.ts";
 import { isDrop, isMessage, NO_CAUSE } from "../../run/data/kinds.ts";
 import { quantile } from "../../run/data/link-records.ts";
 import type { Outcome } from "../../run/data/operations.ts";
@@ -12,7 +12,7 @@ export const MESSAGE_FAMILIES: readonly MessageFamily[] = ["append", "vote", "cl
 export type Completion = Exclude<Outcome, "open">;
 
 /** Number of records to process between deadline checks. */
-const SLICE = 8_192;
+const BATCH_SIZE = 8_192;
 
 /**
  * Binned data for a run's charts. Stores one number per operation and one per event, so quantiles and peaks are exact.
@@ -79,10 +79,10 @@ export class RunBins {
     const { columns, moments, pending } = this.#data;
     const completions = moments.count("operation");
     if (this.#netSent.length < columns.length)
-      this.#netSent = grown(this.#netSent, new Int32Array(columns.length * 2));
+      this.#netSent = copyIntoLarger(this.#netSent, new Int32Array(columns.length * 2));
     while (this.#records < columns.length) {
       if (isLate()) return false;
-      const end = Math.min(columns.length, this.#records + SLICE);
+      const end = Math.min(columns.length, this.#records + BATCH_SIZE);
       while (this.#records < end) this.#addRecord(this.#records++);
     }
     while (this.#pending < pending.length) {
@@ -91,7 +91,7 @@ export class RunBins {
     }
     while (this.#completions < completions) {
       if (isLate()) return false;
-      const end = Math.min(completions, this.#completions + SLICE);
+      const end = Math.min(completions, this.#completions + BATCH_SIZE);
       while (this.#completions < end) this.#addCompletion(moments.valueAt("operation", this.#completions++));
     }
     for (let node = 0; node < this.#nodes; node++) this.#addPhases(node);
@@ -106,10 +106,10 @@ export class RunBins {
   }
 
   /** Returns the given latency quantile of a bin in microseconds, or null if no operation completed in it. */
-  latency(bin: number, share: number): number | null {
+  latency(bin: number, fraction: number): number | null {
     if (!this.#isSorted) for (const list of this.#latencies) list.sort((a, b) => a - b);
     this.#isSorted = true;
-    return quantile(this.#latencies[bin]!, share) ?? null;
+    return quantile(this.#latencies[bin]!, fraction) ?? null;
   }
 
   /** Converts counts to rates per second. The last bin is shorter if the run ends inside it. */

@@ -5,10 +5,10 @@ export interface TimeBins {
 }
 
 /** More bins would be too narrow to display. */
-const MOST_BINS = 150;
+const MAX_BINS = 150;
 
 export function timeBins(untilUs: number): TimeBins {
-  const atLeast = Math.max(1, untilUs / MOST_BINS);
+  const atLeast = Math.max(1, untilUs / MAX_BINS);
   const decade = 10 ** Math.floor(Math.log10(atLeast));
   const widthUs = [1, 2, 5, 10].map((step) => step * decade).find((width) => width >= atLeast)!;
   return { widthUs, count: Math.max(1, Math.ceil(untilUs / widthUs)) };

@@ -1,10 +1,10 @@
 import { countLeading } from "../../../base/index.ts";
-import { axisDigits, secondsText } from "../../shared/format/time.ts";
+import { axisDigits, formatSeconds } from "../../shared/format/time.ts";
 import { linearScale } from "../../shared/components/linear-scale.ts";
-import type { DrawnOperation, Moment } from "./drawn-operations.ts";
+import type { DrawnOperation, HistoryPoint } from "./drawn-operations.ts";
 
 /** A range on the axis. */
-export interface Stretch {
+export interface AxisRange {
   readonly from: number;
   readonly to: number;
 }
@@ -20,54 +20,55 @@ export interface Tick {
  */
 export interface Axis {
   readonly kind: "time" | "order";
-  readonly placeOf: (moment: Moment) => number;
+  readonly placeOf: (moment: HistoryPoint) => number;
   /** Range of all drawn operations. */
-  readonly whole: Stretch;
+  readonly whole: AxisRange;
   /** Range of the witness plus a margin, or the whole range if there is no witness. */
-  readonly witness: Stretch;
+  readonly witness: AxisRange;
   /** Returns at most `count` ticks. */
-  readonly ticks: (shown: Stretch, count: number) => Tick[];
+  readonly ticks: (shown: AxisRange, count: number) => Tick[];
 }
 
 /** Width of a neighboring operation's entry, relative to that of a witness entry. */
-const NEIGHBOUR = 0.3;
+const NEIGHBOR_WIDTH = 0.3;
 /** Margins as fractions of the range: the first with a witness, the second without. */
 const MARGIN = 0.06;
 const OUTER_MARGIN = 0.01;
 /** Fraction of the witness's time span that its median operation must cover to be visible on a time axis. */
-const LEAST_SHARE = 1 / 120;
+const MIN_VISIBLE_FRACTION = 1 / 120;
 
-const momentsOf = ({ begin, end }: DrawnOperation): Moment[] => (end === undefined ? [begin] : [begin, end]);
+const endpointsOf = ({ begin, end }: DrawnOperation): HistoryPoint[] =>
+  end === undefined ? [begin] : [begin, end];
 
-export function hasClock(drawn: readonly DrawnOperation[]): boolean {
-  return drawn.every((one) => momentsOf(one).every(({ us }) => us !== undefined));
+export function hasTimestamps(drawn: readonly DrawnOperation[]): boolean {
+  return drawn.every((one) => endpointsOf(one).every(({ us }) => us !== undefined));
 }
 
 /**
  * Returns the default axis kind: time, unless timestamps are missing or the operations are so short that they would be
  * drawn as points.
  */
-export function usualAxis(drawn: readonly DrawnOperation[]): Axis["kind"] {
+export function defaultAxisKind(drawn: readonly DrawnOperation[]): Axis["kind"] {
   const witness = drawn.filter(({ isWitness }) => isWitness);
-  if (witness.length === 0 || !hasClock(drawn)) return "order";
-  const times = witness.flatMap(momentsOf).map(({ us }) => us!);
+  if (witness.length === 0 || !hasTimestamps(drawn)) return "order";
+  const times = witness.flatMap(endpointsOf).map(({ us }) => us!);
   const span = Math.max(...times) - Math.min(...times);
   const lengths = witness.flatMap(({ begin, end }) => (end === undefined ? [] : [end.us! - begin.us!]));
-  const usual = lengths.sort((a, b) => a - b)[lengths.length >> 1] ?? span;
-  return usual >= span * LEAST_SHARE && span > 0 ? "time" : "order";
+  const median = lengths.sort((a, b) => a - b)[lengths.length >> 1] ?? span;
+  return median >= span * MIN_VISIBLE_FRACTION && span > 0 ? "time" : "order";
 }
 
 export function createAxis(kind: Axis["kind"], drawn: readonly DrawnOperation[], startUs = 0): Axis {
   const order = orderOf(drawn);
   const placeOf =
     kind === "time"
-      ? ({ us }: Moment): number => (us ?? startUs) - startUs
-      : (moment: Moment): number => placeInOrder(order, moment);
+      ? ({ us }: HistoryPoint): number => (us ?? startUs) - startUs
+      : (moment: HistoryPoint): number => positionInOrder(order, moment);
   const witness = drawn.filter(({ isWitness }) => isWitness);
   const ticks = kind === "time" ? clockTicks : ticksOfLines(order);
   const margin = witness.length === 0 ? OUTER_MARGIN : MARGIN;
-  const outer = stretchOf(drawn.flatMap(momentsOf).map(placeOf), margin);
-  const inner = witness.length === 0 ? outer : stretchOf(witness.flatMap(momentsOf).map(placeOf), margin);
+  const outer = paddedRange(drawn.flatMap(endpointsOf).map(placeOf), margin);
+  const inner = witness.length === 0 ? outer : paddedRange(witness.flatMap(endpointsOf).map(placeOf), margin);
   return {
     kind,
     placeOf,
@@ -77,36 +78,36 @@ export function createAxis(kind: Axis["kind"], drawn: readonly DrawnOperation[],
   };
 }
 
-function stretchOf(places: readonly number[], share: number): Stretch {
-  const from = places.reduce((least, place) => Math.min(least, place), Infinity);
-  const to = places.reduce((most, place) => Math.max(most, place), -Infinity);
+function paddedRange(positions: readonly number[], marginFraction: number): AxisRange {
+  const from = positions.reduce((least, place) => Math.min(least, place), Infinity);
+  const to = positions.reduce((most, place) => Math.max(most, place), -Infinity);
   if (from > to) return { from: 0, to: 1 };
-  const margin = (to - from || 1) * share;
+  const margin = (to - from || 1) * marginFraction;
   return { from: from - margin, to: to + margin };
 }
 
 /** Returns time ticks in a single unit, chosen to keep the labels short. */
-function clockTicks({ from, to }: Stretch, count: number): Tick[] {
-  const places = linearScale([from, to], [0, 1]).ticks(count);
-  const stepUs = (places[1] ?? 1) - (places[0] ?? 0);
+function clockTicks({ from, to }: AxisRange, count: number): Tick[] {
+  const positions = linearScale([from, to], [0, 1]).ticks(count);
+  const stepUs = (positions[1] ?? 1) - (positions[0] ?? 0);
   const [unit, perSecond] =
     to < 10_000 ? ["µs", 1_000_000] : to < 10_000_000 && stepUs < 100_000 ? ["ms", 1_000] : ["s", 1];
   const digits = axisDigits(stepUs * perSecond);
-  return places
+  return positions
     .filter((place) => place >= 0 && place >= from && place <= to)
-    .map((place) => ({ place, text: `${secondsText(place * perSecond, digits)} ${unit}` }));
+    .map((place) => ({ place, text: `${formatSeconds(place * perSecond, digits)} ${unit}` }));
 }
 
-interface Placed extends Moment {
+interface OrderedEntry extends HistoryPoint {
   readonly entry: number;
   readonly place: number;
   /** Whether the entry can have a tick. False for a completion on the same file line as its invocation. */
   readonly isTold: boolean;
 }
 
-function orderOf(drawn: readonly DrawnOperation[]): readonly Placed[] {
+function orderOf(drawn: readonly DrawnOperation[]): readonly OrderedEntry[] {
   const moments = drawn.flatMap((one) =>
-    momentsOf(one).map((moment, end) => ({
+    endpointsOf(one).map((moment, end) => ({
       ...moment,
       entry: moment.entry!,
       isWitness: one.isWitness,
@@ -117,34 +118,35 @@ function orderOf(drawn: readonly DrawnOperation[]): readonly Placed[] {
   let place = 0;
   return moments.map(({ isWitness, ...moment }) => ({
     ...moment,
-    place: (place += isWitness ? 1 : NEIGHBOUR),
+    place: (place += isWitness ? 1 : NEIGHBOR_WIDTH),
   }));
 }
 
 /**
  * Returns the position on an order axis. A point without an entry of its own lies halfway between the adjacent entries.
  */
-function placeInOrder(order: readonly Placed[], { entry, line, us }: Moment): number {
-  const isBefore = (one: Placed): boolean =>
+function positionInOrder(order: readonly OrderedEntry[], { entry, line, us }: HistoryPoint): number {
+  const isBefore = (one: OrderedEntry): boolean =>
     entry !== undefined
       ? one.entry < entry
       : us !== undefined && one.us !== undefined
         ? one.us < us
         : one.line < line;
-  const next = entry === undefined ? order.findIndex((one) => !isBefore(one)) : firstNot(order, isBefore);
+  const next =
+    entry === undefined ? order.findIndex((one) => !isBefore(one)) : firstFailingIndex(order, isBefore);
   if (next < 0) return (order.at(-1)?.place ?? 0) + 0.5;
   const place = order[next]!.place;
   return entry === order[next]!.entry ? place : (place + (order[next - 1]?.place ?? place - 1)) / 2;
 }
 
 /** Returns the index of the first item that fails the predicate, or -1 if all pass. Passing items must come first. */
-function firstNot<T>(all: readonly T[], fits: (one: T) => boolean): number {
+function firstFailingIndex<T>(all: readonly T[], fits: (one: T) => boolean): number {
   const count = countLeading(all.length, (index) => fits(all[index]!));
   return count === all.length ? -1 : count;
 }
 
 /** Labels ticks with line numbers of the history file, since an order axis has no unit. */
-function ticksOfLines(order: readonly Placed[]): Axis["ticks"] {
+function ticksOfLines(order: readonly OrderedEntry[]): Axis["ticks"] {
   return ({ from, to }, count) => {
     const step = (to - from) / count;
     let last = -Infinity;

@@ -1,14 +1,14 @@
-import type { JudgedOperation } from "../../../judge/index.ts";
+import type { ReportedOperation } from "../../../judge/index.ts";
 
 /** Operations drawn in one row. */
 export interface CallerLane {
   readonly callers: readonly string[];
   /** Sorted by invocation. */
-  readonly operations: readonly JudgedOperation[];
+  readonly operations: readonly ReportedOperation[];
 }
 
 /** Up to this many callers each get their own lane. */
-const MOST_ALONE = 12;
+const MAX_DEDICATED_LANES = 12;
 
 /** Maximum number of callers listed in a lane's name. This is more than fits in a wide window. */
 const MAX_NAMED = 30;
@@ -20,20 +20,20 @@ const names = new Intl.Collator("en", { numeric: true });
  * Assigns the callers of a history to lanes, sorted by name. If there are many, callers that do not overlap in time
  * share a lane, because Jepsen replaces a process with a new one after an indeterminate result.
  */
-export function laneByCaller(operations: readonly JudgedOperation[]): readonly CallerLane[] {
-  const byCaller = new Map<string, JudgedOperation[]>();
+export function laneByCaller(operations: readonly ReportedOperation[]): readonly CallerLane[] {
+  const byCaller = new Map<string, ReportedOperation[]>();
   for (const operation of operations) {
     const own = byCaller.get(operation.caller);
     if (own === undefined) byCaller.set(operation.caller, [operation]);
     else own.push(operation);
   }
   const alone = Array.from(byCaller, ([caller, own]) => ({ callers: [caller], operations: own }));
-  const lanes = alone.length <= MOST_ALONE ? alone : shareLanes(alone);
+  const lanes = alone.length <= MAX_DEDICATED_LANES ? alone : packLanes(alone);
   return lanes.toSorted((one, other) => names.compare(one.callers[0]!, other.callers[0]!));
 }
 
-function shareLanes(alone: readonly CallerLane[]): readonly CallerLane[] {
-  const lanes: { callers: string[]; operations: JudgedOperation[]; end: number }[] = [];
+function packLanes(alone: readonly CallerLane[]): readonly CallerLane[] {
+  const lanes: { callers: string[]; operations: ReportedOperation[]; end: number }[] = [];
   for (const { callers, operations } of alone) {
     const begin = operations[0]!.invokeEntry;
     // Choose the lane that ended last, since the new caller most likely replaces its caller.
@@ -55,7 +55,8 @@ function shareLanes(alone: readonly CallerLane[]): readonly CallerLane[] {
   return lanes;
 }
 
-const endOf = ({ completeEntry }: JudgedOperation): number => (completeEntry < 0 ? Infinity : completeEntry);
+const endOf = ({ completeEntry }: ReportedOperation): number =>
+  completeEntry < 0 ? Infinity : completeEntry;
 
 /** Returns a lane's label, such as `alice` or `process 0, 5, 10`. */
 export function laneName({ callers }: CallerLane): string {

@@ -1,28 +1,28 @@
 import type { Relation } from "../../../checkers/index.ts";
 import type { WitnessOperation } from "../../../judge/index.ts";
-import { relationWords } from "../consistency-map/relation-words.ts";
+import { formatRelation } from "../consistency-map/relation-words.ts";
 import { placeArrows, type PlacedJoin } from "../consistency-map/witness/witness-layout.ts";
-import type { ChartLayout, ChartRoom } from "./chart-layout.ts";
+import type { ChartLayout, ChartViewport } from "./chart-layout.ts";
 
 export interface ChartArrow extends PlacedJoin {
   readonly relation: Relation;
 }
 
 /** Relations that are evident from the layout and need no label. */
-const PLAIN = ["real time", "process order"];
+const UNLABELED_KINDS = ["real time", "process order"];
 /**
  * Limits on labeled arrows and on all arrows, to avoid clutter. Beyond a limit, only the selected operation's labels or
  * arrows are shown.
  */
-const MOST_WORDS = 6;
-const MOST_PLAIN = 16;
+const MAX_LABELS = 6;
+const MAX_ARROWS = 16;
 /** Width in pixels below which labels use Adya's abbreviations. */
-const NARROW = 480;
+const NARROW_WIDTH = 480;
 
 /** Returns whether arrows are labeled when no operation is selected. */
-export function hasRelationWords(relations: readonly Relation[]): boolean {
-  const telling = relations.filter(({ kind }) => !PLAIN.includes(kind)).length;
-  return telling > 0 && telling <= MOST_WORDS;
+export function hasRelationLabels(relations: readonly Relation[]): boolean {
+  const labeledCount = relations.filter(({ kind }) => !UNLABELED_KINDS.includes(kind)).length;
+  return labeledCount > 0 && labeledCount <= MAX_LABELS;
 }
 
 /** Lays out the arrows between the visible operations of the witness. */
@@ -31,22 +31,28 @@ export function layoutArrows(
   operations: readonly WitnessOperation[],
   relations: readonly Relation[],
   selected: number | undefined,
-  room: ChartRoom,
+  viewport: ChartViewport,
 ): ChartArrow[] {
-  const placeOf = new Map(bars.map(({ drawn }, place) => [drawn.operation.index, place]));
-  const isTold = hasRelationWords(relations);
+  const barIndexes = new Map(bars.map(({ drawn }, place) => [drawn.operation.index, place]));
+  const showsLabels = hasRelationLabels(relations);
   const isSelected = ({ from, to }: Relation): boolean =>
     [from, to].some((end) => operations[end]!.index === selected);
-  const shown = relations.length <= MOST_PLAIN ? relations : relations.filter(isSelected);
+  const shown = relations.length <= MAX_ARROWS ? relations : relations.filter(isSelected);
   const joins = shown.flatMap((relation) => {
-    const from = placeOf.get(operations[relation.from]!.index);
-    const to = placeOf.get(operations[relation.to]!.index);
+    const from = barIndexes.get(operations[relation.from]!.index);
+    const to = barIndexes.get(operations[relation.to]!.index);
     if (from === undefined || to === undefined) return [];
-    const hasWords = isSelected(relation) || (isTold && !PLAIN.includes(relation.kind));
-    const words = !hasWords ? "" : room.width < NARROW ? relation.kind : relationWords(relation.kind);
-    return [{ from, to, words, isBracket: false, isOptional: PLAIN.includes(relation.kind), relation }];
+    const hasWords = isSelected(relation) || (showsLabels && !UNLABELED_KINDS.includes(relation.kind));
+    const words = !hasWords
+      ? ""
+      : viewport.width < NARROW_WIDTH
+        ? relation.kind
+        : formatRelation(relation.kind);
+    return [
+      { from, to, words, isBracket: false, isOptional: UNLABELED_KINDS.includes(relation.kind), relation },
+    ];
   });
-  return placeArrows(joins, bars, { ...room, left }).map((arrow, index) => ({
+  return placeArrows(joins, bars, { ...viewport, left }).map((arrow, index) => ({
     ...arrow,
     relation: joins[index]!.relation,
   }));

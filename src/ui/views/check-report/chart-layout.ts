@@ -1,10 +1,10 @@
 import type { Fault } from "../../../judge/index.ts";
 import { clip, clipEnd } from "../consistency-map/clip.ts";
 import { linearScale, type LinearScale } from "../../shared/components/linear-scale.ts";
-import type { Axis, Stretch, Tick } from "./axis.ts";
+import type { Axis, AxisRange, Tick } from "./axis.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
 
-export interface ChartRoom {
+export interface ChartViewport {
   readonly width: number;
   readonly textSize: number;
   readonly widthOf: (words: string) => number;
@@ -53,29 +53,29 @@ export interface ChartLayout {
 }
 
 /** Minimum widths of a bar and of a label, in pixels. */
-const LEAST_BAR = 3;
-const LEAST_WORDS = 24;
+const MIN_BAR_WIDTH = 3;
+const MIN_LABEL_WIDTH = 24;
 /** Maximum label width on a short bar, in pixels. The list and the details show the full text. */
-const MOST_WORDS = 180;
+const MAX_LABEL_WIDTH = 180;
 /** Maximum fraction of the width used for caller names. */
-const MOST_NAMES = 0.26;
+const MAX_NAME_FRACTION = 0.26;
 const GAP = 8;
 /** Width factor for bold labels, such as that of an incorrect result. */
-const STRONG = 1.07;
+const BOLD_WIDTH_FACTOR = 1.07;
 
 export function layoutChart(
   drawn: readonly DrawnOperation[],
   faults: readonly Fault[],
   axis: Axis,
-  shown: Stretch,
-  room: ChartRoom,
+  shown: AxisRange,
+  viewport: ChartViewport,
 ): ChartLayout {
-  const { width, textSize, widthOf, hasWords } = room;
+  const { width, textSize, widthOf, hasWords } = viewport;
   const names = lanesOf(drawn, axis, shown);
   const widest = Math.max(0, ...Array.from(names.keys(), widthOf));
-  const left = Math.round(Math.min(widest, width * MOST_NAMES) + textSize);
+  const left = Math.round(Math.min(widest, width * MAX_NAME_FRACTION) + textSize);
   const x = linearScale([shown.from, shown.to], [left, width]);
-  const shownFaults = layoutFaults(faults, axis, x, room);
+  const shownFaults = layoutFaults(faults, axis, x, viewport);
   const top = textSize * (shownFaults.length > 0 ? 3.4 : 2);
   let y = top;
   const lanes = Array.from(names, ([caller, isWitness]): ChartLane => {
@@ -89,7 +89,7 @@ export function layoutChart(
       lanes[lane]!,
       axis,
       x,
-      room,
+      viewport,
     ),
   );
   return {
@@ -100,7 +100,7 @@ export function layoutChart(
     lanes,
     bars,
     faults: shownFaults,
-    ticks: layoutTicks(axis, shown, x, left, room),
+    ticks: layoutTicks(axis, shown, x, left, viewport),
   };
 }
 
@@ -108,13 +108,17 @@ export function layoutChart(
  * Maps each caller that gets a lane to whether it has an operation in the witness. Witness callers come first, followed
  * by other callers with a visible operation.
  */
-function lanesOf(drawn: readonly DrawnOperation[], axis: Axis, { from, to }: Stretch): Map<string, boolean> {
-  const isInSight = ({ begin, end }: DrawnOperation): boolean =>
+function lanesOf(
+  drawn: readonly DrawnOperation[],
+  axis: Axis,
+  { from, to }: AxisRange,
+): Map<string, boolean> {
+  const isVisible = ({ begin, end }: DrawnOperation): boolean =>
     axis.placeOf(begin) <= to && (end === undefined || axis.placeOf(end) >= from);
   const lanes = new Map<string, boolean>();
   for (const { operation, isWitness } of drawn) if (isWitness) lanes.set(operation.caller, true);
   for (const one of drawn)
-    if (!lanes.has(one.operation.caller) && isInSight(one)) lanes.set(one.operation.caller, false);
+    if (!lanes.has(one.operation.caller) && isVisible(one)) lanes.set(one.operation.caller, false);
   return lanes;
 }
 
@@ -124,42 +128,42 @@ function layoutLane(
   lane: ChartLane,
   axis: Axis,
   x: LinearScale,
-  room: ChartRoom,
+  viewport: ChartViewport,
 ): ChartBar[] {
   const [left, right] = x.range;
   const begins = drawn.map(({ begin }) => x(axis.placeOf(begin)));
-  const inSight = drawn.flatMap((one, index) => {
+  const visibleBars = drawn.flatMap((one, index) => {
     const from = begins[index]!;
     const to = one.end === undefined ? (begins[index + 1] ?? right + GAP) - 2 : x(axis.placeOf(one.end));
     if (to < left || from > right) return [];
     const start = Math.max(from, left);
-    return [{ drawn: one, x: start, width: Math.max(LEAST_BAR, Math.min(to, right) - start) }];
+    return [{ drawn: one, x: start, width: Math.max(MIN_BAR_WIDTH, Math.min(to, right) - start) }];
   });
   let taken = left;
-  return inSight.map((bar, index) => {
+  return visibleBars.map((bar, index) => {
     const { isWitness, isWrong } = bar.drawn;
-    const widthOf = (words: string): number => room.widthOf(words) * (isWrong ? STRONG : 1);
-    const next = inSight.slice(index + 1).find((other) => other.drawn.isWitness === isWitness)?.x;
+    const widthOf = (words: string): number => viewport.widthOf(words) * (isWrong ? BOLD_WIDTH_FACTOR : 1);
+    const next = visibleBars.slice(index + 1).find((other) => other.drawn.isWitness === isWitness)?.x;
     const end = next === undefined ? right : next - GAP;
     const whole = isWitness
-      ? clip(wordsOf(bar.drawn), Math.max(MOST_WORDS, bar.width), widthOf)
-      : wordsOf(bar.drawn);
+      ? clip(operationLabel(bar.drawn), Math.max(MAX_LABEL_WIDTH, bar.width), widthOf)
+      : operationLabel(bar.drawn);
     // Witness labels go above the bar, shifted left to clear the next label. Labels of neighbors go next to the bar and
     // are omitted if they do not fit.
     const wordsX = lane.isWitness
       ? Math.max(taken, Math.min(bar.x, end - widthOf(whole)))
       : bar.x + bar.width + 4;
     const most = end - wordsX;
-    const clipped = isWitness && most >= LEAST_WORDS ? clip(whole, most, widthOf) : "";
-    const isTold = isWitness ? clipped !== "…" : !lane.isWitness && widthOf(whole) <= most;
-    const words = !isTold ? "" : isWitness ? clipped : whole;
+    const clipped = isWitness && most >= MIN_LABEL_WIDTH ? clip(whole, most, widthOf) : "";
+    const hasLabel = isWitness ? clipped !== "…" : !lane.isWitness && widthOf(whole) <= most;
+    const words = !hasLabel ? "" : isWitness ? clipped : whole;
     const wordsEnd = wordsX + widthOf(words);
     if (words !== "") taken = wordsEnd + GAP;
     return { ...bar, y: lane.y, words, wordsX, wordsEnd };
   });
 }
 
-function wordsOf({ operation, name }: DrawnOperation): string {
+function operationLabel({ operation, name }: DrawnOperation): string {
   const words = name === undefined ? operation.text : `${name}: ${operation.text}`;
   return operation.type === "fail" ? `${words}: failed` : words;
 }
@@ -168,35 +172,35 @@ export function layoutFaults(
   faults: readonly Fault[],
   axis: Axis,
   x: LinearScale,
-  { widthOf }: Pick<ChartRoom, "widthOf">,
+  { widthOf }: Pick<ChartViewport, "widthOf">,
 ): ChartFault[] {
   const [left, right] = x.range;
   let taken = left;
   return faults.flatMap((fault): ChartFault[] => {
     const { fromLine, fromUs, toLine, toUs } = fault;
     const isMissing = axis.kind === "time" && fromUs === undefined;
-    const from = x(axis.placeOf(toMoment(fromLine, fromUs)));
-    const to = toLine === undefined ? right : x(axis.placeOf(toMoment(toLine, toUs)));
+    const from = x(axis.placeOf(toHistoryPoint(fromLine, fromUs)));
+    const to = toLine === undefined ? right : x(axis.placeOf(toHistoryPoint(toLine, toUs)));
     if (isMissing || to < left || from > right) return [];
     const start = Math.max(left, from);
     const wordsX = Math.max(start, taken);
-    const isTold = right - wordsX >= LEAST_WORDS && wordsX - start < GAP * 2;
-    const words = isTold ? clip(fault.name, right - wordsX, widthOf) : "";
+    const hasLabel = right - wordsX >= MIN_LABEL_WIDTH && wordsX - start < GAP * 2;
+    const words = hasLabel ? clip(fault.name, right - wordsX, widthOf) : "";
     if (words !== "") taken = wordsX + widthOf(words) + GAP;
     return [{ fault, x: start, width: Math.max(2, Math.min(right, to) - start), words }];
   });
 }
 
-const toMoment = (line: number, us: number | undefined): { line: number; us?: number } =>
+const toHistoryPoint = (line: number, us: number | undefined): { line: number; us?: number } =>
   us === undefined ? { line } : { line, us };
 
 /** Lays out the ticks, keeping only every nth one if their labels would overlap. Omits clipped labels. */
 export function layoutTicks(
   axis: Axis,
-  shown: Stretch,
+  shown: AxisRange,
   x: LinearScale,
   left: number,
-  { width, textSize, widthOf }: Pick<ChartRoom, "width" | "textSize" | "widthOf">,
+  { width, textSize, widthOf }: Pick<ChartViewport, "width" | "textSize" | "widthOf">,
 ): ChartLayout["ticks"] {
   const count = Math.max(2, Math.floor((width - left) / (textSize * 7)));
   const ticks = axis.ticks(shown, count).map((tick) => ({ ...tick, x: x(tick.place) }));

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { BAR_HEIGHT, WORDS_GAP } from "../consistency-map/witness/witness-arrow.ts";
+import { BAR_HEIGHT, BAR_LABEL_GAP } from "../consistency-map/witness/witness-arrow.ts";
 import type { ChartArrow } from "./chart-arrows.ts";
 import type { ChartBar, ChartLayout } from "./chart-layout.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
@@ -11,7 +11,7 @@ interface Props {
 
 type Part<K extends keyof ChartLayout> = Omit<Props, "layout"> & { readonly layout: Pick<ChartLayout, K> };
 
-const NEIGHBOUR_HEIGHT = 6;
+const NEIGHBOR_HEIGHT = 6;
 
 export function Ticks({
   layout: { ticks, top, height },
@@ -62,7 +62,7 @@ export function BarMark({
 }): ReactNode {
   const { x, y, width, words, wordsX } = bar;
   const { operation, isWitness, isWrong } = bar.drawn;
-  const height = isWitness ? BAR_HEIGHT : NEIGHBOUR_HEIGHT;
+  const height = isWitness ? BAR_HEIGHT : NEIGHBOR_HEIGHT;
   const look = `${operation.type} ${isWitness ? "" : "near"} ${isWrong ? "culprit" : ""}`;
   const isAbove = wordsX < x + width;
   return (
@@ -72,7 +72,7 @@ export function BarMark({
       <text
         className={`halo ${isWitness ? "" : "t3"} ${isWrong ? "tf tb" : ""}`}
         x={wordsX}
-        y={isAbove ? y - height / 2 - WORDS_GAP : y + 4}
+        y={isAbove ? y - height / 2 - BAR_LABEL_GAP : y + 4}
       >
         {words}
       </text>
@@ -108,7 +108,7 @@ export function ArrowLine({
   );
 }
 
-export function ArrowWords({ arrow: { words, wordsX, wordsY } }: { readonly arrow: ChartArrow }): ReactNode {
+export function ArrowLabel({ arrow: { words, wordsX, wordsY } }: { readonly arrow: ChartArrow }): ReactNode {
   return words === "" ? null : (
     <text className="t2 mid halo" x={wordsX} y={wordsY}>
       {words}

@@ -1,10 +1,10 @@
 import type { KeyboardEvent } from "react";
 import type { Axis } from "./axis.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
-import { panned, showing, zoomed } from "./stretch.ts";
-import type { Shown } from "./use-shown.ts";
+import { panRange, panIntoView, zoomRange } from "./stretch.ts";
+import type { VisibleRangeControls } from "./use-shown.ts";
 
-interface Chart extends Pick<Shown, "show"> {
+interface Chart extends Pick<VisibleRangeControls, "show"> {
   readonly drawn: readonly DrawnOperation[];
   readonly axis: Axis;
   /** Index of the selected operation. */
@@ -12,30 +12,31 @@ interface Chart extends Pick<Shown, "show"> {
   readonly onSelect: (index: number) => void;
 }
 
-export interface ChartMoves {
+export interface ChartNavigation {
   readonly select: (index: number | undefined) => void;
   readonly zoom: (factor: number) => void;
   readonly onKeyDown: (event: KeyboardEvent) => void;
 }
 
 /** Returns the button and keyboard actions for navigating a chart of operations. */
-export function chartMoves({ drawn, axis, selected, onSelect, show }: Chart): ChartMoves {
+export function createChartNavigation({ drawn, axis, selected, onSelect, show }: Chart): ChartNavigation {
   const select = (index: number | undefined): void => {
     const found = drawn.find(({ operation }) => operation.index === index);
     if (found === undefined) return;
     onSelect(found.operation.index);
-    show((one) => showing(one, axis.placeOf(found.begin), axis.whole));
+    show((one) => panIntoView(one, axis.placeOf(found.begin), axis.whole));
   };
   /** Zooms around the selected operation if it is visible, otherwise around the center. */
   const zoom = (factor: number): void => {
     const found = drawn.find(({ operation }) => operation.index === selected);
     const at = found === undefined ? undefined : axis.placeOf(found.begin);
     show((one) => {
-      const isInSight = at !== undefined && at >= one.from && at <= one.to;
-      return zoomed(one, factor, isInSight ? at : (one.from + one.to) / 2, axis.whole);
+      const isVisible = at !== undefined && at >= one.from && at <= one.to;
+      return zoomRange(one, factor, isVisible ? at : (one.from + one.to) / 2, axis.whole);
     });
   };
-  const pan = (share: number): void => show((one) => panned(one, (one.to - one.from) * share, axis.whole));
+  const pan = (fraction: number): void =>
+    show((one) => panRange(one, (one.to - one.from) * fraction, axis.whole));
   const step = (by: number): void => {
     const place = drawn.findIndex(({ operation }) => operation.index === selected);
     select(drawn[Math.min(drawn.length - 1, Math.max(0, place + by))]?.operation.index);

@@ -1,9 +1,9 @@
 import { TRANSACTION } from "../../../history/index.ts";
-import type { JudgedOperation, JudgedWitness, WitnessOperation } from "../../../judge/index.ts";
+import type { ReportedOperation, ReportedWitness, WitnessOperation } from "../../../judge/index.ts";
 import { isWrongRead } from "./operation-words.ts";
 
 /** The start or end of an operation or fault, located in the history by entry, line and time where available. */
-export interface Moment {
+export interface HistoryPoint {
   /** Entry index in the history. Faults have none and are located by time or line. */
   readonly entry?: number;
   readonly line: number;
@@ -12,7 +12,7 @@ export interface Moment {
 
 /** An operation in the chart: part of the witness, or a neighbor close to it in time. */
 export interface DrawnOperation {
-  readonly operation: JudgedOperation | WitnessOperation;
+  readonly operation: ReportedOperation | WitnessOperation;
   readonly isWitness: boolean;
   /**
    * Whether to highlight the operation as incorrect. If the witness has no incorrect read, its last result is
@@ -21,13 +21,13 @@ export interface DrawnOperation {
   readonly isWrong: boolean;
   /** Name of a witness transaction, such as `T1`, as used in the verdict's explanation. */
   readonly name?: string;
-  readonly begin: Moment;
+  readonly begin: HistoryPoint;
   /** Undefined if it is unknown whether and when the operation took effect. */
-  readonly end?: Moment;
+  readonly end?: HistoryPoint;
 }
 
 /** Empty witness, for drawing a history that has none. */
-export const NO_WITNESS: JudgedWitness = { operations: [], relations: [] };
+export const NO_WITNESS: ReportedWitness = { operations: [], relations: [] };
 
 /**
  * Returns the operations to draw, sorted by invocation.
@@ -35,8 +35,8 @@ export const NO_WITNESS: JudgedWitness = { operations: [], relations: [] };
  * @param around - Neighboring operations, which may be stored with another consistency level.
  */
 export function drawnOperations(
-  witness: JudgedWitness,
-  around: readonly JudgedOperation[] = [],
+  witness: ReportedWitness,
+  around: readonly ReportedOperation[] = [],
 ): DrawnOperation[] {
   const { operations } = witness;
   const own = new Set(operations.map(({ index }) => index));
@@ -45,7 +45,9 @@ export function drawnOperations(
     isWrongRead(one) || (one.index === last && f !== TRANSACTION && !operations.some(isWrongRead));
   const others = around.filter(({ index }) => !own.has(index));
   return [
-    ...operations.map((one) => withName(toDrawn(one, true, isWrong(one)), nameIn(witness, one.index))),
+    ...operations.map((one) =>
+      withName(toDrawn(one, true, isWrong(one)), witnessTransactionName(witness, one.index)),
+    ),
     ...others.map((one) => toDrawn(one, false, false)),
   ].sort((a, b) => a.operation.invokeEntry - b.operation.invokeEntry);
 }
@@ -54,31 +56,31 @@ function withName(drawn: DrawnOperation, name: string | undefined): DrawnOperati
   return name === undefined ? drawn : { ...drawn, name };
 }
 
-function toDrawn(operation: JudgedOperation, isWitness: boolean, isWrong: boolean): DrawnOperation {
+function toDrawn(operation: ReportedOperation, isWitness: boolean, isWrong: boolean): DrawnOperation {
   const { invokeEntry, invokeLine, invokeUs, completeEntry, completeLine, completeUs, type } = operation;
-  const begin = toMoment(invokeEntry, invokeLine, invokeUs);
+  const begin = toHistoryPoint(invokeEntry, invokeLine, invokeUs);
   if (type === "info" || completeEntry < 0) return { operation, isWitness, isWrong, begin };
   return {
     operation,
     isWitness,
     isWrong,
     begin,
-    end: toMoment(completeEntry, completeLine ?? invokeLine, completeUs),
+    end: toHistoryPoint(completeEntry, completeLine ?? invokeLine, completeUs),
   };
 }
 
-function toMoment(entry: number, line: number, us: number | undefined): Moment {
+function toHistoryPoint(entry: number, line: number, us: number | undefined): HistoryPoint {
   return us === undefined ? { entry, line } : { entry, line, us };
 }
 
 /** Returns the name of a witness transaction (`T1`, `T2`, ...), or undefined for any other operation. */
-export function nameIn({ operations }: JudgedWitness, index: number): string | undefined {
+export function witnessTransactionName({ operations }: ReportedWitness, index: number): string | undefined {
   const place = operations.findIndex((one) => one.index === index);
   return operations[place]?.f === TRANSACTION ? `T${place + 1}` : undefined;
 }
 
 /** Returns the witness operation to inspect first: the last incorrect read, or else the last successful operation. */
-export function culpritOf({ operations }: JudgedWitness): WitnessOperation | undefined {
+export function culpritOf({ operations }: ReportedWitness): WitnessOperation | undefined {
   return (
     operations.findLast(isWrongRead) ?? operations.findLast(({ type }) => type === "ok") ?? operations.at(-1)
   );

@@ -1,20 +1,20 @@
 import type { ReactNode } from "react";
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import type {
   ConvergenceReport,
-  JudgedElement,
-  JudgedElements,
-  JudgedOperation,
+  ReportedElement,
+  ElementsSummary,
+  ReportedOperation,
 } from "../../../judge/index.ts";
-import { countText } from "../../shared/format/time.ts";
-import { linesText } from "./operation-words.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import { formatOperationLines } from "./operation-words.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /** Maximum number of items listed individually. */
-const MOST_TOLD = 12;
+const MAX_LISTED = 12;
 
 /** Summarizes the outcomes of a set's elements and lists where the anomalous ones were observed. */
-export function Elements({ elements: report }: { readonly elements: JudgedElements }): ReactNode {
+export function Elements({ elements: report }: { readonly elements: ElementsSummary }): ReactNode {
   const counts = [
     [report.stable, "stable"],
     [report.lost, "lost"],
@@ -24,21 +24,23 @@ export function Elements({ elements: report }: { readonly elements: JudgedElemen
     [report.stale, "seen late"],
     [report.neverRead, "never read"],
   ] as const;
-  const told = counts.filter(([count]) => count > 0).map(([count, what]) => `${countText(count)} ${what}`);
-  const wrong = report.elements.slice(0, MOST_TOLD);
+  const countLabels = counts
+    .filter(([count]) => count > 0)
+    .map(([count, what]) => `${formatInteger(count)} ${what}`);
+  const wrong = report.elements.slice(0, MAX_LISTED);
   const hidden = report.elements.length - wrong.length;
   const uniqueKey = createUniqueKeys();
   return (
     <section>
       <h3>Elements</h3>
       <p>
-        {counted(report.attempted, "element")} added: {told.join(", ")}.
+        {pluralize(report.attempted, "element")} added: {countLabels.join(", ")}.
       </p>
       <ul>
         {wrong.map((element) => (
           <li key={uniqueKey(`${element.key} ${element.text}`)}>
             <strong>{element.key === undefined ? element.text : `${element.key}: ${element.text}`}</strong>{" "}
-            {whatBecame(element)} <span className="quiet">{placesOf(element)}</span>
+            {formatElementOutcome(element)} <span className="quiet">{formatLocations(element)}</span>
           </li>
         ))}
       </ul>
@@ -47,22 +49,22 @@ export function Elements({ elements: report }: { readonly elements: JudgedElemen
   );
 }
 
-function whatBecame({ outcome, duplicated, returned, isStale }: JudgedElement): string {
+function formatElementOutcome({ outcome, duplicated, returned, isStale }: ReportedElement): string {
   if (outcome === "lost" || outcome === "unexpected") return outcome;
   if (duplicated !== undefined) return "returned twice";
   if (returned !== undefined) return "came back";
   return isStale ? "seen late" : "never read";
 }
 
-function placesOf({ add, firstRead, lastRead, lastMissing }: JudgedElement): string {
-  const places: readonly (readonly [string, JudgedOperation | undefined])[] = [
+function formatLocations({ add, firstRead, lastRead, lastMissing }: ReportedElement): string {
+  const locations: readonly (readonly [string, ReportedOperation | undefined])[] = [
     ["added", add],
     ["first read", firstRead],
     ["last read", lastRead === undefined || lastRead.index === firstRead?.index ? undefined : lastRead],
     ["missing", lastMissing],
   ];
-  return places
-    .flatMap(([what, one]) => (one === undefined ? [] : [`${what} in ${linesText(one)}`]))
+  return locations
+    .flatMap(([what, one]) => (one === undefined ? [] : [`${what} in ${formatOperationLines(one)}`]))
     .join(", ");
 }
 
@@ -77,10 +79,10 @@ export function Convergence({ convergence }: { readonly convergence: Convergence
           ? "All processes read the same after the last write."
           : keys === 1
             ? "After the last write processes read different values."
-            : `After the last write processes read different values of ${countText(keys - agreeing)} of ${countText(keys)} keys.`}
+            : `After the last write processes read different values of ${formatInteger(keys - agreeing)} of ${formatInteger(keys)} keys.`}
       </p>
       <ul>
-        {disagreements.slice(0, MOST_TOLD).map(({ key, answers }) => (
+        {disagreements.slice(0, MAX_LISTED).map(({ key, answers }) => (
           <li key={key ?? ""}>
             {key !== undefined && <strong>{key} </strong>}
             {answers.map(({ text, reads }) => `${text} to ${reads[0]!.caller}`).join(", ")}

@@ -1,19 +1,25 @@
 import { useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
-import type { Fault, JudgedOperation } from "../../../judge/index.ts";
+import type { Fault, ReportedOperation } from "../../../judge/index.ts";
 import { useTextWidth } from "../consistency-map/use-text-width.ts";
 import { useSize } from "../../shared/components/use-size.ts";
-import { createAxis, hasClock, type Axis } from "./axis.ts";
+import { createAxis, hasTimestamps, type Axis } from "./axis.ts";
 import { laneByCaller } from "./caller-lanes.ts";
 import { Faults, Ticks } from "./chart-marks.tsx";
-import { chartMoves } from "./chart-moves.ts";
+import { createChartNavigation } from "./chart-moves.ts";
 import { ChartTools } from "./chart-tools.tsx";
 import { drawnOperations, NO_WITNESS } from "./drawn-operations.ts";
-import { HISTORY_BAR, layoutHistory, leftOf, operationAt, placeLanes } from "./history-layout.ts";
-import { useShown } from "./use-shown.ts";
+import {
+  HISTORY_BAR_HEIGHT,
+  layoutHistory,
+  historyPlotLeft,
+  operationAt,
+  placeLanes,
+} from "./history-layout.ts";
+import { useVisibleRange } from "./use-shown.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {
-  readonly operations: readonly JudgedOperation[];
+  readonly operations: readonly ReportedOperation[];
   readonly faults: readonly Fault[];
   readonly startUs: number | undefined;
   readonly selected: number | undefined;
@@ -26,14 +32,14 @@ export function HistoryChart({ operations, faults, startUs, selected, onSelect }
   const { width } = useSize(area);
   const { size: textSize, widthOf } = useTextWidth(area);
   const drawn = useMemo(() => drawnOperations(NO_WITNESS, operations), [operations]);
-  const [kind, setKind] = useState<Axis["kind"]>(() => (hasClock(drawn) ? "time" : "order"));
+  const [kind, setKind] = useState<Axis["kind"]>(() => (hasTimestamps(drawn) ? "time" : "order"));
   const axis = useMemo(() => createAxis(kind, drawn, startUs), [kind, drawn, startUs]);
   const lanes = useMemo(() => placeLanes(laneByCaller(operations), drawn, axis), [operations, drawn, axis]);
-  const room = { width: Math.max(240, width), textSize, widthOf };
-  const left = leftOf(lanes, room);
-  const { shown, show, handlers } = useShown(axis, { left, width: room.width - left }, area);
-  const layout = layoutHistory(lanes, faults, axis, shown, room);
-  const { select, zoom, onKeyDown } = chartMoves({ drawn, axis, selected, onSelect, show });
+  const viewport = { width: Math.max(240, width), textSize, widthOf };
+  const left = historyPlotLeft(lanes, viewport);
+  const { shown, show, handlers } = useVisibleRange(axis, { left, width: viewport.width - left }, area);
+  const layout = layoutHistory(lanes, faults, axis, shown, viewport);
+  const { select, zoom, onKeyDown } = createChartNavigation({ drawn, axis, selected, onSelect, show });
   const onClick = ({ clientX, clientY, currentTarget }: MouseEvent<SVGSVGElement>): void => {
     const { x, y } = currentTarget.getBoundingClientRect();
     select(operationAt(layout, lanes, { x: clientX - x, y: clientY - y })?.index);
@@ -43,7 +49,7 @@ export function HistoryChart({ operations, faults, startUs, selected, onSelect }
     <figure className="witness-figure">
       <ChartTools
         kind={kind}
-        onKind={hasClock(drawn) ? setKind : undefined}
+        onKind={hasTimestamps(drawn) ? setKind : undefined}
         zoom={zoom}
         showAll={() => show(() => axis.whole)}
       />
@@ -103,9 +109,9 @@ function Selected({ lanes, layout: { rows, x }, selected }: SelectedProps): Reac
     <rect
       className="history-selected"
       x={start}
-      y={rows[row]!.y - HISTORY_BAR / 2 - 2}
+      y={rows[row]!.y - HISTORY_BAR_HEIGHT / 2 - 2}
       width={end - start}
-      height={HISTORY_BAR + 4}
+      height={HISTORY_BAR_HEIGHT + 4}
       rx={2}
     />
   );

@@ -1,14 +1,14 @@
 import type { ReactNode } from "react";
-import { counted, formatTime } from "../../../base/index.ts";
-import type { Judgement } from "../../../judge/index.ts";
+import { pluralize, formatTime } from "../../../base/index.ts";
+import type { CheckReport } from "../../../judge/index.ts";
 import { FORMAT_TITLES } from "../../../history/index.ts";
 import { Convergence, Elements } from "./element-facts.tsx";
-import { linesText } from "./operation-words.ts";
-import { countText, momentText } from "../../shared/format/time.ts";
+import { formatOperationLines } from "./operation-words.ts";
+import { formatInteger, formatTimestamp } from "../../shared/format/time.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /** Shows the context of a verdict: how the file was parsed, the faults during recording, and read staleness. */
-export function HistoryFacts({ judgement }: { readonly judgement: Judgement }): ReactNode {
+export function HistoryFacts({ judgement }: { readonly judgement: CheckReport }): ReactNode {
   const { read, guess, hints, staleness, elements, convergence, faults, model } = judgement;
   const notes = [...(guess === undefined ? [] : [guess]), ...read.notes];
   const uniqueKey = createUniqueKeys();
@@ -25,9 +25,10 @@ export function HistoryFacts({ judgement }: { readonly judgement: Judgement }): 
       <section>
         <h3>How the file was read</h3>
         <p>
-          {counted(read.operations, "operation")} of {counted(read.processes, "process", "processes")}
-          {read.keys > 1 && ` on ${counted(read.keys, "key")}`} from {FORMAT_TITLES[read.format]}, as {model}:{" "}
-          {countText(read.ok)} ok, {countText(read.fail)} failed, {countText(read.unknown)} unknown.
+          {pluralize(read.operations, "operation")} of {pluralize(read.processes, "process", "processes")}
+          {read.keys > 1 && ` on ${pluralize(read.keys, "key")}`} from {FORMAT_TITLES[read.format]}, as{" "}
+          {model}: {formatInteger(read.ok)} ok, {formatInteger(read.fail)} failed,{" "}
+          {formatInteger(read.unknown)} unknown.
         </p>
         {notes.map((note) => (
           <p key={uniqueKey(note)}>{note}</p>
@@ -46,7 +47,7 @@ export function HistoryFacts({ judgement }: { readonly judgement: Judgement }): 
 function Occurrences({
   judgement: { anomalies, occurrences },
 }: {
-  readonly judgement: Judgement;
+  readonly judgement: CheckReport;
 }): ReactNode {
   const others = (anomalies ?? []).filter((name) => occurrences.every((one) => one.name !== name));
   if (occurrences.length + others.length === 0) return null;
@@ -56,10 +57,12 @@ function Occurrences({
       <ul>
         {occurrences.map(({ name, count, of, first, last }) => (
           <li key={name}>
-            <strong>{name}</strong> {countText(count)}
-            {of !== undefined && ` of ${countText(of)}`}{" "}
+            <strong>{name}</strong> {formatInteger(count)}
+            {of !== undefined && ` of ${formatInteger(of)}`}{" "}
             <span className="quiet">
-              {last === undefined ? linesText(first) : `from ${linesText(first)} to ${linesText(last)}`}
+              {last === undefined
+                ? formatOperationLines(first)
+                : `from ${formatOperationLines(first)} to ${formatOperationLines(last)}`}
             </span>
           </li>
         ))}
@@ -73,15 +76,15 @@ function Occurrences({
   );
 }
 
-function Staleness({ staleness }: { readonly staleness: NonNullable<Judgement["staleness"]> }): ReactNode {
+function Staleness({ staleness }: { readonly staleness: NonNullable<CheckReport["staleness"]> }): ReactNode {
   const { reads, stale, versions, us } = staleness;
   return (
     <section>
       <h3>Staleness</h3>
       <p>
-        {stale === 0 ? "None" : countText(stale)} of {countText(reads)} reads{" "}
+        {stale === 0 ? "None" : formatInteger(stale)} of {formatInteger(reads)} reads{" "}
         {stale === 0 ? "was certainly stale." : "returned a value that had certainly been replaced."}
-        {stale > 0 && ` The oldest was ${counted(versions.max, "version")} old`}
+        {stale > 0 && ` The oldest was ${pluralize(versions.max, "version")} old`}
         {stale > 0 && us !== undefined && `, replaced ${formatTime(us.max)} before`}
         {stale > 0 && "."}
       </p>
@@ -90,13 +93,13 @@ function Staleness({ staleness }: { readonly staleness: NonNullable<Judgement["s
 }
 
 /** Maximum number of faults listed. The rest appear only in the chart. */
-const MOST_FAULTS = 12;
+const MAX_FAULTS = 12;
 
 function Faults({
   faults,
   startUs = 0,
 }: {
-  readonly faults: Judgement["faults"];
+  readonly faults: CheckReport["faults"];
   readonly startUs: number | undefined;
 }): ReactNode {
   const uniqueKey = createUniqueKeys();
@@ -104,18 +107,18 @@ function Faults({
     <section>
       <h3>Faults while it was recorded</h3>
       <ul>
-        {faults.slice(0, MOST_FAULTS).map(({ name, text, fromLine, fromUs, toUs }) => (
+        {faults.slice(0, MAX_FAULTS).map(({ name, text, fromLine, fromUs, toUs }) => (
           <li key={uniqueKey(`${fromLine} ${name}`)}>
             <strong>{name}</strong> {text}{" "}
             <span className="quiet">
               line {fromLine}
-              {fromUs !== undefined && `, at ${momentText(fromUs - startUs)}`}
+              {fromUs !== undefined && `, at ${formatTimestamp(fromUs - startUs)}`}
               {fromUs !== undefined && toUs !== undefined && ` for ${formatTime(toUs - fromUs)}`}
             </span>
           </li>
         ))}
       </ul>
-      {faults.length > MOST_FAULTS && <p className="quiet">and {faults.length - MOST_FAULTS} more</p>}
+      {faults.length > MAX_FAULTS && <p className="quiet">and {faults.length - MAX_FAULTS} more</p>}
     </section>
   );
 }

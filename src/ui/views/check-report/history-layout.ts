@@ -1,23 +1,23 @@
 import { countLeading } from "../../../base/index.ts";
-import type { Fault, JudgedOperation } from "../../../judge/index.ts";
+import type { Fault, ReportedOperation } from "../../../judge/index.ts";
 import { clip, clipEnd } from "../consistency-map/clip.ts";
 import { linearScale, type LinearScale } from "../../shared/components/linear-scale.ts";
-import type { Axis, Stretch } from "./axis.ts";
+import type { Axis, AxisRange } from "./axis.ts";
 import { laneName, type CallerLane } from "./caller-lanes.ts";
 import {
   layoutFaults,
   layoutTicks,
   type ChartFault,
   type ChartLayout,
-  type ChartRoom,
+  type ChartViewport,
 } from "./chart-layout.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
 
-type Room = Omit<ChartRoom, "hasWords">;
+type Viewport = Omit<ChartViewport, "hasWords">;
 
 /** An operation positioned on an axis. If its end is unknown, `to` is the start of the next operation in its lane. */
 interface PlacedOperation {
-  readonly operation: JudgedOperation;
+  readonly operation: ReportedOperation;
   readonly from: number;
   readonly to: number;
 }
@@ -33,7 +33,7 @@ export interface HistoryRow {
   /** Vertical center of the row's bars. */
   readonly y: number;
   /** One SVG path per outcome, containing all bars with that outcome. */
-  readonly paths: readonly (readonly [type: JudgedOperation["type"], path: string])[];
+  readonly paths: readonly (readonly [type: ReportedOperation["type"], path: string])[];
   readonly words: readonly { readonly x: number; readonly text: string }[];
 }
 
@@ -43,13 +43,13 @@ export interface HistoryLayout extends Pick<ChartLayout, "left" | "top" | "heigh
   readonly faults: readonly ChartFault[];
 }
 
-export const HISTORY_BAR = 14;
+export const HISTORY_BAR_HEIGHT = 14;
 /** Minimum bar width in pixels. Adjacent bars of this width are merged because they are indistinguishable on screen. */
-const LEAST_BAR = 2;
-const LEAST_WORDS = 24;
+const MIN_BAR_WIDTH = 2;
+const MIN_LABEL_WIDTH = 24;
 const PADDING = 4;
 /** Maximum fraction of the width used for lane names. */
-const MOST_NAMES = 0.2;
+const MAX_NAME_FRACTION = 0.2;
 
 export function placeLanes(
   lanes: readonly CallerLane[],
@@ -59,10 +59,10 @@ export function placeLanes(
   const byIndex = new Map(drawn.map((one) => [one.operation.index, one]));
   return lanes.map((lane) => {
     const begins = lane.operations.map(({ index }) => axis.placeOf(byIndex.get(index)!.begin));
-    const placed = lane.operations.map((operation, place) => {
+    const placed = lane.operations.map((operation, position) => {
       const { end } = byIndex.get(operation.index)!;
-      const to = end === undefined ? (begins[place + 1] ?? Infinity) : axis.placeOf(end);
-      return { operation, from: begins[place]!, to };
+      const to = end === undefined ? (begins[position + 1] ?? Infinity) : axis.placeOf(end);
+      return { operation, from: begins[position]!, to };
     });
     return { name: laneName(lane), placed };
   });
@@ -76,48 +76,52 @@ export function layoutHistory(
   lanes: readonly PlacedLane[],
   faults: readonly Fault[],
   axis: Axis,
-  shown: Stretch,
-  room: Room,
+  shown: AxisRange,
+  viewport: Viewport,
 ): HistoryLayout {
-  const { width, textSize, widthOf } = room;
-  const left = leftOf(lanes, room);
+  const { width, textSize, widthOf } = viewport;
+  const left = historyPlotLeft(lanes, viewport);
   const x = linearScale([shown.from, shown.to], [left, width]);
-  const shownFaults = layoutFaults(faults, axis, x, room);
+  const shownFaults = layoutFaults(faults, axis, x, viewport);
   const top = textSize * (shownFaults.length > 0 ? 3.6 : 2);
-  const pitch = HISTORY_BAR + textSize * 0.7;
+  const pitch = HISTORY_BAR_HEIGHT + textSize * 0.7;
   const rows = lanes.map(({ name, placed }, row) => {
     const y = top + (row + 0.5) * pitch;
     return { name: clipEnd(name, left - textSize / 2, widthOf), y, ...layoutRow(placed, x, y, widthOf) };
   });
-  const ticks = layoutTicks(axis, shown, x, left, room);
+  const ticks = layoutTicks(axis, shown, x, left, viewport);
   return { left, top, height: top + lanes.length * pitch, x, rows, faults: shownFaults, ticks };
 }
 
 /** Returns the x coordinate where the bars begin, to the right of the lane names. */
-export function leftOf(lanes: readonly PlacedLane[], { width, textSize, widthOf }: Room): number {
+export function historyPlotLeft(
+  lanes: readonly PlacedLane[],
+  { width, textSize, widthOf }: Viewport,
+): number {
   const widest = lanes.reduce((most, { name }) => Math.max(most, widthOf(name)), 0);
-  return Math.round(Math.min(widest, width * MOST_NAMES) + textSize);
+  return Math.round(Math.min(widest, width * MAX_NAME_FRACTION) + textSize);
 }
 
 function layoutRow(
   placed: readonly PlacedOperation[],
   x: LinearScale,
   y: number,
-  widthOf: Room["widthOf"],
+  widthOf: Viewport["widthOf"],
 ): Pick<HistoryRow, "paths" | "words"> {
   const [left, right] = x.range;
   const bars = { ok: [] as Bar[], fail: [] as Bar[], info: [] as Bar[] };
   const words: { x: number; text: string }[] = [];
-  for (let place = firstInSight(placed, x.domain[0]); place < placed.length; place++) {
-    const { operation, from, to } = placed[place]!;
+  for (let position = firstVisibleIndex(placed, x.domain[0]); position < placed.length; position++) {
+    const { operation, from, to } = placed[position]!;
     if (from > x.domain[1]) break;
     const start = Math.max(left, x(from));
-    const end = Math.max(start + LEAST_BAR, to < x.domain[1] ? x(to) - 1 : right);
+    const end = Math.max(start + MIN_BAR_WIDTH, to < x.domain[1] ? x(to) - 1 : right);
     const before = bars[operation.type].at(-1);
-    const isNarrow = end - start <= LEAST_BAR;
+    const isNarrow = end - start <= MIN_BAR_WIDTH;
     if (isNarrow && before !== undefined && start <= before.end + 1) before.end = end;
     else bars[operation.type].push({ start, end });
-    const text = end - start < LEAST_WORDS ? "…" : clip(operation.text, end - start - 2 * PADDING, widthOf);
+    const text =
+      end - start < MIN_LABEL_WIDTH ? "…" : clip(operation.text, end - start - 2 * PADDING, widthOf);
     if (text !== "…") words.push({ x: start + PADDING, text });
   }
   const paths = (["ok", "fail", "info"] as const)
@@ -133,30 +137,30 @@ interface Bar {
 
 function outline({ start, end }: Bar, y: number): string {
   const width = (end - start).toFixed(1);
-  return `M${start.toFixed(1)} ${y - HISTORY_BAR / 2}h${width}v${HISTORY_BAR}h-${width}z`;
+  return `M${start.toFixed(1)} ${y - HISTORY_BAR_HEIGHT / 2}h${width}v${HISTORY_BAR_HEIGHT}h-${width}z`;
 }
 
 /** Returns the index of the first operation that ends at or after `from`. */
-function firstInSight(placed: readonly PlacedOperation[], from: number): number {
+function firstVisibleIndex(placed: readonly PlacedOperation[], from: number): number {
   return countLeading(placed.length, (index) => placed[index]!.to < from);
 }
 
 /** Click tolerance around a bar, in pixels. */
-const REACH = 8;
+const CLICK_TOLERANCE_PX = 8;
 
 /** Returns the operation under the pointer, or the nearest one within the click tolerance. */
 export function operationAt(
   { rows, x }: HistoryLayout,
   lanes: readonly PlacedLane[],
   pointer: { readonly x: number; readonly y: number },
-): JudgedOperation | undefined {
-  const row = rows.findIndex(({ y }) => Math.abs(pointer.y - y) <= HISTORY_BAR / 2 + 3);
+): ReportedOperation | undefined {
+  const row = rows.findIndex(({ y }) => Math.abs(pointer.y - y) <= HISTORY_BAR_HEIGHT / 2 + 3);
   const placed = lanes[row]?.placed ?? [];
   const at = x.invert(pointer.x);
-  const next = firstInSight(placed, at);
+  const next = firstVisibleIndex(placed, at);
   const distance = ({ from, to }: PlacedOperation): number =>
     Math.max(0, x(from) - pointer.x, to === Infinity ? 0 : pointer.x - x(to));
   return [placed[next - 1], placed[next]]
-    .filter((one) => one !== undefined && distance(one) <= REACH)
+    .filter((one) => one !== undefined && distance(one) <= CLICK_TOLERANCE_PX)
     .sort((a, b) => distance(a!) - distance(b!))[0]?.operation;
 }

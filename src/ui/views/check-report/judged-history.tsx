@@ -1,13 +1,13 @@
 import { useState, type ReactNode } from "react";
 import { formatLevelVerdict } from "../../../checkers/index.ts";
-import type { Judgement } from "../../../judge/index.ts";
+import type { CheckReport } from "../../../judge/index.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { judgementText } from "./judgement-text.ts";
-import { firstLevel, JudgementView } from "./judgement-view.tsx";
+import { formatReportMarkdown } from "./judgement-text.ts";
+import { firstLevel, CheckReportView } from "./judgement-view.tsx";
 
 interface Props {
-  readonly judgement: Judgement;
+  readonly judgement: CheckReport;
   /** Additional buttons next to "Copy as text". */
   readonly children?: ReactNode;
   /** Content shown between the heading and the report, such as the check options. */
@@ -15,7 +15,7 @@ interface Props {
 }
 
 /** Shows the report of a checked history under its file name, opened at the level that decided the verdict. */
-export function JudgedHistory({ judgement, children, question }: Props): ReactNode {
+export function CheckedHistory({ judgement, children, question }: Props): ReactNode {
   const [level, setLevel] = useState(() => firstLevel(judgement));
   const shown = level in judgement.levels ? level : firstLevel(judgement);
   const name = judgement.file.replace(/^.*[/\\]/, "");
@@ -36,14 +36,18 @@ export function JudgedHistory({ judgement, children, question }: Props): ReactNo
           </span>
         )}
         <p className="judged-actions">
-          <CopyButton className="outline" what="judgement as text" text={judgementText(judgement, shown)}>
+          <CopyButton
+            className="outline"
+            what="judgement as text"
+            text={formatReportMarkdown(judgement, shown)}
+          >
             Copy as text
           </CopyButton>
           {children}
         </p>
       </header>
       {question}
-      <JudgementView judgement={judgement} level={shown} onLevel={setLevel} />
+      <CheckReportView judgement={judgement} level={shown} onLevel={setLevel} />
     </>
   );
 }

@@ -1,20 +1,20 @@
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import { TRANSACTION } from "../../../history/index.ts";
-import type { Judgement, WitnessOperation } from "../../../judge/index.ts";
-import { isWrongRead, linesText, timesText } from "./operation-words.ts";
+import type { CheckReport, WitnessOperation } from "../../../judge/index.ts";
+import { isWrongRead, formatOperationLines, formatOperationTimes } from "./operation-words.ts";
 
 /** Maximum number of operations listed. The last ones are kept. */
-const MOST_TOLD = 20;
+const MAX_LISTED = 20;
 
 /**
  * Formats the result for one consistency level as Markdown for a bug report: the verdict, its explanation, and the
  * witness operations with their line numbers.
  */
-export function judgementText(judgement: Judgement, name: string): string {
-  const { file, read, model, anomalies = [], hints } = judgement;
-  const { verdict, why, witness } = judgement.levels[name]!;
+export function formatReportMarkdown(report: CheckReport, name: string): string {
+  const { file, read, model, anomalies = [], hints } = report;
+  const { verdict, why, witness } = report.levels[name]!;
   const operations = witness?.operations ?? [];
-  const hidden = Math.max(0, operations.length - MOST_TOLD);
+  const hidden = Math.max(0, operations.length - MAX_LISTED);
   return [
     `**${file}: ${name} is ${verdict}**`,
     "",
@@ -27,7 +27,7 @@ export function judgementText(judgement: Judgement, name: string): string {
     ...(operations.length > 0 ? [""] : []),
     ...(anomalies.length > 0 ? [`Anomalies: ${anomalies.join(", ")}.`] : []),
     ...hints,
-    `${counted(read.operations, "operation")} of ${counted(read.processes, "process", "processes")}, judged as ${model} by Lightcone.`,
+    `${pluralize(read.operations, "operation")} of ${pluralize(read.processes, "process", "processes")}, judged as ${model} by Lightcone.`,
     "",
   ].join("\n");
 }
@@ -35,8 +35,9 @@ export function judgementText(judgement: Judgement, name: string): string {
 /** Formats an operation as list items. Transactions are named as in the explanation, such as `T1`. */
 function operationLines(operation: WitnessOperation, count: number, startUs: number | undefined): string[] {
   const name = operation.f === TRANSACTION ? `T${count}, ` : "";
-  const times = timesText(operation, startUs);
-  const place = times === undefined ? linesText(operation) : `${linesText(operation)}, ${times}`;
+  const times = formatOperationTimes(operation, startUs);
+  const place =
+    times === undefined ? formatOperationLines(operation) : `${formatOperationLines(operation)}, ${times}`;
   const answers = (isWrongRead(operation) ? operation.expected! : []).map(({ key, text, after, isRule }) => {
     const answer = key === undefined ? text : `${key} = ${text}`;
     if (isRule) return `  - right would be ${answer}`;

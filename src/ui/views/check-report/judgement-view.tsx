@@ -1,5 +1,5 @@
 import { useState, type ReactNode } from "react";
-import { patternText, type JudgedLevel, type Judgement } from "../../../judge/index.ts";
+import { formatAnomalyPattern, type ReportedLevel, type CheckReport } from "../../../judge/index.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { culpritOf } from "./drawn-operations.ts";
 import { HistoryFacts } from "./history-facts.tsx";
@@ -12,14 +12,14 @@ import { WitnessChart } from "./witness-chart.tsx";
 import "./judgement.css";
 
 /** Returns the consistency level that decided the verdict, which is shown first. */
-export function firstLevel({ levels, verdict }: Judgement): string {
+export function firstLevel({ levels, verdict }: CheckReport): string {
   const all = Object.entries(levels);
   const deciding = all.filter(([, level]) => level.verdict === verdict);
   return (deciding.find(([, { follows }]) => follows === undefined) ?? deciding[0] ?? all[0])?.[0] ?? "";
 }
 
 interface Props {
-  readonly judgement: Judgement;
+  readonly judgement: CheckReport;
   /** Selected consistency level. Initially the first violated one. */
   readonly level: string;
   readonly onLevel: (name: string) => void;
@@ -29,7 +29,7 @@ interface Props {
  * Shows a check report: the verdict of each level, an explanation, and a chart of the operations that prove a
  * violation.
  */
-export function JudgementView({ judgement, level, onLevel }: Props): ReactNode {
+export function CheckReportView({ judgement, level, onLevel }: Props): ReactNode {
   const { levels } = judgement;
   const chosen = levels[level];
   return (
@@ -45,7 +45,7 @@ export function JudgementView({ judgement, level, onLevel }: Props): ReactNode {
 
 interface LevelProps extends Pick<Props, "judgement" | "onLevel"> {
   readonly name: string;
-  readonly level: JudgedLevel;
+  readonly level: ReportedLevel;
 }
 
 function Level({ judgement, name, level, onLevel }: LevelProps): ReactNode {
@@ -64,7 +64,9 @@ function Level({ judgement, name, level, onLevel }: LevelProps): ReactNode {
         <p className="read">{why}</p>
         {verdict === "valid" && <StrongerLevel {...{ judgement, name, onLevel }} />}
         {budget !== undefined && <p className="quiet">More time may decide it.</p>}
-        {witness?.pattern !== undefined && <p className="quiet">Known as {patternText(witness.pattern)}</p>}
+        {witness?.pattern !== undefined && (
+          <p className="quiet">Known as {formatAnomalyPattern(witness.pattern)}</p>
+        )}
       </section>
       {witness === undefined ? (
         <WholeHistory judgement={judgement} />

@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
-import type { Judgement } from "../../../judge/index.ts";
+import type { CheckReport } from "../../../judge/index.ts";
 import { useIsNarrow } from "../../shared/components/use-media.ts";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 
 interface Props {
-  readonly levels: Judgement["levels"];
+  readonly levels: CheckReport["levels"];
   readonly chosen: string;
   readonly onChoose: (name: string) => void;
 }

@@ -1,35 +1,41 @@
 import type { ReactNode } from "react";
 import { addToGroup } from "../../../base/index.ts";
 import type {
-  JudgedOperation,
-  JudgedWitness,
-  Judgement,
-  RightAnswer,
+  ReportedOperation,
+  ReportedWitness,
+  CheckReport,
+  ExpectedReadResult,
   WitnessOperation,
 } from "../../../judge/index.ts";
-import { relationWords } from "../consistency-map/relation-words.ts";
+import { formatRelation } from "../consistency-map/relation-words.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { nameIn, NO_WITNESS } from "./drawn-operations.ts";
-import { fullValues, isWitnessOperation, isWrongRead, linesText, timesText } from "./operation-words.ts";
+import { witnessTransactionName, NO_WITNESS } from "./drawn-operations.ts";
+import {
+  fullValues,
+  isWitnessOperation,
+  isWrongRead,
+  formatOperationLines,
+  formatOperationTimes,
+} from "./operation-words.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {
-  readonly operation: JudgedOperation | WitnessOperation;
-  readonly witness: JudgedWitness;
-  readonly read: Judgement["read"];
+  readonly operation: ReportedOperation | WitnessOperation;
+  readonly witness: ReportedWitness;
+  readonly read: CheckReport["read"];
   readonly onSelect: (index: number) => void;
 }
 
 /** Shows an operation's location in the file, its timing, its full input and output, and the expected results. */
 export function OperationDetails({ operation, witness, read, onSelect }: Props): ReactNode {
   const { caller, text, invokeIndex, completeIndex } = operation;
-  const times = timesText(operation, read.startUs);
+  const times = formatOperationTimes(operation, read.startUs);
   const isWitness = isWitnessOperation(operation);
   const answers = isWitness ? (operation.expected ?? []) : [];
-  const name = nameIn(witness, operation.index);
-  const place = witness.operations.findIndex(({ index }) => index === operation.index);
-  const before = witness.relations.filter(({ to }) => to === place);
-  const after = witness.relations.filter(({ from }) => from === place);
+  const name = witnessTransactionName(witness, operation.index);
+  const witnessIndex = witness.operations.findIndex(({ index }) => index === operation.index);
+  const before = witness.relations.filter(({ to }) => to === witnessIndex);
+  const after = witness.relations.filter(({ from }) => from === witnessIndex);
   const uniqueKey = createUniqueKeys();
   return (
     <section className="operation-details" aria-label="The selected operation" aria-live="polite">
@@ -37,10 +43,10 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
       <p className="second">
         {name === undefined ? caller : `${name}, by ${caller}`}
         {OUTCOMES[operation.type]}
-        {place < 0 && witness !== NO_WITNESS && ", beside the witness"}
+        {witnessIndex < 0 && witness !== NO_WITNESS && ", beside the witness"}
       </p>
       {answers.length > 0 && (
-        <RightAnswers
+        <ExpectedResults
           title={isWitness && isWrongRead(operation) ? "Right would have been" : "It could have returned"}
           answers={answers}
           onSelect={onSelect}
@@ -48,7 +54,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
       )}
       <dl className="operation-facts">
         <dt>In the file</dt>
-        <dd>{linesText(operation)}</dd>
+        <dd>{formatOperationLines(operation)}</dd>
         {invokeIndex !== undefined && (
           <>
             <dt>:index</dt>
@@ -62,7 +68,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
           </>
         )}
         {before.map(({ from, kind }) => (
-          <Neighbour
+          <RelatedOperation
             key={uniqueKey(`${from} ${kind}`)}
             title="After"
             kind={kind}
@@ -72,7 +78,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
           />
         ))}
         {after.map(({ to, kind }) => (
-          <Neighbour
+          <RelatedOperation
             key={uniqueKey(`${to} ${kind}`)}
             title="Before"
             kind={kind}
@@ -97,20 +103,20 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
   );
 }
 
-const OUTCOMES: Readonly<Record<JudgedOperation["type"], string>> = {
+const OUTCOMES: Readonly<Record<ReportedOperation["type"], string>> = {
   ok: "",
   fail: ", failed: it did not take effect",
   info: ", unknown: it may have taken effect at any time",
 };
 
-interface AnswersProps {
+interface ExpectedResultsProps {
   readonly title: string;
-  readonly answers: readonly RightAnswer[];
+  readonly answers: readonly ExpectedReadResult[];
   readonly onSelect: (index: number) => void;
 }
 
-function RightAnswers({ title, answers, onSelect }: AnswersProps): ReactNode {
-  const byAnswer = new Map<string, RightAnswer[]>();
+function ExpectedResults({ title, answers, onSelect }: ExpectedResultsProps): ReactNode {
+  const byAnswer = new Map<string, ExpectedReadResult[]>();
   for (const answer of answers) {
     const { key, text } = answer;
     const name = key === undefined ? text : `${key} = ${text}`;
@@ -145,7 +151,7 @@ function RightAnswers({ title, answers, onSelect }: AnswersProps): ReactNode {
 }
 
 interface AfterProps {
-  readonly operation: JudgedOperation;
+  readonly operation: ReportedOperation;
   readonly onSelect: (index: number) => void;
 }
 
@@ -162,23 +168,23 @@ function After({ operation, onSelect }: AfterProps): ReactNode {
   );
 }
 
-interface NeighbourProps {
+interface RelatedOperationProps {
   readonly title: string;
   readonly kind: string;
   readonly one: WitnessOperation;
-  readonly witness: JudgedWitness;
+  readonly witness: ReportedWitness;
   readonly onSelect: (index: number) => void;
 }
 
-function Neighbour({ title, kind, one, witness, onSelect }: NeighbourProps): ReactNode {
+function RelatedOperation({ title, kind, one, witness, onSelect }: RelatedOperationProps): ReactNode {
   return (
     <>
       <dt>{title}</dt>
       <dd>
         <button type="button" className="textual" onClick={() => onSelect(one.index)}>
-          {nameIn(witness, one.index) ?? one.text}
+          {witnessTransactionName(witness, one.index) ?? one.text}
         </button>{" "}
-        <span className="quiet">{relationWords(kind)}</span>
+        <span className="quiet">{formatRelation(kind)}</span>
       </dd>
     </>
   );

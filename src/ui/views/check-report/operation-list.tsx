@@ -1,23 +1,23 @@
 import { useState, type ReactNode } from "react";
-import type { JudgedWitness, Judgement } from "../../../judge/index.ts";
-import { nameIn } from "./drawn-operations.ts";
-import { linesText, timesText } from "./operation-words.ts";
+import type { ReportedWitness, CheckReport } from "../../../judge/index.ts";
+import { witnessTransactionName } from "./drawn-operations.ts";
+import { formatOperationLines, formatOperationTimes } from "./operation-words.ts";
 
 interface Props {
-  readonly witness: JudgedWitness;
-  readonly read: Judgement["read"];
+  readonly witness: ReportedWitness;
+  readonly read: CheckReport["read"];
   readonly selected: number | undefined;
   readonly onSelect: (index: number) => void;
 }
 
 /** Number of rows shown initially. These are the last rows, where the violation appears. */
-const FIRST_ROWS = 12;
+const INITIAL_ROWS = 12;
 
 /** Lists the witness operations in order. Clicking a row selects its operation. */
 export function OperationList({ witness, read, selected, onSelect }: Props): ReactNode {
   const { operations } = witness;
   const [isWhole, setWhole] = useState(false);
-  const hidden = isWhole ? 0 : Math.max(0, operations.length - FIRST_ROWS);
+  const hidden = isWhole ? 0 : Math.max(0, operations.length - INITIAL_ROWS);
   const isTimed = operations.some(({ invokeUs }) => invokeUs !== undefined);
   return (
     <div className="operation-list">
@@ -44,12 +44,13 @@ export function OperationList({ witness, read, selected, onSelect }: Props): Rea
                   aria-pressed={operation.index === selected}
                   onClick={() => onSelect(operation.index)}
                 >
-                  <span className="strong">{nameIn(witness, operation.index)}</span> {operation.text}
+                  <span className="strong">{witnessTransactionName(witness, operation.index)}</span>{" "}
+                  {operation.text}
                 </button>
               </td>
               <td>{operation.caller}</td>
-              <td>{linesText(operation).replace(/^lines? /, "")}</td>
-              {isTimed && <td className="list-time">{timesText(operation, read.startUs)}</td>}
+              <td>{formatOperationLines(operation).replace(/^lines? /, "")}</td>
+              {isTimed && <td className="list-time">{formatOperationTimes(operation, read.startUs)}</td>}
             </tr>
           ))}
         </tbody>

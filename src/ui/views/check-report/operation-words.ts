@@ -1,9 +1,9 @@
 import { formatTime } from "../../../base/index.ts";
-import type { JudgedOperation, WitnessOperation } from "../../../judge/index.ts";
-import { momentText } from "../../shared/format/time.ts";
+import type { ReportedOperation, WitnessOperation } from "../../../judge/index.ts";
+import { formatTimestamp } from "../../shared/format/time.ts";
 
 export function isWitnessOperation(
-  operation: JudgedOperation | WitnessOperation,
+  operation: ReportedOperation | WitnessOperation,
 ): operation is WitnessOperation {
   return "input" in operation;
 }
@@ -14,7 +14,7 @@ export function isWrongRead({ expected = [] }: WitnessOperation): boolean {
 }
 
 /** Formats an operation's lines in the file, such as `line 4` or `lines 4 and 9`. */
-export function linesText({ invokeLine, completeLine = invokeLine }: JudgedOperation): string {
+export function formatOperationLines({ invokeLine, completeLine = invokeLine }: ReportedOperation): string {
   return invokeLine === completeLine ? `line ${invokeLine}` : `lines ${invokeLine} and ${completeLine}`;
 }
 
@@ -22,9 +22,12 @@ export function linesText({ invokeLine, completeLine = invokeLine }: JudgedOpera
  * Formats an operation's start time, relative to the start of the history, and its duration. Returns undefined without
  * timestamps.
  */
-export function timesText({ invokeUs, completeUs, type }: JudgedOperation, startUs = 0): string | undefined {
+export function formatOperationTimes(
+  { invokeUs, completeUs, type }: ReportedOperation,
+  startUs = 0,
+): string | undefined {
   if (invokeUs === undefined) return undefined;
-  const from = momentText(invokeUs - startUs);
+  const from = formatTimestamp(invokeUs - startUs);
   return completeUs === undefined || type === "info"
     ? `from ${from}`
     : `${from}, for ${formatTime(completeUs - invokeUs)}`;
@@ -36,8 +39,8 @@ export function fullValues({
   output,
   type,
 }: WitnessOperation): readonly (readonly [string, string])[] {
-  const [asked, answered] = [input, output].map((value) => JSON.stringify(value ?? null));
-  if (type !== "ok" || asked === answered) return asked === "null" ? [] : [["Value", asked!]];
-  const answer = ["Answered", answered!] as const;
-  return asked === "null" ? [answer] : [["Asked", asked!], answer];
+  const [inputJson, outputJson] = [input, output].map((value) => JSON.stringify(value ?? null));
+  if (type !== "ok" || inputJson === outputJson) return inputJson === "null" ? [] : [["Value", inputJson!]];
+  const answer = ["Answered", outputJson!] as const;
+  return inputJson === "null" ? [answer] : [["Asked", inputJson!], answer];
 }

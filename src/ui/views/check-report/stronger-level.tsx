@@ -1,9 +1,9 @@
 import type { ReactNode } from "react";
 import { levelsOf, weakerThan } from "../../../checkers/index.ts";
-import type { Judgement } from "../../../judge/index.ts";
+import type { CheckReport } from "../../../judge/index.ts";
 
 interface Props {
-  readonly judgement: Judgement;
+  readonly judgement: CheckReport;
   /** Name of a consistency level that holds. */
   readonly name: string;
   readonly onLevel: (name: string) => void;
@@ -26,8 +26,8 @@ export function StrongerLevel({ judgement: { family, levels }, name, onLevel }: 
 
 /** Returns the weakest violated level that implies the given level. */
 export function violatedAbove(
-  family: Judgement["family"],
-  levels: Judgement["levels"],
+  family: CheckReport["family"],
+  levels: CheckReport["levels"],
   name: string,
 ): string | undefined {
   const all = levelsOf(family);

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState, type PointerEvent, type RefObject } from "react";
-import type { Axis, Stretch } from "./axis.ts";
-import { panned, zoomed } from "./stretch.ts";
+import type { Axis, AxisRange } from "./axis.ts";
+import { panRange, zoomRange } from "./stretch.ts";
 
 /** Maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_PX = 4;
@@ -16,9 +16,9 @@ export interface Plot {
   readonly width: number;
 }
 
-export interface Shown {
-  readonly shown: Stretch;
-  readonly show: (change: (shown: Stretch) => Stretch) => void;
+export interface VisibleRangeControls {
+  readonly shown: AxisRange;
+  readonly show: (change: (shown: AxisRange) => AxisRange) => void;
   readonly handlers: Readonly<
     Record<
       "onPointerDown" | "onPointerMove" | "onPointerUp" | "onPointerCancel",
@@ -31,10 +31,14 @@ export interface Shown {
  * Tracks the visible range of the axis and handles gestures. Dragging pans and pinching zooms. Horizontal scrolling
  * pans. Vertical scrolling zooms if Ctrl is held or the chart has focus, and otherwise scrolls the page.
  */
-export function useShown(axis: Axis, plot: Plot, element: RefObject<HTMLElement | null>): Shown {
+export function useVisibleRange(
+  axis: Axis,
+  plot: Plot,
+  element: RefObject<HTMLElement | null>,
+): VisibleRangeControls {
   const [state, setState] = useState({ axis, shown: axis.witness });
   const shown = state.axis === axis ? state.shown : axis.witness;
-  const show = (change: (shown: Stretch) => Stretch): void =>
+  const show = (change: (shown: AxisRange) => AxisRange): void =>
     setState((before) => ({ axis, shown: change(before.axis === axis ? before.shown : axis.witness) }));
   const now = useRef({ show, plot, shown, axis });
   useEffect(() => {
@@ -61,11 +65,11 @@ export function useShown(axis: Axis, plot: Plot, element: RefObject<HTMLElement 
     const unit = (shown.to - shown.from) / plot.width;
     if (other === undefined) {
       const by = (before - event.clientX) * unit;
-      show((one) => panned(one, by, axis.whole));
+      show((one) => panRange(one, by, axis.whole));
     } else {
       const factor = Math.max(8, Math.abs(event.clientX - other)) / Math.max(8, Math.abs(before - other));
       const at = shown.from + (other - leftOf(event.currentTarget) - plot.left) * unit;
-      show((one) => zoomed(one, factor, at, axis.whole));
+      show((one) => zoomRange(one, factor, at, axis.whole));
     }
   };
   const onEnd = (event: PointerEvent): void => void fingers.current.delete(event.pointerId);
@@ -76,13 +80,13 @@ export function useShown(axis: Axis, plot: Plot, element: RefObject<HTMLElement 
   };
 }
 
-interface Now extends Pick<Shown, "show" | "shown"> {
+interface LatestState extends Pick<VisibleRangeControls, "show" | "shown"> {
   readonly plot: Plot;
   readonly axis: Axis;
 }
 
 /** Adds a native wheel listener, because React's listeners are passive and cannot call `preventDefault`. */
-function useWheel(element: RefObject<HTMLElement | null>, now: RefObject<Now>): void {
+function useWheel(element: RefObject<HTMLElement | null>, now: RefObject<LatestState>): void {
   useEffect(() => {
     const drawing = element.current;
     const onWheel = (event: WheelEvent): void => {
@@ -93,14 +97,14 @@ function useWheel(element: RefObject<HTMLElement | null>, now: RefObject<Now>): 
       if (event.shiftKey || Math.abs(across) > Math.abs(along)) {
         event.preventDefault();
         const by = ((across === 0 ? along : across) / plot.width) * length;
-        return show((one) => panned(one, by, axis.whole));
+        return show((one) => panRange(one, by, axis.whole));
       }
       const isWhole = length >= (axis.whole.to - axis.whole.from) * 0.999 && along > 0;
       if (!event.ctrlKey && !event.metaKey && (isWhole || !drawing!.matches(":focus"))) return;
       event.preventDefault();
       const factor = 2 ** (-along / (event.ctrlKey ? PINCH_OCTAVE : WHEEL_OCTAVE));
       const at = shown.from + ((event.clientX - leftOf(drawing!) - plot.left) / plot.width) * length;
-      show((one) => zoomed(one, factor, at, axis.whole));
+      show((one) => zoomRange(one, factor, at, axis.whole));
     };
     drawing?.addEventListener("wheel", onWheel, { passive: false });
     return () => drawing?.removeEventListener("wheel", onWheel);

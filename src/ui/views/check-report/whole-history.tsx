@@ -1,12 +1,12 @@
 import { useState, type ReactNode } from "react";
-import type { Judgement } from "../../../judge/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import type { CheckReport } from "../../../judge/index.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { NO_WITNESS } from "./drawn-operations.ts";
 import { HistoryChart } from "./history-chart.tsx";
 import { OperationDetails } from "./operation-details.tsx";
 
 /** Shows the recorded history when there is no witness to focus on. */
-export function WholeHistory({ judgement }: { readonly judgement: Judgement }): ReactNode {
+export function WholeHistory({ judgement }: { readonly judgement: CheckReport }): ReactNode {
   const { operations = [], faults, read } = judgement;
   const [selected, setSelected] = useState<number>();
   const operation = operations.find(({ index }) => index === selected);
@@ -17,13 +17,13 @@ export function WholeHistory({ judgement }: { readonly judgement: Judgement }): 
         <HistoryChart {...{ operations, faults, selected }} startUs={read.startUs} onSelect={setSelected} />
         {operations.length < read.operations && (
           <p className="quiet">
-            The first {countText(operations.length)} of {countText(read.operations)} operations are drawn; all
-            were judged.
+            The first {formatInteger(operations.length)} of {formatInteger(read.operations)} operations are
+            drawn; all were judged.
           </p>
         )}
       </div>
       {operation === undefined ? (
-        <HistoryKey />
+        <HistoryLegend />
       ) : (
         <OperationDetails {...{ operation, read }} witness={NO_WITNESS} onSelect={setSelected} />
       )}
@@ -37,7 +37,7 @@ const OUTCOMES = [
   ["info", "unknown: it may take effect at any time after its invocation"],
 ] as const;
 
-function HistoryKey(): ReactNode {
+function HistoryLegend(): ReactNode {
   return (
     <ul className="operation-details history-key">
       {OUTCOMES.map(([type, words]) => (

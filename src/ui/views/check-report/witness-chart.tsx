@@ -1,21 +1,21 @@
 import { useId, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
-import type { Fault, JudgedOperation, JudgedWitness } from "../../../judge/index.ts";
+import type { Fault, ReportedOperation, ReportedWitness } from "../../../judge/index.ts";
 import { useTextWidth } from "../consistency-map/use-text-width.ts";
 import { useSize } from "../../shared/components/use-size.ts";
-import { createAxis, hasClock, usualAxis, type Axis } from "./axis.ts";
-import { hasRelationWords, layoutArrows } from "./chart-arrows.ts";
+import { createAxis, hasTimestamps, defaultAxisKind, type Axis } from "./axis.ts";
+import { hasRelationLabels, layoutArrows } from "./chart-arrows.ts";
 import { layoutChart } from "./chart-layout.ts";
-import { ArrowLine, ArrowWords, BarMark, Faults, Lanes, Ticks } from "./chart-marks.tsx";
-import { chartMoves } from "./chart-moves.ts";
+import { ArrowLine, ArrowLabel, BarMark, Faults, Lanes, Ticks } from "./chart-marks.tsx";
+import { createChartNavigation } from "./chart-moves.ts";
 import { ChartTools } from "./chart-tools.tsx";
 import { drawnOperations } from "./drawn-operations.ts";
-import { useShown } from "./use-shown.ts";
+import { useVisibleRange } from "./use-shown.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "../consistency-map/witness/witness.css";
 
 interface Props {
-  readonly witness: JudgedWitness;
-  readonly around: readonly JudgedOperation[] | undefined;
+  readonly witness: ReportedWitness;
+  readonly around: readonly ReportedOperation[] | undefined;
   readonly faults: readonly Fault[];
   readonly startUs: number | undefined;
   readonly selected: number | undefined;
@@ -31,16 +31,16 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
   const [isAlone, setAlone] = useState(false);
   const [chosen, setChosen] = useState<Axis["kind"]>();
   const drawn = useMemo(() => drawnOperations(witness, isAlone ? [] : around), [witness, around, isAlone]);
-  const kind = chosen === "time" && !hasClock(drawn) ? "order" : (chosen ?? usualAxis(drawn));
+  const kind = chosen === "time" && !hasTimestamps(drawn) ? "order" : (chosen ?? defaultAxisKind(drawn));
   const axis = useMemo(() => createAxis(kind, drawn, startUs), [kind, drawn, startUs]);
-  const hasWords = hasRelationWords(witness.relations);
-  const room = { width: Math.max(240, width), textSize, widthOf, hasWords };
-  const { left } = layoutChart(drawn, faults, axis, axis.witness, room);
-  const { shown, show, handlers } = useShown(axis, { left, width: room.width - left }, area);
-  const layout = layoutChart(drawn, faults, axis, shown, room);
-  const arrows = layoutArrows(layout, witness.operations, witness.relations, selected, room);
+  const hasWords = hasRelationLabels(witness.relations);
+  const viewport = { width: Math.max(240, width), textSize, widthOf, hasWords };
+  const { left } = layoutChart(drawn, faults, axis, axis.witness, viewport);
+  const { shown, show, handlers } = useVisibleRange(axis, { left, width: viewport.width - left }, area);
+  const layout = layoutChart(drawn, faults, axis, shown, viewport);
+  const arrows = layoutArrows(layout, witness.operations, witness.relations, selected, viewport);
 
-  const { select, zoom, onKeyDown } = chartMoves({ drawn, axis, selected, onSelect, show });
+  const { select, zoom, onKeyDown } = createChartNavigation({ drawn, axis, selected, onSelect, show });
   const onClick = ({ target }: MouseEvent): void => {
     const mark = target instanceof Element ? target.closest("[data-operation]") : null;
     if (mark !== null) select(Number(mark.getAttribute("data-operation")));
@@ -50,7 +50,7 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
     <figure className="witness-figure">
       <ChartTools
         kind={kind}
-        onKind={hasClock(drawn) ? setChosen : undefined}
+        onKind={hasTimestamps(drawn) ? setChosen : undefined}
         isAlone={isAlone}
         onAlone={around === undefined || around.length === 0 ? undefined : setAlone}
         zoom={zoom}
@@ -104,7 +104,7 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
               />
             ))}
             {arrows.map((one) => (
-              <ArrowWords
+              <ArrowLabel
                 key={uniqueKey(`${one.relation.from} ${one.relation.to} ${one.relation.kind}`)}
                 arrow={one}
               />

@@ -5,9 +5,9 @@ import type { NodePhase, NodeStatus } from "../../run/data/node-history.ts";
  * Visual style of a role. Programs can use any role names, so all leader roles map to one style and all candidate roles
  * to another.
  */
-export type RoleLook = "leader" | "candidate" | "follower";
+export type RoleStyle = "leader" | "candidate" | "follower";
 
-const LOOKS: Readonly<Record<string, RoleLook>> = {
+const ROLE_STYLES: Readonly<Record<string, RoleStyle>> = {
   coordinator: "leader",
   candidate: "candidate",
   "pre-candidate": "candidate",
@@ -15,19 +15,19 @@ const LOOKS: Readonly<Record<string, RoleLook>> = {
   preparing: "candidate",
 };
 
-export function lookOfRole(role: string): RoleLook {
-  return isLeadingRole(role) ? "leader" : (LOOKS[role] ?? "follower");
+export function styleOfRole(role: string): RoleStyle {
+  return isLeadingRole(role) ? "leader" : (ROLE_STYLES[role] ?? "follower");
 }
 
 /** Returns the label of a crashed or paused node, or an empty string if it is running. */
-function statusWord(status: NodeStatus): string {
+function statusLabel(status: NodeStatus): string {
   if (status === "down") return "crashed";
   return status === "paused" ? "paused" : "";
 }
 
 /** Formats a node's phase, such as `leader, term 4` or `crashed`. The short form, for phones, is `leader, t4`. */
-export function phaseText(phase: NodePhase, isShort = false): string {
-  const word = statusWord(phase.status);
+export function formatPhase(phase: NodePhase, isShort = false): string {
+  const word = statusLabel(phase.status);
   if (phase.status === "down") return word;
   const termWord = phase.termWord ?? "term";
   const term = phase.term > 0 ? `, ${isShort ? termWord[0] : `${termWord} `}${phase.term}` : "";
@@ -39,7 +39,7 @@ export function phaseText(phase: NodePhase, isShort = false): string {
 /** Returns the CSS classes that color text by role. */
 export function phaseTextClass(phase: NodePhase): string {
   if (phase.status !== "up") return "tf tb";
-  const look = lookOfRole(phase.role);
+  const look = styleOfRole(phase.role);
   if (look === "leader") return "tl tb";
   return look === "candidate" ? "tc tb" : "t2";
 }

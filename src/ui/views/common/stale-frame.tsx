@@ -1,12 +1,12 @@
 import type { ReactNode } from "react";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
 /** Returns a note with the time of the displayed frame if that frame is stale, otherwise undefined. */
 export function useStaleNote(subject: string): string | undefined {
   return useRun(({ frame, isFrameStale }) =>
     isFrameStale && frame !== undefined
-      ? `Updating… ${subject} are from ${secondsText(frame.timeUs, 2)} s.`
+      ? `Updating… ${subject} are from ${formatSeconds(frame.timeUs, 2)} s.`
       : undefined,
   );
 }

@@ -8,7 +8,7 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { seek } from "../../run/state/player.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
-import { likelyOther } from "./likely-other.ts";
+import { defaultComparisonScenario } from "./likely-other.ts";
 import "../../shared/components/dialog.css";
 import "./compare.css";
 
@@ -44,7 +44,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   const param = info.params.find((other) => other.path === path);
   const [value, setValue] = useState(param?.value ?? "");
   const open = useRun((state) => scenarioName(state.source?.file ?? ""));
-  const [scenario, setScenario] = useState(() => likelyOther(open));
+  const [scenario, setScenario] = useState(() => defaultComparisonScenario(open));
   const [problem, setProblem] = useState("");
   const submit = (event: FormEvent): void => {
     event.preventDefault();
@@ -56,7 +56,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
     };
     void changes[kind]().then(async (change) => {
       const name = kind === "scenario" ? findScenario(scenario)?.title : undefined;
-      const found = await begin(info, change, branch, name);
+      const found = await startComparison(info, change, branch, name);
       setProblem(found);
       if (found === "") setCompareChooser(false);
     });
@@ -157,7 +157,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
  * Creates the branch if needed and compares the current run with it. Returns an error message, or an empty string on
  * success.
  */
-async function begin(
+async function startComparison(
   info: RunInfo,
   change: Change | undefined,
   branch: number,

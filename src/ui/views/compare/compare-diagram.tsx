@@ -3,7 +3,7 @@ import { ConeLine } from "../diagram/cone-line.tsx";
 import { DiagramFilter, SpaceTimePlot } from "../diagram/space-time.tsx";
 import { ZoomTools } from "../diagram/zoom-tools.tsx";
 import { useIsPhone } from "../../shared/components/use-media.ts";
-import { OtherSide, useIsOtherMeant } from "./other-side.tsx";
+import { ComparedRunProvider, useIsComparedRunActive } from "./other-side.tsx";
 import "./compare.css";
 
 /** Shows the space-time diagrams of both runs, stacked on the same time axis. */
@@ -19,21 +19,21 @@ export function CompareDiagram(): ReactNode {
       </div>
       <div className="compare-diagram">
         <b aria-hidden="true">B</b>
-        <OtherSide>
+        <ComparedRunProvider>
           <SpaceTimePlot label="Space-time diagram of run B. Show that branch for its events as a table." />
-        </OtherSide>
+        </ComparedRunProvider>
       </div>
-      {!isPhone && <Line />}
+      {!isPhone && <ActiveConeLine />}
     </div>
   );
 }
 
 /** Renders `ConeLine` for the run that the user is interacting with. */
-function Line(): ReactNode {
-  return useIsOtherMeant() ? (
-    <OtherSide>
+function ActiveConeLine(): ReactNode {
+  return useIsComparedRunActive() ? (
+    <ComparedRunProvider>
       <ConeLine />
-    </OtherSide>
+    </ComparedRunProvider>
   ) : (
     <ConeLine />
   );

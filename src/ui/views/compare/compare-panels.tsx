@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { formatCoverage } from "../../../metrics/index.ts";
-import type { CheckView, Judgement } from "../../../session/index.ts";
-import { metricText } from "../../shared/format/metric.ts";
+import type { CheckView, RunReport } from "../../../session/index.ts";
+import { formatMetricWithUnit } from "../../shared/format/metric.ts";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
@@ -20,7 +20,7 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <table className="compare-table">
-      <Heads what="differs" />
+      <TableHeader what="differs" />
       <tbody>
         {rows.map((row) => (
           <tr key={uniqueKey(row.label)}>
@@ -35,7 +35,7 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   );
 }
 
-function Heads({ what }: { readonly what: string }): ReactNode {
+function TableHeader({ what }: { readonly what: string }): ReactNode {
   return (
     <thead>
       <tr>
@@ -74,17 +74,17 @@ export function CompareVerdicts(): ReactNode {
   );
 }
 
-interface Both {
-  readonly a: Judgement | undefined;
-  readonly b: Judgement | undefined;
+interface ReportPair {
+  readonly a: RunReport | undefined;
+  readonly b: RunReport | undefined;
 }
 
-function Verdicts({ a, b }: Both): ReactNode {
+function Verdicts({ a, b }: ReportPair): ReactNode {
   const names = namesOf(a?.checks, b?.checks);
   if (a === undefined && b === undefined) return null;
   return (
     <table className="compare-table">
-      <Heads what="check" />
+      <TableHeader what="check" />
       <tbody>
         <tr className={a?.summary.title === b?.summary.title ? "" : "differs"}>
           <th scope="row">result</th>
@@ -116,13 +116,13 @@ function CheckCell({ check }: { readonly check: CheckView | undefined }): ReactN
   return label === undefined ? <CheckMark check={check} /> : <VerdictMark verdict={verdict} word={label} />;
 }
 
-function Numbers({ a, b }: Both): ReactNode {
+function Numbers({ a, b }: ReportPair): ReactNode {
   const [left, right] = [numbersOf(a), numbersOf(b)];
   const names = [...new Set([...left.keys(), ...right.keys()])];
   if (names.length === 0) return <p className="quiet">Judged once the runs are over.</p>;
   return (
     <table className="compare-table numbers">
-      <Heads what="metric" />
+      <TableHeader what="metric" />
       <tbody>
         {names.map((name) => (
           <tr key={name} className={left.get(name) === right.get(name) ? "" : "differs"}>
@@ -144,7 +144,7 @@ function checkOf(checks: readonly CheckView[] | undefined, name: string): CheckV
   return checks?.find((check) => check.name === name);
 }
 
-function numbersOf(judgement: Judgement | undefined): Map<string, string> {
+function numbersOf(judgement: RunReport | undefined): Map<string, string> {
   if (judgement === undefined) return new Map();
   const { invoke, ok, fail, info, inFlight } = judgement.operations;
   const counts = {
@@ -157,7 +157,10 @@ function numbersOf(judgement: Judgement | undefined): Map<string, string> {
   return new Map([
     ...judgement.metrics.map(([name, value, unit]) => {
       const coverage = formatCoverage(judgement.coverage[name]);
-      return [name, `${metricText(value, unit)}${coverage === "" ? "" : ` (${coverage})`}`] as const;
+      return [
+        name,
+        `${formatMetricWithUnit(value, unit)}${coverage === "" ? "" : ` (${coverage})`}`,
+      ] as const;
     }),
     ...Object.entries(counts).map(([name, value]) => [name, String(value)] as const),
   ]);

@@ -1,53 +1,53 @@
 import { useEffect, useMemo, type ReactNode } from "react";
 import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { RunResult } from "../common/run-result.tsx";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { CloseIcon } from "../../shared/components/icons.tsx";
-import { StageDrawing } from "../topology/stage.tsx";
-import { StageWords } from "../topology/stage-words.tsx";
+import { TopologyDrawing } from "../topology/stage.tsx";
+import { TopologyHeader } from "../topology/stage-words.tsx";
 import { useDifference } from "../../run/state/difference-store.ts";
 import { pause, seekEvent } from "../../run/state/player.ts";
 import { runNow, useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { differingOperation, type DifferingOperation } from "./differing-operation.ts";
 import { followDifference } from "./follow-difference.ts";
-import { followPage, OtherSide } from "./other-side.tsx";
+import { syncComparedStores, ComparedRunProvider } from "./other-side.tsx";
 import { RunName } from "./run-name.tsx";
 import "./compare.css";
 
 /** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
-export function CompareStage(): ReactNode {
+export function CompareTopology(): ReactNode {
   useEffect(() => {
-    const stops = [followPage(), followDifference(), keepApart(), makeRoom()];
+    const stops = [syncComparedStores(), followDifference(), keepRunsDistinct(), collapseLesson()];
     return () => {
       for (const stop of stops) stop();
     };
   }, []);
   return (
     <section className="stage comparing" aria-label="Stages of two runs">
-      <StageWords>
-        <Parting />
-      </StageWords>
+      <TopologyHeader>
+        <DivergenceSummary />
+      </TopologyHeader>
       <div className="compare-pair">
-        <OneStage side="A" />
-        <OtherSide>
-          <OneStage side="B">
-            <Ways />
-          </OneStage>
-        </OtherSide>
+        <RunTopology side="A" />
+        <ComparedRunProvider>
+          <RunTopology side="B">
+            <CompareActions />
+          </RunTopology>
+        </ComparedRunProvider>
       </div>
     </section>
   );
 }
 
-interface StageProps {
+interface RunTopologyProps {
   readonly side: "A" | "B";
   readonly children?: ReactNode;
 }
 
-function OneStage({ side, children }: StageProps): ReactNode {
+function RunTopology({ side, children }: RunTopologyProps): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   return (
@@ -59,13 +59,13 @@ function OneStage({ side, children }: StageProps): ReactNode {
           <RunResult />
         </p>
       </figcaption>
-      {info !== undefined && data !== undefined && <StageDrawing info={info} data={data} />}
+      {info !== undefined && data !== undefined && <TopologyDrawing info={info} data={data} />}
     </figure>
   );
 }
 
 /** Buttons that swap the runs and end the comparison. */
-function Ways(): ReactNode {
+function CompareActions(): ReactNode {
   const swap = (): void => {
     const [a, b] = [runNow().info?.branch, useCompared.getState().info?.branch];
     if (a === undefined || b === undefined) return;
@@ -90,14 +90,14 @@ function Ways(): ReactNode {
 }
 
 /** Describes the first divergence of the two runs, with a button that seeks to it. */
-function Parting(): ReactNode {
+function DivergenceSummary(): ReactNode {
   const at = useDifference((state) => state.at);
   const isSame = useDifference((state) => state.isSame);
   const seeds = useSeeds();
   const outcome = useOtherOutcome();
   if (isSame) return <p className="compare-parting">A and B are the same run, event by event.</p>;
   if (at === undefined) return <p className="compare-parting">A and B are the same so far.</p>;
-  const time = secondsText(at.timeUs);
+  const time = formatSeconds(at.timeUs);
   const goThere = (): void => {
     pause();
     seekEvent(at.event);
@@ -105,10 +105,10 @@ function Parting(): ReactNode {
   };
   // Two scenarios may differ from time 0. The first difference visible to a client is then more informative.
   const isFromStart = at.timeUs === 0 && seeds === undefined && outcome !== undefined;
-  const parting = `${seeds === undefined ? "They part" : `Seeds ${seeds} draw other luck from the start and part`} at ${time} s`;
+  const divergenceText = `${seeds === undefined ? "They part" : `Seeds ${seeds} draw other luck from the start and part`} at ${time} s`;
   return (
     <p className="compare-parting">
-      {isFromStart ? <OtherOutcome {...outcome} isFirst /> : <b>{parting}</b>}{" "}
+      {isFromStart ? <OtherOutcome {...outcome} isFirst /> : <b>{divergenceText}</b>}{" "}
       <button type="button" className="textual" onClick={goThere}>
         Go to the first divergence
       </button>
@@ -170,7 +170,7 @@ function useSeeds(): string | undefined {
  * Keeps the two compared runs distinct. If the user switches to run B, the previous run A becomes B, provided it still
  * exists. Returns an unsubscribe function.
  */
-function keepApart(): () => void {
+function keepRunsDistinct(): () => void {
   let shown = runNow().info?.branch;
   return useRun.subscribe(({ info }) => {
     const before = shown;
@@ -181,7 +181,7 @@ function keepApart(): () => void {
 }
 
 /** Closes the lesson to free space for two runs. Returns a function that restores it. */
-function makeRoom(): () => void {
+function collapseLesson(): () => void {
   const { isLessonOpen } = useView.getState();
   setView({ isLessonOpen: false });
   return () => setView({ isLessonOpen });

@@ -1,4 +1,4 @@
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import type { Frame, NodeFrame } from "../../../session/index.ts";
 
 /** Returns the nodes whose status, role, memory state or disk contents differ between two frames. */
@@ -40,6 +40,6 @@ function rowsOf({ status, role, rows, disk }: NodeFrame): Map<string, string> {
     ...(role === undefined ? [] : [["role", role] as const]),
     ...rows,
     ...disk.cells.map(([label, value]) => [`disk: ${label}`, value] as const),
-    ...disk.files.map(([file, length]) => [`disk: ${file}`, counted(length, "entry", "entries")] as const),
+    ...disk.files.map(([file, length]) => [`disk: ${file}`, pluralize(length, "entry", "entries")] as const),
   ]);
 }

@@ -1,4 +1,4 @@
-import { operationText, type Operation, type Operations } from "../../run/data/operations.ts";
+import { formatClientOperation, type Operation, type Operations } from "../../run/data/operations.ts";
 
 /** An operation that both runs contain, with a description of each differing outcome. */
 export interface DifferingOperation {
@@ -19,19 +19,20 @@ export function differingOperation(a: Operations, b: Operations): DifferingOpera
     const rank = ranks.get(node) ?? 0;
     ranks.set(node, rank + 1);
     const right = b.ofNode(node)[rank];
-    if (right === undefined || operationText(left, "open") !== operationText(right, "open")) continue;
-    const [inA, inB] = [outcomeText(left), outcomeText(right)];
+    if (right === undefined || formatClientOperation(left, "open") !== formatClientOperation(right, "open"))
+      continue;
+    const [inA, inB] = [formatOutcome(left), formatOutcome(right)];
     if (inA !== inB) return { node, a: inA, b: inB };
   }
   return undefined;
 }
 
-const ENDS = { ok: "", fail: " fails", info: " gets no answer", open: " waits" } as const;
+const OUTCOME_SUFFIXES = { ok: "", fail: " fails", info: " gets no answer", open: " waits" } as const;
 
 /** Formats an outcome, such as `read x = 2` or `write x 7 succeeds`. */
-function outcomeText(operation: Operation): string {
+function formatOutcome(operation: Operation): string {
   const { outcome } = operation;
-  const text = operationText(operation, outcome);
-  const isPlain = outcome === "ok" && text === operationText(operation, "open");
-  return text + (isPlain ? " succeeds" : ENDS[outcome]);
+  const text = formatClientOperation(operation, outcome);
+  const isPlain = outcome === "ok" && text === formatClientOperation(operation, "open");
+  return text + (isPlain ? " succeeds" : OUTCOME_SUFFIXES[outcome]);
 }

@@ -1,4 +1,4 @@
-import { askComparedFrame } from "../../run/engine/pump.ts";
+import { requestComparedFrame } from "../../run/engine/pump.ts";
 import { divergence } from "../../run/engine/run-controller.ts";
 import { comparedEvent, noDifference, useDifference } from "../../run/state/difference-store.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
@@ -7,7 +7,7 @@ import { differingNodes } from "./differing-nodes.ts";
 import { LaneDivergence, type LaneSide } from "./lane-divergence.ts";
 
 /** Interval between comparisons of new records. */
-const EVERY_MS = 120;
+const COMPARE_INTERVAL_MS = 120;
 
 let pair = "";
 let lanes: LaneDivergence | undefined;
@@ -19,7 +19,7 @@ export function followDifference(): () => void {
   const stops = [useRun, useCompared].map((store) =>
     store.subscribe((now, before) => {
       if (now.frame !== before.frame) compareFrames();
-      if (now.version !== before.version || now.info !== before.info) schedule(EVERY_MS);
+      if (now.version !== before.version || now.info !== before.info) schedule(COMPARE_INTERVAL_MS);
     }),
   );
   schedule(0);
@@ -27,7 +27,7 @@ export function followDifference(): () => void {
     for (const stop of stops) stop();
     clearTimeout(timer);
     timer = 0;
-    forget("");
+    resetDifference("");
   };
 }
 
@@ -38,27 +38,27 @@ function schedule(afterMs: number): void {
 async function compare(): Promise<void> {
   timer = 0;
   if (isBusy) {
-    schedule(EVERY_MS);
+    schedule(COMPARE_INTERVAL_MS);
     return;
   }
   const [a, b] = [runNow(), useCompared.getState()];
   if (a.info === undefined || b.info === undefined) return;
   const key = `${a.info.branch} ${b.info.branch}`;
-  if (key !== pair) forget(key);
+  if (key !== pair) resetDifference(key);
   if (useDifference.getState().at === undefined) {
     isBusy = true;
     const at = await divergence(a.info.branch, b.info.branch);
     isBusy = false;
     if (key !== pair) return;
     useDifference.setState({ at, isSame: at === undefined && isOver(a) && isOver(b) });
-    if (at !== undefined) askComparedFrame();
+    if (at !== undefined) requestComparedFrame();
   }
   compareLanes();
   compareFrames();
 }
 
 /** Resets the state for a new pair of runs. */
-function forget(key: string): void {
+function resetDifference(key: string): void {
   pair = key;
   lanes = undefined;
   useDifference.setState(noDifference);

@@ -17,7 +17,7 @@ interface Lane {
 }
 
 /** Maximum number of events compared per call across all lanes, which takes a few milliseconds. */
-const MOST_STEPS = 60_000;
+const MAX_STEPS = 60_000;
 
 /**
  * Finds when each node diverges between two runs: at its first event that differs in time, kind, peer or name. A node
@@ -38,7 +38,7 @@ export class LaneDivergence {
 
   /** Compares new events of both runs. Returns false if it reached the step limit and must be called again. */
   extend(a: LaneSide, b: LaneSide): boolean {
-    let steps = MOST_STEPS;
+    let steps = MAX_STEPS;
     this.#lanes.forEach((lane, node) => {
       while (steps > 0 && lane.fromUs === Infinity && compareNext(lane, node, a, b)) steps--;
     });

@@ -1,16 +1,16 @@
 import { Suspense, type ReactNode } from "react";
-import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
-import { Stage } from "../topology/stage.tsx";
+import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { TopologyView } from "../topology/stage.tsx";
 import { useCompared } from "../../run/state/run-store.ts";
 import { useCompareChooser } from "./compare-store.ts";
 
 const loadDiagram = (): Promise<typeof import("../diagram/space-time.tsx")> =>
   import("../diagram/space-time.tsx");
-const SpaceTime = soonOnDemand(
+const SpaceTime = onDemandWithoutSuspense(
   async () => (await loadDiagram()).SpaceTime,
   <p className="table-empty quiet">Fetching the diagram…</p>,
 );
-const CompareStage = onDemand(async () => (await import("./compare-stage.tsx")).CompareStage);
+const CompareStage = onDemand(async () => (await import("./compare-stage.tsx")).CompareTopology);
 const CompareDiagram = onDemand(async () => (await import("./compare-diagram.tsx")).CompareDiagram);
 const Difference = onDemand(async () => (await import("./compare-panels.tsx")).NodeDifference);
 const Verdicts = onDemand(async () => (await import("./compare-panels.tsx")).CompareVerdicts);
@@ -22,9 +22,9 @@ function useIsComparing(): boolean {
 }
 
 /** Shows the topology view of the current run, or of both runs during a comparison. */
-export function Stages(): ReactNode {
+export function Topologies(): ReactNode {
   const isComparing = useIsComparing();
-  return <Suspense fallback={<Stage />}>{isComparing ? <CompareStage /> : <Stage />}</Suspense>;
+  return <Suspense fallback={<TopologyView />}>{isComparing ? <CompareStage /> : <TopologyView />}</Suspense>;
 }
 
 /** Preloads the diagram's code, since the landing run initially shows only the topology view. */

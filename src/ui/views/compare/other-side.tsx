@@ -45,7 +45,7 @@ function follow(change: () => void): void {
 }
 
 /** Keeps the stores of run B in sync with those of run A. Returns an unsubscribe function. */
-export function followPage(): () => void {
+export function syncComparedStores(): () => void {
   const stops = [
     usePlayhead.subscribe(followPlayhead),
     useCompared.subscribe(followPlayhead),
@@ -71,12 +71,12 @@ export function followPage(): () => void {
 }
 
 /** Returns whether the user is hovering over run B or has selected an item that only B contains. */
-export function useIsOtherMeant(): boolean {
+export function useIsComparedRunActive(): boolean {
   return useStore(selection, (state) => state.hovered >= 0 || !isShared(state.selection));
 }
 
 /** Provides the stores of run B to its children. */
-export function OtherSide({ children }: { readonly children: ReactNode }): ReactNode {
+export function ComparedRunProvider({ children }: { readonly children: ReactNode }): ReactNode {
   return (
     <useRun.Side value={run}>
       <usePlayhead.Side value={playhead}>

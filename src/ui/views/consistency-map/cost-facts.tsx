@@ -1,9 +1,9 @@
-import { counted, formatPercent, formatTime } from "../../../base/index.ts";
+import { pluralize, formatPercent, formatTime } from "../../../base/index.ts";
 import { useMemo, type ReactNode } from "react";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useKnownLevels } from "./use-levels.ts";
-import { measureCost, type Answered, type Latency } from "./cost.ts";
+import { measureCost, type AvailabilityStats, type Latency } from "./cost.ts";
 
 /** Shows the cost of consistency in this run: latency and availability. */
 export function CostFacts(): ReactNode {
@@ -42,11 +42,11 @@ export function CostFacts(): ReactNode {
           <Row name={isOfTransactions ? "writing transaction" : "write"} latency={writes} />
         </tbody>
       </table>
-      <p className="second">{answeredText("", all, noun)}</p>
+      <p className="second">{formatAvailability("", all, noun)}</p>
       <p className="second">
         {partitioned === undefined
           ? "No request was made during a partition."
-          : answeredText("While the network was partitioned, ", partitioned, noun)}
+          : formatAvailability("While the network was partitioned, ", partitioned, noun)}
       </p>
       <p>
         <a href="#/matrix">Compare with other stores</a>
@@ -61,7 +61,7 @@ function Row({ name, latency }: { readonly name: string; readonly latency: Laten
       <th scope="row">
         {latency === undefined
           ? `${name}s`
-          : `${countText(latency.count)} of ${counted(latency.invoked, name)}`}
+          : `${formatInteger(latency.count)} of ${pluralize(latency.invoked, name)}`}
       </th>
       <td className="number">{latency === undefined ? "none" : formatTime(latency.p50Us)}</td>
       <td className="number">{latency === undefined ? "none" : formatTime(latency.p99Us)}</td>
@@ -70,7 +70,7 @@ function Row({ name, latency }: { readonly name: string; readonly latency: Laten
 }
 
 /** Formats availability as a sentence, optionally prefixed with `when`. */
-function answeredText(when: string, { share, operations }: Answered, noun: string): string {
+function formatAvailability(when: string, { share, operations }: AvailabilityStats, noun: string): string {
   const percent = formatPercent(share === 1 ? 1 : Math.min(0.999, share), 1);
-  return `${when}${percent} of ${counted(operations, noun)} ${operations === 1 ? "was" : "were"} answered.`;
+  return `${when}${percent} of ${pluralize(operations, noun)} ${operations === 1 ? "was" : "were"} answered.`;
 }

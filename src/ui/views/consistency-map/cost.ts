@@ -1,6 +1,6 @@
 import { percentile } from "../../../base/index.ts";
 import type { FaultSpan } from "../../run/data/fault-spans.ts";
-import { isAnswered, type Operation } from "../../run/data/operations.ts";
+import { hasValidResponse, type Operation } from "../../run/data/operations.ts";
 
 /** Latency and availability observed by a run's clients. */
 export interface Cost {
@@ -8,9 +8,9 @@ export interface Cost {
   readonly reads: Latency | undefined;
   readonly writes: Latency | undefined;
   /** Availability over all invoked operations. */
-  readonly all: Answered;
+  readonly all: AvailabilityStats;
   /** Availability over operations invoked during a partition. Undefined if there were none. */
-  readonly partitioned: Answered | undefined;
+  readonly partitioned: AvailabilityStats | undefined;
 }
 
 export interface Latency {
@@ -21,7 +21,7 @@ export interface Latency {
   readonly p99Us: number;
 }
 
-export interface Answered {
+export interface AvailabilityStats {
   readonly operations: number;
   readonly answered: number;
   /** Fraction of operations that received a response, in [0, 1]. */
@@ -29,40 +29,40 @@ export interface Answered {
 }
 
 /** Half-open time interval, in microseconds. */
-type Stretch = readonly [fromUs: number, endUs: number];
+type Interval = readonly [fromUs: number, endUs: number];
 
 /**
  * Measures the latency and availability of a run's operations. An operation counts as served if it succeeded or if a
  * `cas` reported a mismatch. During a partition, only responses that arrive before the partition heals count.
  */
 export function measureCost(operations: readonly Operation[], spans: readonly FaultSpan[]): Cost {
-  const stretches = partedStretches(spans);
+  const intervals = partitionIntervals(spans);
   const whilePartitioned = operations.flatMap((operation) => {
-    const stretch = stretches.find(([from, end]) => operation.invokeUs >= from && operation.invokeUs < end);
-    return stretch === undefined ? [] : [isAnswered(operation) && operation.completeUs < stretch[1]];
+    const interval = intervals.find(([from, end]) => operation.invokeUs >= from && operation.invokeUs < end);
+    return interval === undefined ? [] : [hasValidResponse(operation) && operation.completeUs < interval[1]];
   });
   return {
     reads: latencyOf(operations.filter(isRead)),
     writes: latencyOf(operations.filter((operation) => !isRead(operation))),
-    all: countAnswered(operations.map(isAnswered)),
-    partitioned: whilePartitioned.length === 0 ? undefined : countAnswered(whilePartitioned),
+    all: measureAvailability(operations.map(hasValidResponse)),
+    partitioned: whilePartitioned.length === 0 ? undefined : measureAvailability(whilePartitioned),
   };
 }
 
 /** Returns the sorted intervals during which the network was partitioned. Overlapping intervals are merged. */
-export function partedStretches(spans: readonly FaultSpan[]): readonly Stretch[] {
-  const parting = spans.filter(({ kind }) => PARTING.includes(kind));
-  const stretches: [number, number][] = [];
-  for (const { startUs, endUs = Infinity } of parting.toSorted((a, b) => a.startUs - b.startUs)) {
-    const last = stretches.at(-1);
+export function partitionIntervals(spans: readonly FaultSpan[]): readonly Interval[] {
+  const partitions = spans.filter(({ kind }) => PARTITION_KINDS.includes(kind));
+  const intervals: [number, number][] = [];
+  for (const { startUs, endUs = Infinity } of partitions.toSorted((a, b) => a.startUs - b.startUs)) {
+    const last = intervals.at(-1);
     if (last !== undefined && startUs <= last[1]) last[1] = Math.max(last[1], endUs);
-    else stretches.push([startUs, endUs]);
+    else intervals.push([startUs, endUs]);
   }
-  return stretches;
+  return intervals;
 }
 
 /** Fault kinds that partition the network. */
-const PARTING: readonly string[] = ["partition", "isolate", "cut"];
+const PARTITION_KINDS: readonly string[] = ["partition", "isolate", "cut"];
 
 /** Returns whether an operation is a read or a read-only transaction. */
 function isRead({ f, input }: Operation): boolean {
@@ -72,7 +72,7 @@ function isRead({ f, input }: Operation): boolean {
 
 function latencyOf(operations: readonly Operation[]): Latency | undefined {
   const waits = operations
-    .filter(isAnswered)
+    .filter(hasValidResponse)
     .map(({ invokeUs, completeUs }) => completeUs - invokeUs)
     .sort((a, b) => a - b);
   if (waits.length === 0) return undefined;
@@ -84,7 +84,7 @@ function latencyOf(operations: readonly Operation[]): Latency | undefined {
   };
 }
 
-function countAnswered(answers: readonly boolean[]): Answered {
+function measureAvailability(answers: readonly boolean[]): AvailabilityStats {
   const answered = answers.filter(Boolean).length;
   return {
     operations: answers.length,

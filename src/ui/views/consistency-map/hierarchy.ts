@@ -31,7 +31,7 @@ const convergence: MapModel = {
 };
 
 /** Close variants of other models, omitted to keep the map readable. `lightcone check` supports them. */
-const LEFT_OUT: readonly string[] = [
+const OMITTED_LEVELS: readonly string[] = [
   "strong-session-serializable",
   "strong-snapshot-isolation",
   "strong-session-snapshot-isolation",
@@ -49,13 +49,13 @@ export function mapLevelsOf(family: Family): readonly ConsistencyLevel[] {
 
 const MAP_LEVELS: Readonly<Record<Family, readonly ConsistencyLevel[]>> = {
   objects: levelsOf("objects"),
-  transactions: withoutLeftOut(levelsOf("transactions")),
+  transactions: removeOmittedLevels(levelsOf("transactions")),
 };
 
-function withoutLeftOut(all: readonly ConsistencyLevel[]): readonly ConsistencyLevel[] {
-  const shown = all.filter(({ name }) => !LEFT_OUT.includes(name));
+function removeOmittedLevels(all: readonly ConsistencyLevel[]): readonly ConsistencyLevel[] {
+  const shown = all.filter(({ name }) => !OMITTED_LEVELS.includes(name));
   return shown.map((level) => {
-    const weaker = weakerThan(all, level.name).filter((name) => !LEFT_OUT.includes(name));
+    const weaker = weakerThan(all, level.name).filter((name) => !OMITTED_LEVELS.includes(name));
     const further = new Set(weaker.flatMap((name) => weakerThan(all, name)));
     return { ...level, implies: weaker.filter((name) => !further.has(name)) };
   });
@@ -70,7 +70,7 @@ export const MAP_MODELS: readonly MapModel[] = [
 ];
 
 /** The only edge between families. A single-object operation is a transaction with one step. */
-const across: MapEdge = { stronger: "transactions.strict-serializable", weaker: "linearizable" };
+const crossFamilyEdge: MapEdge = { stronger: "transactions.strict-serializable", weaker: "linearizable" };
 
 /** Direct implications between models (the transitive reduction). */
 export const MAP_EDGES: readonly MapEdge[] = [
@@ -80,7 +80,7 @@ export const MAP_EDGES: readonly MapEdge[] = [
       weaker: idOf({ family: level.family, name: weaker }),
     })),
   ),
-  across,
+  crossFamilyEdge,
 ];
 
 export function findMapModel(id: string): MapModel | undefined {
@@ -104,7 +104,7 @@ export function findNamedModel(name: string, family: MapModel["family"] | undefi
  * Returns a model's name for the URL: its ID, or its qualified name if the ID would resolve to another model in the
  * run's family.
  */
-export function nameInAddress(id: string, family: MapModel["family"] | undefined): string {
+export function modelNameForUrl(id: string, family: MapModel["family"] | undefined): string {
   if (findNamedModel(id, family)?.id === id) return id;
   const { family: own, name } = findMapModel(id)!;
   return `${own}.${name}`;

@@ -1,91 +1,91 @@
 import type { Family } from "../../../checkers/index.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 import { runNow } from "../../run/state/run-store.ts";
-import { startJudge } from "./judge-worker.ts";
+import { startCheckerWorker } from "./judge-worker.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
-import { nextToJudge, withWhatFollows } from "./verdicts.ts";
+import { nextLevelToCheck, withImpliedResults } from "./verdicts.ts";
 
 /** Checks the current run against the consistency models in a Web Worker. */
 
 /** Number of history entries sent to the worker per message, which takes a few milliseconds. */
-const PORTION = 5_000;
+const BATCH_SIZE = 5_000;
 
 /** Results cached per run, so that switching back to a branch does not check it again. */
-const known = new WeakMap<RunData, RunLevels>();
-let worker: ReturnType<typeof startJudge> | undefined;
-let turn = 0;
+const resultCache = new WeakMap<RunData, RunLevels>();
+let worker: ReturnType<typeof startCheckerWorker> | undefined;
+let generation = 0;
 
 /**
  * Checks the history computed so far, unless the result is cached or a check is in progress.
  *
  * @param isAsked - Whether the user requested the check, which restarts a canceled or failed one.
  */
-export async function judgeRun(isAsked = false): Promise<void> {
+export async function checkRunConsistency(isUserRequested = false): Promise<void> {
   const { data, info, done, budget } = runNow();
   if (data === undefined || info?.historyModel === undefined || data.history.length === 0) return;
-  const before = known.get(data);
-  const isUnderWay = before?.phase === "judging" && useLevelsStore.getState().data === data;
+  const before = resultCache.get(data);
+  const isInProgress = before?.phase === "judging" && useLevelsStore.getState().data === data;
   // Let an interim check finish while the run grows. The final check starts when the run ends.
-  if (isUnderWay && !done && budget === undefined) return;
-  if (before !== undefined && !isAsked && isEnough(before, data.history.length)) {
-    if (isUnderWay) return;
+  if (isInProgress && !done && budget === undefined) return;
+  if (before !== undefined && !isUserRequested && canReuse(before, data.history.length)) {
+    if (isInProgress) return;
     if (before.phase !== "judging") return useLevelsStore.setState({ data, levels: before });
   }
-  end();
-  const mine = turn;
-  worker = startJudge();
+  stopWorker();
+  const ownGeneration = generation;
+  worker = startCheckerWorker();
   try {
-    await judgeLevels(data, info.historyModel, () => mine === turn);
+    await checkAllLevels(data, info.historyModel, () => ownGeneration === generation);
   } catch {
-    if (mine === turn) amend(data, { phase: "failed" });
+    if (ownGeneration === generation) updateLevels(data, { phase: "failed" });
   }
-  if (mine === turn) end();
+  if (ownGeneration === generation) stopWorker();
 }
 
 /** Cancels the check immediately and keeps the results so far. */
-export function stopJudging(): void {
+export function cancelConsistencyCheck(): void {
   const { data, levels } = useLevelsStore.getState();
-  end();
-  if (data !== undefined && levels?.phase === "judging") amend(data, { phase: "stopped" });
+  stopWorker();
+  if (data !== undefined && levels?.phase === "judging") updateLevels(data, { phase: "stopped" });
 }
 
-function end(): void {
-  turn++;
+function stopWorker(): void {
+  generation++;
   worker?.stop();
   worker = undefined;
 }
 
-function isEnough(before: RunLevels, entries: number): boolean {
+function canReuse(before: RunLevels, entries: number): boolean {
   return before.phase === "stopped" || before.phase === "failed" || before.entries === entries;
 }
 
-async function judgeLevels(data: RunData, model: string, isWanted: () => boolean): Promise<void> {
+async function checkAllLevels(data: RunData, model: string, isWanted: () => boolean): Promise<void> {
   const { api: judge, death } = worker!;
-  const answered = <T>(question: Promise<T>): Promise<T> => Promise.race([question, death]);
+  const unlessWorkerDies = <T>(request: Promise<T>): Promise<T> => Promise.race([request, death]);
   const startMs = performance.now();
-  const begun = beginning(data);
-  const { entries, family } = begun;
-  put(data, begun);
-  await answered(judge.begin(model, callersOf(data)));
-  for (let from = 0; from < entries; from += PORTION)
-    await answered(judge.add(data.history.slice(from, Math.min(entries, from + PORTION))));
+  const initial = initialLevels(data);
+  const { entries, family } = initial;
+  put(data, initial);
+  await unlessWorkerDies(judge.begin(model, callersOf(data)));
+  for (let from = 0; from < entries; from += BATCH_SIZE)
+    await unlessWorkerDies(judge.add(data.history.slice(from, Math.min(entries, from + BATCH_SIZE))));
   for (;;) {
-    const { results, anomalies } = known.get(data)!;
-    const judging = nextToJudge(family, results);
+    const { results, anomalies } = resultCache.get(data)!;
+    const judging = nextLevelToCheck(family, results);
     if (judging === undefined) break;
-    amend(data, { judging });
-    const report = await answered(judge.judge([judging]));
+    updateLevels(data, { judging });
+    const report = await unlessWorkerDies(judge.judge([judging]));
     if (!isWanted()) return;
-    amend(data, {
-      results: withWhatFollows(family, { ...results, ...report.results }),
+    updateLevels(data, {
+      results: withImpliedResults(family, { ...results, ...report.results }),
       anomalies: Array.from(new Set([...anomalies, ...(report.anomalies ?? [])])).sort(),
       tookMs: performance.now() - startMs,
     });
   }
-  amend(data, { phase: "done" });
+  updateLevels(data, { phase: "done" });
 }
 
-function beginning(data: RunData): RunLevels {
+function initialLevels(data: RunData): RunLevels {
   return {
     entries: data.history.length,
     operations: data.operations.all.length,
@@ -106,16 +106,17 @@ function callersOf(data: RunData): Record<number, string> {
   const names = runNow().info?.nodes.map(({ name }) => name) ?? [];
   const callers: Record<number, string> = {};
   for (const { process, node } of data.operations.all)
-    callers[process] ??= `${data.operations.hasSeveral(node) ? `process ${process} of ` : ""}${names[node]}`;
+    callers[process] ??=
+      `${data.operations.hasMultipleProcesses(node) ? `process ${process} of ` : ""}${names[node]}`;
   return callers;
 }
 
 function put(data: RunData, levels: RunLevels): void {
-  known.set(data, levels);
+  resultCache.set(data, levels);
   useLevelsStore.setState({ data, levels });
 }
 
-function amend(data: RunData, change: Partial<RunLevels>): void {
-  const before = known.get(data);
+function updateLevels(data: RunData, change: Partial<RunLevels>): void {
+  const before = resultCache.get(data);
   if (before !== undefined) put(data, { ...before, ...change });
 }

@@ -1,12 +1,12 @@
 // Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
 import workerAddress from "../../../../workers/judge.worker.ts?worker&url";
-import type { LevelJudge } from "../../../checkers/index.ts";
+import type { LevelChecker } from "../../../checkers/index.ts";
 import { startRemote, type Remote } from "../../run/engine/remote.ts";
 
 /**
  * Starts the checker's worker and returns its proxy.
  *
- *     caller ──▶ Comlink ── postMessage ──▶ worker ──▶ `createLevelJudge`
+ *     caller ──▶ Comlink ── postMessage ──▶ worker ──▶ `createLevelChecker`
  */
-export const startJudge = (): Remote<LevelJudge> => startRemote(workerAddress, "judge");
+export const startCheckerWorker = (): Remote<LevelChecker> => startRemote(workerAddress, "judge");

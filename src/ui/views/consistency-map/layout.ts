@@ -42,12 +42,12 @@ export interface MapMeasures {
 }
 
 /** Grid position of a model's center. `column` ranges from 0 (first column of its side) to 1 (last). */
-interface Place {
+interface GridPosition {
   readonly row: number;
   readonly column: number;
 }
 
-const PLACES: Readonly<Record<string, Place>> = {
+const GRID_POSITIONS: Readonly<Record<string, GridPosition>> = {
   "transactions.serializable": { row: 1, column: 0.5 },
   "transactions.snapshot-isolation": { row: 2, column: 0 },
   "transactions.repeatable-read": { row: 2, column: 1 },
@@ -79,13 +79,13 @@ const BETWEEN_COLUMNS = 20;
 /**
  * Maximum map width at the default model height. It scales with the font size. On a wider map, models look unrelated.
  */
-const WIDEST = 1_040;
-const USUAL_HEIGHT = 32;
+const MAX_WIDTH = 1_040;
+const DEFAULT_MODEL_HEIGHT = 32;
 /** Fraction of the spare width given to the transaction side. */
-const SHARE = 0.4;
+const TRANSACTION_WIDTH_FRACTION = 0.4;
 
 /** Returns the minimum width at which no models overlap. */
-export function leastWidth(widthOf: MapMeasures["widthOf"]): number {
+export function minMapWidth(widthOf: MapMeasures["widthOf"]): number {
   const { transactions, objects } = columnWidths(widthOf);
   const columns = [...transactions, ...objects].reduce((sum, width) => sum + width, 0);
   return columns + 2 * BETWEEN_COLUMNS + BETWEEN_SIDES + LEFT_LANES + RIGHT_LANES;
@@ -94,10 +94,13 @@ export function leastWidth(widthOf: MapMeasures["widthOf"]): number {
 export function layoutMap(measures: MapMeasures): MapLayout {
   const { pitch, modelHeight, widthOf } = measures;
   const widths = columnWidths(widthOf);
-  const least = leastWidth(widthOf);
-  const width = Math.max(least, Math.min(measures.width, WIDEST * (modelHeight / USUAL_HEIGHT)));
+  const minWidth = minMapWidth(widthOf);
+  const width = Math.max(
+    minWidth,
+    Math.min(measures.width, MAX_WIDTH * (modelHeight / DEFAULT_MODEL_HEIGHT)),
+  );
   const [first, second] = widths.transactions;
-  const transactionsEnd = first + BETWEEN_COLUMNS + second + (width - least) * SHARE;
+  const transactionsEnd = first + BETWEEN_COLUMNS + second + (width - minWidth) * TRANSACTION_WIDTH_FRACTION;
   const objectsFrom = transactionsEnd + BETWEEN_SIDES;
   const middleOf = ({ id, family }: MapModel, column: number): number => {
     if (id === STRONGEST) return transactionsEnd;
@@ -107,7 +110,7 @@ export function layoutMap(measures: MapMeasures): MapLayout {
     return from + left / 2 + column * (end - from - (left + right) / 2);
   };
   const models = MAP_MODELS.map((model): PlacedModel => {
-    const { row, column } = PLACES[model.id] ?? { row: 0, column: 0 };
+    const { row, column } = GRID_POSITIONS[model.id] ?? { row: 0, column: 0 };
     const own = widthOf(model);
     const left = middleOf(model, column) - own / 2;
     return { model, left, top: row * pitch, width: own, height: modelHeight };
@@ -135,7 +138,8 @@ function columnWidths(widthOf: MapMeasures["widthOf"]): {
   const widest = (isTransactions: boolean, column: number): number =>
     Math.max(
       ...MAP_MODELS.filter(
-        ({ id, family }) => (family === "transactions") === isTransactions && PLACES[id]?.column === column,
+        ({ id, family }) =>
+          (family === "transactions") === isTransactions && GRID_POSITIONS[id]?.column === column,
       ).map(widthOf),
     );
   return {
@@ -148,7 +152,7 @@ function find(models: readonly PlacedModel[], id: string): PlacedModel {
   return models.find(({ model }) => model.id === id)!;
 }
 
-const FREE = "causal-convergence monotonic-reads";
+const LATE_BENDING_EDGE = "causal-convergence monotonic-reads";
 
 /** Returns the x coordinates along which edges bypass models in intermediate rows. */
 function lanesOf(
@@ -162,7 +166,7 @@ function lanesOf(
   return {
     [`${STRONGEST} transactions.prefix`]: from - BETWEEN_SIDES + 12,
     "transactions.repeatable-read transactions.read-atomic": atomic.left + atomic.width / 2,
-    [FREE]: from + 6,
+    [LATE_BENDING_EDGE]: from + 6,
     "causal monotonic-writes": (before.left + before.width + after.left) / 2,
     "pram monotonic-writes": end - RIGHT_LANES / 2,
     "pram monotonic-reads": end - 2,
@@ -173,16 +177,16 @@ function lanesOf(
 function curvesOf(from: PlacedModel, to: PlacedModel, pitch: number, lane: number | undefined): Curve[] {
   const start: Point = [from.left + from.width / 2, from.top + from.height];
   const end: Point = [to.left + to.width / 2, to.top];
-  if (lane === undefined) return [swing(start, end)];
+  if (lane === undefined) return [verticalCurve(start, end)];
   const gap = pitch - from.height;
   // This edge has an empty row below its start, so it bends one row later.
-  const free = `${from.model.id} ${to.model.id}` === FREE ? pitch : 0;
+  const free = `${from.model.id} ${to.model.id}` === LATE_BENDING_EDGE ? pitch : 0;
   const into: Point = [lane, start[1] + gap + free];
   const outOf: Point = [lane, end[1] - gap];
-  return [swing(start, into), swing(into, outOf), swing(outOf, end)];
+  return [verticalCurve(start, into), verticalCurve(into, outOf), verticalCurve(outOf, end)];
 }
 
-function swing(start: Point, end: Point): Curve {
+function verticalCurve(start: Point, end: Point): Curve {
   const middle = (start[1] + end[1]) / 2;
   return [start, [start[0], middle], [end[0], middle], end];
 }

@@ -1,16 +1,16 @@
 import type { ReactNode } from "react";
 import type { Family } from "../../../checkers/index.ts";
-import type { LitModels, Status } from "./lit.ts";
+import type { ModelStates, Status } from "./lit.ts";
 import { StatusShape } from "./status-mark.tsx";
 
 interface Props {
-  readonly lit: LitModels;
+  readonly lit: ModelStates;
   readonly family: Family | undefined;
 }
 
 /** Explains the map's status icons. Lists "unknown" only if a model has that status. */
 export function Legend({ lit, family }: Props): ReactNode {
-  const isDoubted = Object.values(lit).some(({ status }) => status === "unknown");
+  const hasUnknown = Object.values(lit).some(({ status }) => status === "unknown");
   return (
     <ul className="map-legend">
       <Entry status="holds" word="holds">
@@ -19,7 +19,7 @@ export function Legend({ lit, family }: Props): ReactNode {
       <Entry status="violated" word="violated">
         a witness was found; dashed: it follows from a weaker model
       </Entry>
-      {isDoubted && (
+      {hasUnknown && (
         <Entry status="unknown" word="unknown">
           no verdict within the budget
         </Entry>

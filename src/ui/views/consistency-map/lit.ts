@@ -6,7 +6,7 @@ import type { RunLevels } from "./levels-store.ts";
 /** A model's state on the map, given this run's verdicts. */
 export type Status = "holds" | "violated" | "unknown" | "waiting" | "idle";
 
-export interface Lit {
+export interface ModelState {
   readonly status: Status;
   /** Explanation in complete sentences. */
   readonly why: string;
@@ -15,12 +15,12 @@ export interface Lit {
   readonly follows?: string;
 }
 
-export type LitModels = Readonly<Record<string, Lit>>;
+export type ModelStates = Readonly<Record<string, ModelState>>;
 
 const STATUS = { valid: "holds", invalid: "violated", unknown: "unknown" } as const;
 
 /** Label shown next to each status icon. */
-export const STATUS_WORDS: Readonly<Record<Status, string>> = {
+export const MODEL_STATUS_LABELS: Readonly<Record<Status, string>> = {
   holds: "holds",
   violated: "violated",
   unknown: "unknown",
@@ -33,43 +33,43 @@ export const STATUS_WORDS: Readonly<Record<Status, string>> = {
  *
  * @param convergence - Result of the convergence check, if the scenario enables it.
  */
-export function lightModels(
+export function computeModelStates(
   levels: RunLevels | undefined,
   convergence: CheckView | undefined,
-): Readonly<Record<string, Lit>> {
-  const lit: Record<string, Lit> = {};
-  for (const model of MAP_MODELS) lit[model.id] = lightModel(model, levels, convergence);
+): Readonly<Record<string, ModelState>> {
+  const states: Record<string, ModelState> = {};
+  for (const model of MAP_MODELS) states[model.id] = computeModelState(model, levels, convergence);
   // Only violations propagate from single operations to transactions.
-  if (lit["linearizable"]?.status === "violated")
+  if (states["linearizable"]?.status === "violated")
     for (const id of strongerOf("linearizable"))
-      lit[id] = {
+      states[id] = {
         status: "violated",
         follows: "linearizable",
         why: "Operations are transactions of one operation each: were the run strict serializable, it would be linearizable.",
       };
-  for (const id of Object.keys(lit)) lit[id] = followingWeaker(id, lit);
-  return lit;
+  for (const id of Object.keys(states)) states[id] = attributeToWeakerModel(id, states);
+  return states;
 }
 
 /** Model states that hide all verdicts until the user has made a prediction. */
-export const hiddenModels: LitModels = Object.fromEntries(
+export const hiddenModels: ModelStates = Object.fromEntries(
   MAP_MODELS.map(({ id }) => [id, { status: "idle", why: "Hidden until you have made your prediction." }]),
 );
 
 /** Attributes a violation to a violated weaker model, even if this model was checked directly. */
-function followingWeaker(id: string, lit: LitModels): Lit {
-  const one = lit[id]!;
+function attributeToWeakerModel(id: string, states: ModelStates): ModelState {
+  const one = states[id]!;
   if (one.status !== "violated" || one.follows !== undefined) return one;
-  const weaker = weakerOf(id).find((other) => lit[other]?.status === "violated");
+  const weaker = weakerOf(id).find((other) => states[other]?.status === "violated");
   return weaker === undefined ? one : { ...one, follows: weaker };
 }
 
-function lightModel(
+function computeModelState(
   { id, name, family }: MapModel,
   levels: RunLevels | undefined,
   convergence: CheckView | undefined,
-): Lit {
-  if (family === "end") return lightConvergence(convergence);
+): ModelState {
+  if (family === "end") return convergenceState(convergence);
   if (levels === undefined)
     return {
       status: "idle",
@@ -97,25 +97,25 @@ function lightModel(
   };
 }
 
-function lightConvergence(check: CheckView | undefined): Lit {
+function convergenceState(check: CheckView | undefined): ModelState {
   return check === undefined
     ? { status: "idle", why: "It is not among the checks of this scenario." }
     : { status: check.verdict === "inapplicable" ? "unknown" : STATUS[check.verdict], why: check.why };
 }
 
 /** Returns the model whose witness proves the violation: the given model, or the one that implies its verdict. */
-export function witnessedBy(id: string, lit: LitModels): string {
-  const follows = lit[id]?.follows;
-  const isEnd = follows === undefined || lit[id]?.result?.witness !== undefined;
-  return isEnd ? id : witnessedBy(follows, lit);
+export function witnessedBy(id: string, states: ModelStates): string {
+  const follows = states[id]?.follows;
+  const isEnd = follows === undefined || states[id]?.result?.witness !== undefined;
+  return isEnd ? id : witnessedBy(follows, states);
 }
 
 /**
  * Returns the model to select by default: a violated model with no violated weaker model, or else the strongest model
  * that holds.
  */
-export function mostTelling(lit: LitModels): string {
-  const has = (id: string, status: Status): boolean => lit[id]!.status === status;
+export function defaultModelId(states: ModelStates): string {
+  const has = (id: string, status: Status): boolean => states[id]!.status === status;
   const ids = MAP_MODELS.map(({ id }) => id);
   return (
     ids.find((id) => has(id, "violated") && weakerOf(id).every((weaker) => !has(weaker, "violated"))) ??

@@ -2,28 +2,28 @@ import { useRef, type KeyboardEvent, type ReactNode } from "react";
 import { useSize } from "../../shared/components/use-size.ts";
 import {
   layoutMap,
-  leastWidth,
+  minMapWidth,
   pathOf,
   type MapLayout,
   type PlacedEdge,
   type PlacedModel,
 } from "./layout.ts";
-import { STATUS_WORDS, type LitModels } from "./lit.ts";
+import { MODEL_STATUS_LABELS, type ModelStates } from "./lit.ts";
 import { MapList } from "./map-list.tsx";
-import { nextModel, type Way } from "./move.ts";
+import { nextModel, type MapDirection } from "./move.ts";
 import { StatusShape } from "./status-mark.tsx";
 import { useTextWidth } from "./use-text-width.ts";
 
 interface Props {
-  readonly lit: LitModels;
+  readonly lit: ModelStates;
   readonly chosen: string;
   readonly onChoose: (id: string) => void;
 }
 
 /** Space around a title for its icon and rounded border, in ems. */
-const ROUND_TITLE = 3.2;
-const LOWEST_PITCH = 1.45;
-const HIGHEST_PITCH = 2.6;
+const TITLE_PADDING_EM = 3.2;
+const MIN_PITCH = 1.45;
+const MAX_PITCH = 2.6;
 
 /** Shows the model hierarchy as a graph, or as a list if the window is too narrow. */
 export function MapDrawing({ lit, chosen, onChoose }: Props): ReactNode {
@@ -31,16 +31,16 @@ export function MapDrawing({ lit, chosen, onChoose }: Props): ReactNode {
   const { width, height } = useSize(area);
   const text = useTextWidth(area);
   const widthOf = ({ title }: { readonly title: string }): number =>
-    text.widthOf(title) + ROUND_TITLE * text.size;
-  const isRoomy = width >= leastWidth(widthOf);
+    text.widthOf(title) + TITLE_PADDING_EM * text.size;
+  const fitsGraph = width >= minMapWidth(widthOf);
   const modelHeight = Math.round(text.size * 2.3);
   // Reserve a line of text below the last row.
   const rows = (height - 2 * text.size) / modelHeight;
-  const pitch = Math.min(HIGHEST_PITCH, Math.max(LOWEST_PITCH, (rows - 1) / 7)) * modelHeight;
+  const pitch = Math.min(MAX_PITCH, Math.max(MIN_PITCH, (rows - 1) / 7)) * modelHeight;
   return (
     <div ref={area} className="map-area">
       {width > 0 &&
-        (isRoomy ? (
+        (fitsGraph ? (
           <Drawing
             layout={layoutMap({ width, pitch, modelHeight, widthOf })}
             lit={lit}
@@ -54,7 +54,7 @@ export function MapDrawing({ lit, chosen, onChoose }: Props): ReactNode {
   );
 }
 
-const WAYS: Readonly<Record<string, Way>> = {
+const KEY_DIRECTIONS: Readonly<Record<string, MapDirection>> = {
   ArrowUp: "up",
   ArrowDown: "down",
   ArrowLeft: "left",
@@ -64,11 +64,11 @@ const WAYS: Readonly<Record<string, Way>> = {
 function Drawing({ layout, lit, chosen, onChoose }: Props & { readonly layout: MapLayout }): ReactNode {
   const drawing = useRef<HTMLDivElement>(null);
   const onKeyDown = (event: KeyboardEvent): void => {
-    const way = WAYS[event.key];
+    const direction = KEY_DIRECTIONS[event.key];
     const id = event.currentTarget instanceof HTMLElement ? event.currentTarget.dataset["model"] : undefined;
-    if (way === undefined || id === undefined) return;
+    if (direction === undefined || id === undefined) return;
     event.preventDefault();
-    const next = nextModel(layout, id, way);
+    const next = nextModel(layout, id, direction);
     drawing.current?.querySelector<HTMLElement>(`[data-model="${next}"]`)?.focus();
   };
   const { width, height, objectsFrom } = layout;
@@ -102,7 +102,7 @@ function Drawing({ layout, lit, chosen, onChoose }: Props & { readonly layout: M
           onKeyDown={onKeyDown}
         />
       ))}
-      <Apart layout={layout} />
+      <ConvergenceNote layout={layout} />
     </div>
   );
 }
@@ -131,14 +131,14 @@ function Model({ placed, lit, isChosen, onChoose, onKeyDown }: ModelProps): Reac
       <span className="visually-hidden">
         {" "}
         {model.family === "transactions" && "for transactions "}
-        {STATUS_WORDS[status]}
+        {MODEL_STATUS_LABELS[status]}
       </span>
     </button>
   );
 }
 
 /** Draws an implication: green if both models hold, gray if either has not been checked. */
-function Edge({ edge, lit }: { readonly edge: PlacedEdge; readonly lit: LitModels }): ReactNode {
+function Edge({ edge, lit }: { readonly edge: PlacedEdge; readonly lit: ModelStates }): ReactNode {
   const [stronger, weaker] = [lit[edge.stronger]!.status, lit[edge.weaker]!.status];
   const isIdle = [stronger, weaker].some((status) => status === "idle" || status === "waiting");
   const kind = stronger === "holds" && weaker === "holds" ? "holds" : isIdle ? "idle" : "";
@@ -146,7 +146,7 @@ function Edge({ edge, lit }: { readonly edge: PlacedEdge; readonly lit: LitModel
 }
 
 /** Explains why the convergence model has no edges. */
-function Apart({ layout }: { readonly layout: MapLayout }): ReactNode {
+function ConvergenceNote({ layout }: { readonly layout: MapLayout }): ReactNode {
   const { left, top, height } = layout.models.find(({ model }) => model.family === "end")!;
   return (
     <p className="map-apart" style={{ left: left + 12, top: top + height + 4 }}>

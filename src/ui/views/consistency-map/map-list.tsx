@@ -1,12 +1,12 @@
 import type { ReactNode } from "react";
 import { findMapModel, MAP_MODELS, weakerOf, type MapModel } from "./hierarchy.ts";
-import type { LitModels } from "./lit.ts";
+import type { ModelStates } from "./lit.ts";
 import { ModelPanel } from "./model-panel.tsx";
 import { StatusMark } from "./status-mark.tsx";
-import { lower } from "./verdicts.ts";
+import { lowercaseTitle } from "./verdicts.ts";
 
 interface Props {
-  readonly lit: LitModels;
+  readonly lit: ModelStates;
   readonly chosen: string;
   readonly onChoose: (id: string) => void;
   /** Whether to show the selected model's details inline rather than next to the list. */
@@ -22,9 +22,9 @@ const SECTIONS = [
 /** Lists the models in map order, for windows too narrow for the graph. */
 export function MapList({ lit, chosen, onChoose, hasPanel }: Props): ReactNode {
   // Families with checked models come first.
-  const isJudged = ({ family }: { readonly family: MapModel["family"] }): boolean =>
+  const isChecked = ({ family }: { readonly family: MapModel["family"] }): boolean =>
     MAP_MODELS.some((model) => model.family === family && lit[model.id]!.result !== undefined);
-  const sections = [...SECTIONS].sort((a, b) => Number(isJudged(b)) - Number(isJudged(a)));
+  const sections = [...SECTIONS].sort((a, b) => Number(isChecked(b)) - Number(isChecked(a)));
   return sections.map(({ family, title }) => (
     <section key={family} className="map-list">
       <h3>{title}</h3>
@@ -50,7 +50,7 @@ interface RowProps extends Pick<Props, "lit" | "onChoose" | "hasPanel"> {
 }
 
 function Row({ model, lit, isChosen, onChoose, hasPanel }: RowProps): ReactNode {
-  const weaker = weakerOf(model.id).map((id) => lower(findMapModel(id)!.title));
+  const weaker = weakerOf(model.id).map((id) => lowercaseTitle(findMapModel(id)!.title));
   const { status, follows } = lit[model.id]!;
   return (
     <li className={isChosen ? "chosen" : ""}>

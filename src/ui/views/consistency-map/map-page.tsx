@@ -1,21 +1,21 @@
 import { useEffect, useMemo, type ReactNode } from "react";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { useIsPhone } from "../../shared/components/use-media.ts";
-import { callsSeveral } from "../../run/data/groups.ts";
+import { callsMultipleSystems } from "../../run/data/groups.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
-import { mapLevelsOf, findMapModel, findNamedModel, nameInAddress } from "./hierarchy.ts";
-import { judgeRun, stopJudging } from "./judge-run.ts";
+import { mapLevelsOf, findMapModel, findNamedModel, modelNameForUrl } from "./hierarchy.ts";
+import { checkRunConsistency, cancelConsistencyCheck } from "./judge-run.ts";
 import { Legend } from "./legend.tsx";
 import type { RunLevels } from "./levels-store.ts";
-import { hiddenModels, lightModels, mostTelling } from "./lit.ts";
+import { hiddenModels, computeModelStates, defaultModelId } from "./lit.ts";
 import { MapDrawing } from "./map-drawing.tsx";
 import { MapList } from "./map-list.tsx";
 import { ModelPanel } from "./model-panel.tsx";
 import { chooseModel, closeMap } from "./open-map.ts";
-import { lower } from "./verdicts.ts";
+import { lowercaseTitle } from "./verdicts.ts";
 import { useLevels } from "./use-levels.ts";
 import "./map.css";
 
@@ -26,14 +26,14 @@ export function MapPage(): ReactNode {
   const withheld = useLesson(isWithheld);
   const convergence = useRun((state) => state.judgement?.checks.find(({ name }) => name === "convergence"));
   const lit = useMemo(
-    () => (withheld ? hiddenModels : lightModels(levels, convergence)),
+    () => (withheld ? hiddenModels : computeModelStates(levels, convergence)),
     [levels, withheld, convergence],
   );
   const front = useRun((state) => state.info?.historyFront);
   const wanted = useView((state) => state.models) ?? "";
   const family = levels?.family;
   const named = findNamedModel(wanted, family);
-  const model = named ?? findMapModel(mostTelling(lit))!;
+  const model = named ?? findMapModel(defaultModelId(lit))!;
   useUnknownName(named === undefined ? wanted : "");
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
@@ -49,7 +49,7 @@ export function MapPage(): ReactNode {
       if (info !== undefined && info !== compared) closeMap();
     });
   }, []);
-  const onChoose = (id: string): void => chooseModel(nameInAddress(id, family));
+  const onChoose = (id: string): void => chooseModel(modelNameForUrl(id, family));
   const look = { lit, chosen: model.id, onChoose };
   return (
     <main className="map-page">
@@ -109,7 +109,7 @@ function Withheld(): ReactNode {
  */
 function Progress({ levels }: { readonly levels: RunLevels | undefined }): ReactNode {
   const hasClients = useRun((state) => state.info?.historyModel !== undefined);
-  const isSeveral = useRun(({ info }) => callsSeveral(info?.nodes ?? []));
+  const isSeveral = useRun(({ info }) => callsMultipleSystems(info?.nodes ?? []));
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   const version = useRun((state) => state.version);
   const entries = useRun((state) => state.data?.history.length ?? 0);
@@ -136,9 +136,9 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
     case "judging":
       return (
         <p className="map-progress">
-          Judging {lower(all.find(({ name }) => name === judging)?.title ?? "…")}: {known} of {all.length}{" "}
-          models known, {countText(operations)} operations{soFar}
-          <button type="button" className="textual" onClick={stopJudging}>
+          Judging {lowercaseTitle(all.find(({ name }) => name === judging)?.title ?? "…")}: {known} of{" "}
+          {all.length} models known, {formatInteger(operations)} operations{soFar}
+          <button type="button" className="textual" onClick={cancelConsistencyCheck}>
             Cancel
           </button>
         </p>
@@ -152,7 +152,7 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
           {phase === "failed"
             ? "Judging broke off."
             : `Cancelled: ${known} of ${all.length} models are known.`}
-          <button type="button" className="textual" onClick={() => void judgeRun(true)}>
+          <button type="button" className="textual" onClick={() => void checkRunConsistency(true)}>
             Judge again
           </button>
         </p>

@@ -1,20 +1,20 @@
 import { useMemo, type ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { CostFacts } from "./cost-facts.tsx";
 import { findMapModel, weakerOf, type MapModel } from "./hierarchy.ts";
-import { witnessedBy, type LitModels } from "./lit.ts";
+import { witnessedBy, type ModelStates } from "./lit.ts";
 import { StatusMark } from "./status-mark.tsx";
-import { lower } from "./verdicts.ts";
+import { lowercaseTitle } from "./verdicts.ts";
 import { WitnessSection } from "./witness/witness-section.tsx";
-import { pageWitness, type PageWitness } from "./witness/witness-of.ts";
-import { howSessionIsJudged, howWeakerAsksLess } from "./weaker-words.ts";
+import { resolveWitness, type ResolvedWitness } from "./witness/witness-of.ts";
+import { sessionGuaranteeDefinition, describeRelaxation } from "./weaker-words.ts";
 import { useKnownLevels } from "./use-levels.ts";
 
 interface Props {
   readonly model: MapModel;
-  readonly lit: LitModels;
+  readonly lit: ModelStates;
   readonly onChoose: (id: string) => void;
   /** Whether the panel is inside the list, which already shows the title. */
   readonly isInList?: boolean;
@@ -45,18 +45,18 @@ export function ModelPanel({ model, lit, onChoose, isInList = false }: Props): R
         follows === undefined && <p className="model-why">{why}</p>
       )}
       {status === "violated" && <StillHolds id={id} lit={lit} />}
-      <HowJudged id={id} />
+      <CheckDefinition id={id} />
       <CostFacts />
-      <Judged />
+      <CheckStats />
     </div>
   );
 }
 
-function useWitness(id: string, lit: LitModels): PageWitness | undefined {
+function useWitness(id: string, lit: ModelStates): ResolvedWitness | undefined {
   const data = useRun((state) => state.data);
   const found = lit[witnessedBy(id, lit)]?.result?.witness;
   return useMemo(
-    () => (found === undefined || data === undefined ? undefined : pageWitness(found, data)),
+    () => (found === undefined || data === undefined ? undefined : resolveWitness(found, data)),
     [found, data],
   );
 }
@@ -75,7 +75,7 @@ function Follows({
     <p className="model-follows">
       {status === "violated" ? "Follows from the weaker " : "Follows from the stronger "}
       <button type="button" className="textual" onClick={() => onChoose(follows)}>
-        {lower(title)}
+        {lowercaseTitle(title)}
       </button>
       {status === "violated" ? ", which is violated." : ", which holds and promises all of this and more."}
     </p>
@@ -83,21 +83,21 @@ function Follows({
 }
 
 /** The next weaker model that holds, and the requirement it drops. */
-function StillHolds({ id, lit }: { readonly id: string; readonly lit: LitModels }): ReactNode {
+function StillHolds({ id, lit }: { readonly id: string; readonly lit: ModelStates }): ReactNode {
   const held = weakerOf(id).find((weaker) => lit[weaker]?.status === "holds");
-  const less = held === undefined ? undefined : howWeakerAsksLess(id, held);
+  const less = held === undefined ? undefined : describeRelaxation(id, held);
   if (held === undefined || less === undefined) return null;
   return (
     <section>
-      <h3>Next weaker, and it holds: {lower(findMapModel(held)!.title)}</h3>
+      <h3>Next weaker, and it holds: {lowercaseTitle(findMapModel(held)!.title)}</h3>
       <p className="second">{less}</p>
     </section>
   );
 }
 
 /** Shows the exact definition used to check a session guarantee. */
-function HowJudged({ id }: { readonly id: string }): ReactNode {
-  const words = howSessionIsJudged(id);
+function CheckDefinition({ id }: { readonly id: string }): ReactNode {
+  const words = sessionGuaranteeDefinition(id);
   if (words === undefined) return null;
   return (
     <section>
@@ -108,7 +108,7 @@ function HowJudged({ id }: { readonly id: string }): ReactNode {
 }
 
 /** Shows the number of operations checked and the time taken. */
-function Judged(): ReactNode {
+function CheckStats(): ReactNode {
   const levels = useKnownLevels();
   if (levels === undefined) return null;
   const { results, family, operations, tookMs, phase, anomalies } = levels;
@@ -120,7 +120,7 @@ function Judged(): ReactNode {
       <ul className="model-rows">
         <li>
           <span>
-            {count} {count === 1 ? "model" : "models"}, {countText(operations)}{" "}
+            {count} {count === 1 ? "model" : "models"}, {formatInteger(operations)}{" "}
             {family === "transactions" ? "transactions" : "operations"}
           </span>
           <span className="second">

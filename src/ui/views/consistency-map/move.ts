@@ -2,20 +2,21 @@ import { strongerOf, weakerOf } from "./hierarchy.ts";
 import type { MapLayout, PlacedModel } from "./layout.ts";
 
 /** A direction on the map. Up is stronger and down is weaker. */
-export type Way = "up" | "down" | "left" | "right";
+export type MapDirection = "up" | "down" | "left" | "right";
 
 /** Returns the adjacent model in a direction, or undefined at the edge of the map. */
-export function nextModel(layout: MapLayout, id: string, way: Way): string | undefined {
+export function nextModel(layout: MapLayout, id: string, direction: MapDirection): string | undefined {
   const from = layout.models.find(({ model }) => model.id === id);
   if (from === undefined) return undefined;
-  const joined = way === "down" ? weakerOf(id) : way === "up" ? strongerOf(id) : [];
+  const joined = direction === "down" ? weakerOf(id) : direction === "up" ? strongerOf(id) : [];
   const others = layout.models.filter(({ model }) => joined.includes(model.id));
-  const reached = others.length > 0 ? others : layout.models.filter((model) => isThatWay(from, model, way));
-  return reached.sort((a, b) => distance(from, a, way) - distance(from, b, way))[0]?.model.id;
+  const reached =
+    others.length > 0 ? others : layout.models.filter((model) => isInDirection(from, model, direction));
+  return reached.sort((a, b) => distance(from, a, direction) - distance(from, b, direction))[0]?.model.id;
 }
 
-function isThatWay(from: PlacedModel, to: PlacedModel, way: Way): boolean {
-  switch (way) {
+function isInDirection(from: PlacedModel, to: PlacedModel, direction: MapDirection): boolean {
+  switch (direction) {
     case "up":
       return to.top < from.top;
     case "down":
@@ -28,10 +29,10 @@ function isThatWay(from: PlacedModel, to: PlacedModel, way: Way): boolean {
 }
 
 /** Returns a distance that weights vertical offsets more heavily, to favor the nearest row. */
-function distance(from: PlacedModel, to: PlacedModel, way: Way): number {
+function distance(from: PlacedModel, to: PlacedModel, direction: MapDirection): number {
   const across = Math.abs(middleOf(to) - middleOf(from));
   const down = Math.abs(to.top - from.top);
-  return way === "left" || way === "right" ? across + 8 * down : down * 8 + across;
+  return direction === "left" || direction === "right" ? across + 8 * down : down * 8 + across;
 }
 
 function middleOf({ left, width }: PlacedModel): number {

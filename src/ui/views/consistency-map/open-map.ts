@@ -1,5 +1,5 @@
 import { useEffect } from "react";
-import { entryNote, onEntry, pushEntry } from "../../shared/navigation/address.ts";
+import { historyEntryState, onEntry, pushEntry } from "../../shared/navigation/address.ts";
 import { pause } from "../../run/state/player.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 
@@ -23,7 +23,7 @@ export function chooseModel(id: string): void {
 /** Returns to the run page in its previous state. */
 export function closeMap(): void {
   if (useView.getState().models === undefined) return;
-  const isAbove = entryNote().isAbove === true;
+  const isAbove = historyEntryState().isAbove === true;
   setView({ models: undefined });
   if (isAbove) history.back();
 }

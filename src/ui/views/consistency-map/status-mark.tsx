@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
-import { STATUS_WORDS, type Status } from "./lit.ts";
+import { MODEL_STATUS_LABELS, type Status } from "./lit.ts";
 
 const VERDICTS = { holds: "valid", violated: "invalid", unknown: "unknown" } as const;
 
@@ -23,7 +23,7 @@ export function StatusMark({ status }: { readonly status: Status }): ReactNode {
   return (
     <span className={`verdict verdict-${verdict}`}>
       <StatusShape status={status} />
-      <span>{STATUS_WORDS[status]}</span>
+      <span>{MODEL_STATUS_LABELS[status]}</span>
     </span>
   );
 }

@@ -1,16 +1,16 @@
 import { mapLevelsOf } from "./hierarchy.ts";
 import { useEffect, type ReactNode } from "react";
-import { callsSeveral } from "../../run/data/groups.ts";
+import { callsMultipleSystems } from "../../run/data/groups.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { judgeRun } from "./judge-run.ts";
+import { checkRunConsistency } from "./judge-run.ts";
 import type { RunLevels } from "./levels-store.ts";
 import { openMap } from "./open-map.ts";
 import { useKnownLevels } from "./use-levels.ts";
-import { lower, strongestHeld } from "./verdicts.ts";
+import { lowercaseTitle, strongestHeld } from "./verdicts.ts";
 
 /** Longer histories are checked only when the map is opened. */
-const MOST_ENTRIES = 10_000;
-const AT_REST_MS = 1_000;
+const MAX_AUTO_CHECK_ENTRIES = 10_000;
+const CHECK_DELAY_MS = 1_000;
 
 /** Summarizes the strongest models that hold in one line, with a link to the map. */
 export function StrongestLine(): ReactNode {
@@ -18,11 +18,11 @@ export function StrongestLine(): ReactNode {
   const data = useRun((state) => state.data);
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   const hasClients = useRun((state) => state.info?.historyModel !== undefined);
-  const isSeveral = useRun(({ info }) => callsSeveral(info?.nodes ?? []));
+  const isSeveral = useRun(({ info }) => callsMultipleSystems(info?.nodes ?? []));
   const checks = useRun((state) => state.judgement?.checks);
   useEffect(() => {
-    if (!isOver || data === undefined || data.history.length > MOST_ENTRIES) return;
-    const timer = setTimeout(() => void judgeRun(), AT_REST_MS);
+    if (!isOver || data === undefined || data.history.length > MAX_AUTO_CHECK_ENTRIES) return;
+    const timer = setTimeout(() => void checkRunConsistency(), CHECK_DELAY_MS);
     return () => clearTimeout(timer);
   }, [isOver, data]);
   if (isSeveral)
@@ -42,7 +42,7 @@ export function StrongestLine(): ReactNode {
         ? "Which consistency models held: "
         : isUnchecked
           ? "The map checks the clients’ history separately, and does not count toward this verdict: "
-          : strongest(levels)}
+          : formatStrongest(levels)}
       <button type="button" className="textual" onClick={() => openMap()}>
         see the map
       </button>
@@ -50,21 +50,21 @@ export function StrongestLine(): ReactNode {
   );
 }
 
-function strongest({ family, results }: RunLevels): string {
+function formatStrongest({ family, results }: RunLevels): string {
   const levels = mapLevelsOf(family);
   const held = strongestHeld(family, results).map((name) => titleOf(levels, name));
-  const isDoubted = Object.values(results).some(({ verdict }) => verdict === "unknown");
-  if (held.length === 0) return isDoubted ? "No model is known to have held: " : "None of the models held: ";
+  const hasUnknown = Object.values(results).some(({ verdict }) => verdict === "unknown");
+  if (held.length === 0) return hasUnknown ? "No model is known to have held: " : "None of the models held: ";
   const models = held.length === 1 ? "Strongest model that held" : "Strongest models that held";
-  return `${models}${isDoubted ? ", as far as is known" : ""}: ${inWords(held)}. `;
+  return `${models}${hasUnknown ? ", as far as is known" : ""}: ${joinWithAnd(held)}. `;
 }
 
 function titleOf(levels: ReturnType<typeof mapLevelsOf>, name: string): string {
-  return lower(levels.find((level) => level.name === name)?.title ?? name);
+  return lowercaseTitle(levels.find((level) => level.name === name)?.title ?? name);
 }
 
 /** Joins items as in `causal memory and causal convergence`. */
-function inWords(words: readonly string[]): string {
+function joinWithAnd(words: readonly string[]): string {
   const last = words.at(-1) ?? "";
   return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} and ${last}`;
 }

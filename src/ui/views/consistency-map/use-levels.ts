@@ -1,11 +1,11 @@
 import { useEffect } from "react";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { judgeRun } from "./judge-run.ts";
+import { checkRunConsistency } from "./judge-run.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
 
 /** Interval between interim checks while a run is being computed. */
-const AGAIN_MS = 2_000;
+const RECHECK_INTERVAL_MS = 2_000;
 
 /**
  * Returns the current run's consistency verdicts, and checks it again as it grows or is replaced. Returns undefined
@@ -17,10 +17,10 @@ export function useLevels(): RunLevels | undefined {
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   useEffect(() => {
     if (withheld || data === undefined) return;
-    const judge = (): void => void judgeRun();
-    judge();
+    const check = (): void => void checkRunConsistency();
+    check();
     if (isOver) return;
-    const timer = setInterval(judge, AGAIN_MS);
+    const timer = setInterval(check, RECHECK_INTERVAL_MS);
     return () => clearInterval(timer);
   }, [withheld, data, isOver]);
   return useKnownLevels();

@@ -8,7 +8,7 @@ export type Results = Readonly<Record<string, LevelResult>>;
  * Adds implied results: a history that is valid under a level is valid under every weaker one, and one that is invalid
  * is invalid under every stronger one.
  */
-export function withWhatFollows(family: Family, results: Results): Results {
+export function withImpliedResults(family: Family, results: Results): Results {
   const levels = mapLevelsOf(family);
   const all: Record<string, LevelResult> = { ...results };
   const follows = (name: string, result: LevelResult): void => {
@@ -33,16 +33,16 @@ function holdsBy(stronger: string): string {
 }
 
 function violatedBy(title: string, weaker: string): string {
-  return `${title} promises all that ${lower(weaker)} promises, and that is not kept: the same operations show it.`;
+  return `${title} promises all that ${lowercaseTitle(weaker)} promises, and that is not kept: the same operations show it.`;
 }
 
 /** Lowercases a model's title for use within a sentence. Acronyms are unchanged. */
-export function lower(title: string): string {
+export function lowercaseTitle(title: string): string {
   return title === "PRAM" ? title : title.charAt(0).toLowerCase() + title.slice(1);
 }
 
 /** Returns the level to check next, or undefined if all have a result. */
-export function nextToJudge(family: Family, results: Results): string | undefined {
+export function nextLevelToCheck(family: Family, results: Results): string | undefined {
   const [strongest, ...rest] = mapLevelsOf(family).map(({ name }) => name);
   // If the strongest level holds, all do. Otherwise start with the weak levels: they are fast to check, and each
   // violation also decides the stronger, slower levels.

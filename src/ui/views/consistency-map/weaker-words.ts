@@ -1,5 +1,5 @@
 /** How each model differs from the next weaker one by definition, keyed by `stronger>weaker` IDs. */
-const WORDS: Readonly<Record<string, string>> = {
+const RELAXATIONS: Readonly<Record<string, string>> = {
   "linearizable>sequential":
     "Sequential asks less: its one order keeps the order of each process, not that of the clock between processes.",
   "sequential>causal-memory":
@@ -47,8 +47,8 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** Returns a sentence on how the weaker model relaxes the stronger one, or undefined if there is none for the pair. */
-export function howWeakerAsksLess(stronger: string, weaker: string): string | undefined {
-  return WORDS[`${stronger}>${weaker}`];
+export function describeRelaxation(stronger: string, weaker: string): string | undefined {
+  return RELAXATIONS[`${stronger}>${weaker}`];
 }
 
 const OLDER =
@@ -58,7 +58,7 @@ const ALONE =
   "Each of the four session guarantees is judged by itself: together they are weaker here than causal.";
 
 /** Definition of "older" for each session guarantee. */
-const SESSION_WORDS: Readonly<Record<string, string>> = {
+const SESSION_DEFINITIONS: Readonly<Record<string, string>> = {
   "read-your-writes": `${OLDER}. ${NEWER} ${ALONE}`,
   "monotonic-writes": `${OLDER}. ${NEWER} ${ALONE}`,
   "monotonic-reads": `${OLDER}. A reader that comes back to a value after another one has gone back as well. ${NEWER} ${ALONE}`,
@@ -66,6 +66,6 @@ const SESSION_WORDS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the definition used to check a session guarantee, or undefined for other models. */
-export function howSessionIsJudged(id: string): string | undefined {
-  return SESSION_WORDS[id];
+export function sessionGuaranteeDefinition(id: string): string | undefined {
+  return SESSION_DEFINITIONS[id];
 }

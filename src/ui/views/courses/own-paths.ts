@@ -1,17 +1,20 @@
-import type { LessonPath } from "virtual:gallery-details";
-import { createKept } from "../../shared/components/create-kept.ts";
+import type { Course } from "virtual:gallery-details";
+import { createPersistedStore } from "../../shared/components/create-kept.ts";
 
 /** Courses that the user has created or opened, newest first. */
-export const useOwnPaths = createKept<{ readonly paths: readonly LessonPath[] }>("lightcone-paths", {
-  paths: [],
-});
+export const useSavedCourses = createPersistedStore<{ readonly paths: readonly Course[] }>(
+  "lightcone-paths",
+  {
+    paths: [],
+  },
+);
 
-export const ownPaths = (): readonly LessonPath[] => useOwnPaths.getState().paths;
+export const savedCourses = (): readonly Course[] => useSavedCourses.getState().paths;
 
-export function keepPath(path: LessonPath): void {
-  useOwnPaths.setState({ paths: [path, ...ownPaths().filter(({ name }) => name !== path.name)] });
+export function saveCourse(path: Course): void {
+  useSavedCourses.setState({ paths: [path, ...savedCourses().filter(({ name }) => name !== path.name)] });
 }
 
-export function forgetPath(name: string): void {
-  useOwnPaths.setState({ paths: ownPaths().filter((path) => path.name !== name) });
+export function deleteCourse(name: string): void {
+  useSavedCourses.setState({ paths: savedCourses().filter((path) => path.name !== name) });
 }

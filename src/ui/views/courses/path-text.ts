@@ -2,20 +2,20 @@ import { parse, stringify } from "yaml";
 import * as z from "zod";
 import { err, hashValue, ok, type Result } from "../../../base/index.ts";
 import { pack, unpack } from "../../run/link/pack.ts";
-import type { LessonPath } from "./paths.ts";
+import type { Course } from "./paths.ts";
 
-const words = z.string().trim().min(1).max(1_000);
+const textSchema = z.string().trim().min(1).max(1_000);
 
-const shape = z.strictObject({
+const courseSchema = z.strictObject({
   "lightcone-path": z.literal(1),
-  title: words,
-  says: words.optional(),
+  title: textSchema,
+  says: textSchema.optional(),
   steps: z
     .array(
       z.strictObject({
         lesson: z.string().min(1).max(20_000),
-        title: words.optional(),
-        because: words.optional(),
+        title: textSchema.optional(),
+        because: textSchema.optional(),
       }),
     )
     .min(1)
@@ -23,19 +23,19 @@ const shape = z.strictObject({
 });
 
 /** Serializes a course in the YAML format of the files in `courses/`. */
-export function toFile({ title, says, steps }: Omit<LessonPath, "name">): string {
+export function serializeCourse({ title, says, steps }: Omit<Course, "name">): string {
   return stringify({ "lightcone-path": 1, title, ...(says === undefined ? {} : { says }), steps });
 }
 
 /** Parses a course file. On failure, returns a message with the error and its location. */
-export function fromFile(text: string): Result<LessonPath, string> {
+export function parseCourseFile(text: string): Result<Course, string> {
   let data: unknown;
   try {
     data = parse(text);
   } catch (error) {
     return err((error as Error).message.split("\n")[0]!.replace(/:$/, ""));
   }
-  const read = shape.safeParse(data);
+  const read = courseSchema.safeParse(data);
   if (!read.success) {
     const [{ path, message }] = read.error.issues as [z.core.$ZodIssue];
     return err(`${path.length === 0 ? "the path" : path.join(".")}: ${message}`);
@@ -46,10 +46,10 @@ export function fromFile(text: string): Result<LessonPath, string> {
 }
 
 /** Returns a URL fragment that embeds the whole course, so it opens in any deployment of the web app. */
-export const pathHash = async (path: Omit<LessonPath, "name">): Promise<string> =>
-  `#/path/${await pack(toFile(path))}`;
+export const courseHash = async (path: Omit<Course, "name">): Promise<string> =>
+  `#/path/${await pack(serializeCourse(path))}`;
 
-export async function fromPacked(packed: string): Promise<Result<LessonPath, string>> {
+export async function unpackCourse(packed: string): Promise<Result<Course, string>> {
   const text = await unpack(packed);
-  return text.ok ? fromFile(text.value) : text;
+  return text.ok ? parseCourseFile(text.value) : text;
 }

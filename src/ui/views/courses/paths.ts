@@ -1,13 +1,13 @@
-import { details, paths, type LessonPath, type PathStep } from "virtual:gallery-details";
+import { details, paths, type Course, type CourseStep } from "virtual:gallery-details";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { useView } from "../../run/state/view-store.ts";
-import { ownPaths } from "./own-paths.ts";
+import { savedCourses } from "./own-paths.ts";
 
-export type { LessonPath, PathStep } from "virtual:gallery-details";
+export type { Course, CourseStep } from "virtual:gallery-details";
 
 /** Link to the next lesson. */
-export interface Following {
+export interface NextLessonLink {
   readonly title: string;
   readonly href: string;
   /** Why this lesson follows the previous one. */
@@ -15,21 +15,21 @@ export interface Following {
 }
 
 /** A lesson's position in a course. */
-export interface PlaceInPath {
-  readonly path: LessonPath;
+export interface CoursePosition {
+  readonly path: Course;
   /** One-based step number. */
   readonly step: number;
 }
 
-export const START = findPath("start-here");
+export const START_COURSE = findCourse("start-here");
 
 /** Finds a course by name among the built-in courses and those the user has opened or created. */
-export function findPath(name: string | undefined): LessonPath | undefined {
-  return [...paths, ...ownPaths()].find((path) => path.name === name);
+export function findCourse(name: string | undefined): Course | undefined {
+  return [...paths, ...savedCourses()].find((path) => path.name === name);
 }
 
 /** Returns the title and URL of a step, or undefined if the gallery has no such lesson. */
-export function stepOf({ name }: LessonPath, step: PathStep): Following | undefined {
+export function stepOf({ name }: Course, step: CourseStep): NextLessonLink | undefined {
   const { lesson, title = "A lesson", because } = step;
   if (lesson.startsWith("#")) return { title, href: lesson, because };
   const entry = findScenario(lesson);
@@ -51,27 +51,30 @@ function lessonHash(name: string, path?: string): string {
  * Returns a lesson's position in a course, or undefined if the course does not contain it. `lesson` is a scenario name
  * or a URL.
  */
-export function placeIn(path: LessonPath | undefined, lesson: string): PlaceInPath | undefined {
+export function positionInCourse(path: Course | undefined, lesson: string): CoursePosition | undefined {
   const index = path?.steps.findIndex((step) => step.lesson === lesson) ?? -1;
   return path === undefined || index < 0 ? undefined : { path, step: index + 1 };
 }
 
 /** Finds the position of an external lesson, whose URL does not name a course, in the user's saved courses. */
-export function placeOfAddress(address: string): PlaceInPath | undefined {
-  return ownPaths()
-    .map((path) => placeIn(path, address))
-    .find((place) => place !== undefined);
+export function coursePositionOfUrl(url: string): CoursePosition | undefined {
+  return savedCourses()
+    .map((path) => positionInCourse(path, url))
+    .find((position) => position !== undefined);
 }
 
 /**
  * Returns the next lesson in the user's course or, outside a course, the one that the scenario names. Returns undefined
  * at the end.
  */
-export function following(lesson: string, place: PlaceInPath | undefined): Following | undefined {
-  if (place !== undefined) {
+export function findNextLesson(
+  lesson: string,
+  position: CoursePosition | undefined,
+): NextLessonLink | undefined {
+  if (position !== undefined) {
     // Skip steps whose lesson is missing.
-    const rest = place.path.steps.slice(place.step);
-    return rest.map((step) => stepOf(place.path, step)).find((step) => step !== undefined);
+    const rest = position.path.steps.slice(position.step);
+    return rest.map((step) => stepOf(position.path, step)).find((step) => step !== undefined);
   }
   const next = findScenario(details[lesson]?.next ?? "");
   return (
@@ -85,6 +88,6 @@ export function following(lesson: string, place: PlaceInPath | undefined): Follo
 
 /** Returns the lesson's `because` text from the course for its topic. */
 function reasonOf(lesson: string): string | undefined {
-  const topic = findPath(lesson.slice(0, lesson.indexOf("/")));
+  const topic = findCourse(lesson.slice(0, lesson.indexOf("/")));
   return topic?.steps.find((step) => step.lesson === lesson)?.because;
 }

@@ -1,12 +1,12 @@
 import type { ReactNode } from "react";
 import type { TagInfo } from "../../../session/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { useReadout } from "./readout.ts";
-import { namedVector, useLogicalTimes } from "./use-logical-times.ts";
+import { formatNamedVector, useLogicalTimes } from "./use-logical-times.ts";
 import { crossPath, glyphPath, type Family } from "../../shared/components/glyphs.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
-import { EventWords } from "../common/event-words.tsx";
+import { EventLabel } from "../common/event-words.tsx";
 
 /** Status line below the diagram. Shows the selected or hovered event and the glyph legend. */
 export function ConeLine(): ReactNode {
@@ -21,7 +21,7 @@ export function ConeLine(): ReactNode {
           readout
         ) : event >= 0 ? (
           <>
-            {hovered < 0 && <b>Selected</b>} <EventWords event={event} /> <Timestamps event={event} />
+            {hovered < 0 && <b>Selected</b>} <EventLabel event={event} /> <Timestamps event={event} />
           </>
         ) : (
           <span className="quiet">
@@ -30,7 +30,7 @@ export function ConeLine(): ReactNode {
           </span>
         )}
       </p>
-      <Keys />
+      <GlyphLegend />
     </div>
   );
 }
@@ -43,9 +43,9 @@ function Timestamps({ event }: { readonly event: number }): ReactNode {
   if (vector === undefined) return <span className="quiet">· no logical time</span>;
   return (
     <>
-      · Lamport {countText(lamport)} · vector{" "}
+      · Lamport {formatInteger(lamport)} · vector{" "}
       <span aria-hidden="true">{vector.map(([, count]) => count).join(" ")}</span>
-      <span className="visually-hidden">{namedVector(vector)}</span>
+      <span className="visually-hidden">{formatNamedVector(vector)}</span>
     </>
   );
 }
@@ -55,7 +55,7 @@ const FAMILIES: readonly Family[] = ["append", "vote", "client", "other"];
 const REPLIES: readonly Family[] = ["append", "other", "vote", "client"];
 
 /** Legend of the message families in this run, each labeled with the name of its first message type. */
-function Keys(): ReactNode {
+function GlyphLegend(): ReactNode {
   const tags = useRun((state) => state.info?.tags);
   if (tags === undefined) return null;
   const reply = REPLIES.flatMap((family) => tags.find((one) => one.reply && one.family === family) ?? [])[0];
@@ -63,7 +63,7 @@ function Keys(): ReactNode {
     <ul className="cone-keys" aria-label="Glyphs">
       {FAMILIES.map((family) => {
         const tag = tags.find((one) => one.family === family && !one.reply);
-        return tag === undefined ? null : <Key key={family} tag={tag} />;
+        return tag === undefined ? null : <LegendEntry key={family} tag={tag} />;
       })}
       {reply !== undefined && (
         <li>
@@ -83,7 +83,7 @@ function Keys(): ReactNode {
   );
 }
 
-function Key({ tag }: { readonly tag: TagInfo }): ReactNode {
+function LegendEntry({ tag }: { readonly tag: TagInfo }): ReactNode {
   return (
     <li>
       <svg className={`message ${tag.family}`} viewBox="-6 -6 12 12" aria-hidden="true">

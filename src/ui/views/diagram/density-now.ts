@@ -3,7 +3,7 @@ import { densityOf, type Density, type DensityQuery, type Flow } from "./density
 import type { TimeColumns } from "./time-columns.ts";
 
 /** Cached counts from a run's last render. */
-interface Known {
+interface CachedDensity {
   /** All inputs to the counts except the time range. */
   readonly key: string;
   readonly density: Density;
@@ -14,21 +14,21 @@ interface Known {
   readonly over: number;
 }
 
-const lastOf = new WeakMap<RunData, Known>();
+const cache = new WeakMap<RunData, CachedDensity>();
 
 /**
  * Cached version of `densityOf`. Panning computes only the newly visible columns, and zooming reuses the counts until
  * the column width changes.
  */
-export function densityNow(data: RunData, query: DensityQuery, seenEvent: number): Density {
+export function cachedDensity(data: RunData, query: DensityQuery, seenEvent: number): Density {
   const { columns } = query;
   const key = keyOf(query);
   const first = (columns.edgesUs[0] ?? 0) / columns.widthUs;
   let over = 0;
   while (over < columns.count && columns.bounds[over + 1]! <= seenEvent) over++;
-  const last = lastOf.get(data);
-  const density = last?.key === key ? extended(query, first, over, last) : densityOf(query);
-  lastOf.set(data, { key, density, first, count: columns.count, over });
+  const last = cache.get(data);
+  const density = last?.key === key ? extendDensity(query, first, over, last) : densityOf(query);
+  cache.set(data, { key, density, first, count: columns.count, over });
   return density;
 }
 
@@ -37,7 +37,7 @@ function keyOf({ columns, lanes, isHidden, cone }: DensityQuery): string {
   return `${columns.widthUs} ${lanes.map(({ node }) => node).join()} ${isHidden?.join() ?? ""} ${bounds}`;
 }
 
-function extended(query: DensityQuery, first: number, over: number, last: Known): Density {
+function extendDensity(query: DensityQuery, first: number, over: number, last: CachedDensity): Density {
   const { columns, lanes } = query;
   const start = Math.max(first, last.first);
   const end = Math.min(first + over, last.first + last.over);
@@ -75,7 +75,7 @@ function emptyDensity(size: number): Density & { readonly flows: Map<Flow["famil
   };
 }
 
-interface Stretch {
+interface ColumnRange {
   readonly from: number;
   readonly count: number;
   readonly at: number;
@@ -88,7 +88,7 @@ function paste(
   targetCount: number,
   source: Density,
   sourceCount: number,
-  { from, count, at, lanes }: Stretch,
+  { from, count, at, lanes }: ColumnRange,
 ): void {
   const copy = (to: Uint32Array, counts: Uint32Array): void => {
     for (let lane = 0; lane < lanes; lane++) {

@@ -109,7 +109,7 @@ function partsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): Part[]
     const from = isMessage(one.kind) ? (laneOf.get(one.peer) ?? -1) : -1;
     const family = from >= 0 && from !== lane ? info.tags[one.tag]?.family : undefined;
     if (lane < 0 || (isMessage(one.kind) && isHidden?.[one.tag] === true)) return [];
-    return [{ id, lane, from, family, isLost: isDrop(one.kind), ...brightOf(one, cone) }];
+    return [{ id, lane, from, family, isLost: isDrop(one.kind), ...coneBoundsOf(one, cone) }];
   });
 }
 
@@ -117,7 +117,7 @@ function partsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): Part[]
  * Returns the light cone bounds for a class. Both ends of a message are in the cone if it arrives in the past cone or
  * is sent in the future cone.
  */
-function brightOf(one: EventClass, cone: LightCone | undefined): Pick<Part, "pastEnd" | "futureStart"> {
+function coneBoundsOf(one: EventClass, cone: LightCone | undefined): Pick<Part, "pastEnd" | "futureStart"> {
   if (cone === undefined) return { pastEnd: Infinity, futureStart: 0 };
   const future = isDrop(one.kind) ? 0 : (cone.future[one.node] ?? Infinity);
   const sender = isMessage(one.kind) ? (cone.future[one.peer] ?? Infinity) : 0;

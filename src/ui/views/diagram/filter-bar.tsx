@@ -1,8 +1,8 @@
 import type { KeyboardEvent, ReactNode } from "react";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { useRetry } from "../../shared/components/use-retry.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { eventWords } from "../../run/data/event-words.ts";
+import { formatEventLabel } from "../../run/data/event-words.ts";
 import { filterNow, setFilter, useFilter, type DiagramFilter } from "../../run/state/filter-store.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { pause, seekEvent } from "../../run/state/player.ts";
@@ -11,7 +11,7 @@ import { select } from "../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../run/state/use-seen-event.ts";
 import { useLaneWindow } from "./lane-window.ts";
 import { MessageFilter, NodeFilter } from "./filter-menus.tsx";
-import { searchNow } from "./search-now.ts";
+import { currentSearch } from "./search-now.ts";
 import "./filter-bar.css";
 
 /** Toolbar above the diagram: event search, message and node filters, timestamp kind, and lane height. */
@@ -29,7 +29,7 @@ export function FilterBar(): ReactNode {
 
 function SearchField(): ReactNode {
   const search = useFilter((state) => state.search);
-  const found = useFound();
+  const found = useSearchStatus();
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.key === "Enter") goToMatch(event.shiftKey ? -1 : 1);
     else if (event.key === "Escape" && filterNow().search !== "") setFilter({ search: "" });
@@ -59,29 +59,30 @@ function SearchField(): ReactNode {
 }
 
 /** Returns the search status: the number of matches among played events, and which one is at the playhead. */
-function useFound(): { readonly isAny: boolean; readonly text: string } {
+function useSearchStatus(): { readonly isAny: boolean; readonly text: string } {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   const event = usePlayhead((state) => (state.isPlaying ? -1 : state.event));
   const seenEvent = useSeenEvent();
   useFilter((state) => state.search);
   useRun((state) => (state.done ? 0 : state.version));
-  const now = info === undefined || data === undefined ? undefined : searchNow(info, data);
+  const now = info === undefined || data === undefined ? undefined : currentSearch(info, data);
   const isComplete = now?.isComplete ?? true;
   useRetry(!isComplete);
   if (now === undefined) return { isAny: false, text: "" };
   const count = now.search.count(seenEvent + 1);
   const more = isComplete ? "" : " so far";
   if (count === 0) return { isAny: false, text: `nothing found${more}` };
-  const at = event >= 0 && now.search.isMatch(event) ? `${countText(now.search.count(event + 1))} of ` : "";
-  return { isAny: true, text: `${at}${countText(count)}${at === "" ? " found" : ""}${more}` };
+  const at =
+    event >= 0 && now.search.isMatch(event) ? `${formatInteger(now.search.count(event + 1))} of ` : "";
+  return { isAny: true, text: `${at}${formatInteger(count)}${at === "" ? " found" : ""}${more}` };
 }
 
 /** Moves the playhead and selection to the next or previous match among played events. */
 function goToMatch(direction: 1 | -1): void {
   const { info, data } = runNow();
   if (info === undefined || data === undefined) return;
-  const search = searchNow(info, data)?.search;
+  const search = currentSearch(info, data)?.search;
   if (search === undefined) return;
   const { event, seenEvent } = playheadNow();
   const found = direction > 0 ? search.next(event + 1, seenEvent + 1) : search.previous(event);
@@ -92,7 +93,7 @@ function goToMatch(direction: 1 | -1): void {
   pause();
   seekEvent(found);
   select({ kind: "event", event: found });
-  announce(eventWords(info, data, found));
+  announce(formatEventLabel(info, data, found));
 }
 
 type Choices = readonly (readonly [DiagramFilter["timestamps"], string])[];

@@ -2,7 +2,7 @@ import { Popover } from "radix-ui";
 import type { ReactNode } from "react";
 import type { TagInfo } from "../../../session/index.ts";
 import { glyphPath } from "../../shared/components/glyphs.ts";
-import { setFilter, toggled, useFilter } from "../../run/state/filter-store.ts";
+import { setFilter, toggleName, useFilter } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
 /** Menu for choosing which message types to draw. */
@@ -18,7 +18,7 @@ export function MessageFilter(): ReactNode {
           <input
             type="checkbox"
             checked={!hiddenTags.includes(tag.name)}
-            onChange={() => setFilter({ hiddenTags: toggled(hiddenTags, tag.name) })}
+            onChange={() => setFilter({ hiddenTags: toggleName(hiddenTags, tag.name) })}
           />
           <Glyph tag={tag} />
           {tag.name}
@@ -42,7 +42,7 @@ export function NodeFilter(): ReactNode {
             <input
               type="checkbox"
               checked={!hiddenNodes.includes(name)}
-              onChange={() => setFilter({ hiddenNodes: toggled(hiddenNodes, name) })}
+              onChange={() => setFilter({ hiddenNodes: toggleName(hiddenNodes, name) })}
             />
             {name}
           </label>
@@ -52,7 +52,7 @@ export function NodeFilter(): ReactNode {
               aria-label={`${name} thin`}
               disabled={hiddenNodes.includes(name)}
               checked={thinNodes.includes(name)}
-              onChange={() => setFilter({ thinNodes: toggled(thinNodes, name) })}
+              onChange={() => setFilter({ thinNodes: toggleName(thinNodes, name) })}
             />
             thin
           </label>

@@ -4,13 +4,13 @@ import { scrollLanes } from "./lane-window.ts";
 import { pickEvent, pickLane } from "./pick.ts";
 import { readoutAt, setReadout } from "./readout.ts";
 import type { Scene } from "./scene.ts";
-import { pinched, type TimeWindow } from "./time-window.ts";
-import { longestUs, panBy, showWindow, windowNow, zoomBy } from "./view.ts";
+import { pinchWindow, type TimeWindow } from "./time-window.ts";
+import { maxWindowUs, panBy, showWindow, currentTimeWindow, zoomBy } from "./view.ts";
 
 /** Maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_PX = 4;
 /** Narrower drag selections are ignored as accidental. */
-const AREA_PX = 6;
+const MIN_AREA_PX = 6;
 /**
  * Wheel distances that zoom by a factor of 2. A touchpad pinch arrives as wheel events with Ctrl and smaller deltas.
  */
@@ -70,46 +70,46 @@ export function useGestures(
     event.currentTarget.setPointerCapture(event.pointerId);
     setPointer(undefined);
     const { fingers } = gesture.current;
-    const place = placeOf(event);
-    fingers.set(event.pointerId, place);
+    const position = pointerPosition(event);
+    fingers.set(event.pointerId, position);
     if (fingers.size === 1) {
-      gesture.current = { fingers, moved: 0, ...(event.shiftKey ? { areaFrom: place.x } : {}) };
+      gesture.current = { fingers, moved: 0, ...(event.shiftKey ? { areaFrom: position.x } : {}) };
     } else beginPinch(gesture.current, scene.current);
   };
   const onPointerMove: Handler = (event) => {
     const now = gesture.current;
-    const place = placeOf(event);
+    const position = pointerPosition(event);
     const before = now.fingers.get(event.pointerId);
     if (before === undefined) {
-      setPointer(place);
-      if (scene.current !== undefined) pointAt(side, scene.current, place, isPhone);
+      setPointer(position);
+      if (scene.current !== undefined) pointAt(side, scene.current, position, isPhone);
       return;
     }
-    now.fingers.set(event.pointerId, place);
-    now.moved += Math.abs(place.x - before.x) + Math.abs(place.y - before.y);
+    now.fingers.set(event.pointerId, position);
+    now.moved += Math.abs(position.x - before.x) + Math.abs(position.y - before.y);
     if (scene.current === undefined || now.moved <= CLICK_PX) return;
     if (now.pinch !== undefined) movePinch(now, scene.current);
-    else if (now.areaFrom !== undefined) setArea(areaBetween(scene.current, now.areaFrom, place.x));
+    else if (now.areaFrom !== undefined) setArea(areaBetween(scene.current, now.areaFrom, position.x));
     else {
-      panBy(-usOf(scene.current, place.x - before.x), isPhone, false);
-      scrollLanes(scene.current.outOfSight, before.y - place.y);
+      panBy(-usOf(scene.current, position.x - before.x), isPhone, false);
+      scrollLanes(scene.current.outOfSight, before.y - position.y);
     }
   };
   const end = (event: PointerEvent, isDone: boolean): void => {
     const now = gesture.current;
-    const place = placeOf(event);
+    const position = pointerPosition(event);
     if (!now.fingers.delete(event.pointerId)) return;
-    if (isDone && now.pinch === undefined) finish(now, place);
+    if (isDone && now.pinch === undefined) finish(now, position);
     setArea(undefined);
     // A remaining finger continues to pan and does not click.
     delete now.pinch;
     delete now.areaFrom;
   };
-  const finish = (now: Gesture, place: Finger): void => {
+  const finish = (now: Gesture, position: Finger): void => {
     if (scene.current === undefined) return;
-    if (now.moved <= CLICK_PX) selectAt(side, scene.current, place, isPhone);
+    if (now.moved <= CLICK_PX) selectAt(side, scene.current, position, isPhone);
     else if (now.areaFrom !== undefined)
-      showArea(scene.current, areaBetween(scene.current, now.areaFrom, place.x));
+      showArea(scene.current, areaBetween(scene.current, now.areaFrom, position.x));
   };
   return {
     area,
@@ -151,7 +151,7 @@ function beginPinch(gesture: Gesture, scene: Scene | undefined): void {
 function movePinch(gesture: Gesture, scene: Scene): void {
   const { pinch } = gesture;
   if (pinch === undefined || gesture.fingers.size < 2) return;
-  showWindow(pinched(pinch.window, pinch, spread(gesture, scene), longestUs()));
+  showWindow(pinchWindow(pinch.window, pinch, spread(gesture, scene), maxWindowUs()));
 }
 
 /** Returns the midpoint of two fingers and the distance between them, as fractions of the plot width. */
@@ -171,7 +171,7 @@ function areaBetween({ plot }: Scene, a: number, b: number): Area {
 }
 
 function showArea(scene: Scene, { left, width }: Area): void {
-  if (width < AREA_PX) return;
+  if (width < MIN_AREA_PX) return;
   showWindow({ fromUs: scene.x.invert(left), toUs: scene.x.invert(left + width) });
 }
 
@@ -179,7 +179,7 @@ function usOf(scene: Scene, px: number): number {
   return (px / (scene.plot.right - scene.plot.left)) * (scene.toUs - scene.fromUs);
 }
 
-function placeOf(event: PointerEvent): Finger {
+function pointerPosition(event: PointerEvent): Finger {
   const box = event.currentTarget.getBoundingClientRect();
   return { x: event.clientX - box.left, y: event.clientY - box.top };
 }
@@ -209,7 +209,7 @@ function useWheel(
       if (isOverNames && scrollLanes(scene.current.outOfSight, along)) return;
       const octave = event.ctrlKey ? PINCH_OCTAVE : WHEEL_OCTAVE;
       const at = scene.current?.x.invert(x);
-      zoomBy(2 ** (-along / octave), isPhone, at ?? windowNow(isPhone).toUs);
+      zoomBy(2 ** (-along / octave), isPhone, at ?? currentTimeWindow(isPhone).toUs);
     };
     element.addEventListener("wheel", onWheel, { passive: false });
     return () => element.removeEventListener("wheel", onWheel);

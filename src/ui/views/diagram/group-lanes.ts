@@ -17,13 +17,13 @@ export function groupedOrder(
   for (const group of groups) addToGroup(callers, group.calls, group);
   const cells = systems.map((system) => {
     const clients = (callers.get(system.name) ?? []).flatMap(({ nodes }) => nodes);
-    const home = sideOfMost(system.nodes, sideOf);
+    const home = majoritySide(system.nodes, sideOf);
     // Clients that the partition does not name can reach all sides, so they stay with their system.
-    const places = [
+    const members = [
       ...clients.map((id) => ({ id, side: sideOf(id) < 0 ? home : sideOf(id) })),
       ...system.nodes.map((id) => ({ id, side: sideOf(id) })),
     ];
-    return places.filter(({ id }) => shown.has(id));
+    return members.filter(({ id }) => shown.has(id));
   });
   // The sort is stable, so systems keep their order within a side.
   return cells
@@ -32,7 +32,7 @@ export function groupedOrder(
     .map(({ id }) => id);
 }
 
-function sideOfMost(nodes: readonly number[], sideOf: (id: number) => number): number {
+function majoritySide(nodes: readonly number[], sideOf: (id: number) => number): number {
   const sides = nodes.map(sideOf);
   const countOf = (side: number): number => sides.filter((one) => one === side).length;
   return sides.reduce((best, side) => (countOf(side) > countOf(best) ? side : best), sides[0] ?? -1);

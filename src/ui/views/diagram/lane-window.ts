@@ -21,31 +21,31 @@ export function heightOfLanes(lanes: number, plotHeight: number, textSize: numbe
 }
 
 /** Heights scrolled out of view, in pixels. */
-export interface OutOfSight {
+export interface LaneOverflow {
   readonly above: number;
   readonly below: number;
 }
 
 /** Applies the scroll offset to lanes that overflow the plot. The initial offset shows the first replica. */
-export function scrolled(
+export function applyLaneScroll(
   lanes: readonly Lane[],
   height: number,
   plotHeight: number,
-): { readonly lanes: readonly Lane[]; readonly outOfSight?: OutOfSight } {
-  const most = height - plotHeight;
-  if (most <= 0) return { lanes };
+): { readonly lanes: readonly Lane[]; readonly outOfSight?: LaneOverflow } {
+  const maxOffset = height - plotHeight;
+  if (maxOffset <= 0) return { lanes };
   const { fromPx } = useLaneWindow.getState();
   const replica = lanes.find(({ isClient }) => !isClient) ?? lanes[0];
   const wanted = fromPx ?? (replica === undefined ? 0 : replica.y - lanes[0]!.y);
-  const above = Math.round(Math.min(most, Math.max(0, wanted)));
+  const above = Math.round(Math.min(maxOffset, Math.max(0, wanted)));
   return {
     lanes: lanes.map((lane) => ({ ...lane, y: lane.y - above })),
-    outOfSight: { above, below: most - above },
+    outOfSight: { above, below: maxOffset - above },
   };
 }
 
 /** Scrolls the lanes. Returns false if they all fit in the plot. */
-export function scrollLanes(outOfSight: OutOfSight | undefined, byPx: number): boolean {
+export function scrollLanes(outOfSight: LaneOverflow | undefined, byPx: number): boolean {
   if (outOfSight === undefined) return false;
   const { above, below } = outOfSight;
   useLaneWindow.setState({ fromPx: Math.min(above + below, Math.max(0, above + byPx)) });

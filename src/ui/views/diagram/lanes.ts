@@ -19,12 +19,12 @@ export interface Lane {
 }
 
 /** Names of the nodes whose lanes the user has hidden or collapsed. */
-export interface LaneWishes {
+export interface LanePreferences {
   readonly hiddenNodes: readonly string[];
   readonly thinNodes: readonly string[];
 }
 
-const NO_WISHES: LaneWishes = { hiddenNodes: [], thinNodes: [] };
+const DEFAULT_PREFERENCES: LanePreferences = { hiddenNodes: [], thinNodes: [] };
 
 /**
  * Lays out lanes from top to bottom: half of the clients, the replicas, and the remaining clients. Replicas are grouped
@@ -36,7 +36,7 @@ export function layoutLanes(
   partition: FaultSpan | undefined,
   top: number,
   bottom: number,
-  { hiddenNodes, thinNodes }: LaneWishes = NO_WISHES,
+  { hiddenNodes, thinNodes }: LanePreferences = DEFAULT_PREFERENCES,
 ): Lane[] {
   const ids = nodes.flatMap(({ name }, id) => (hiddenNodes.includes(name) ? [] : [id]));
   const clients = ids.filter((id) => nodes[id]!.kind === "client");
@@ -50,10 +50,10 @@ export function layoutLanes(
   const order = groups.length === 0 ? [...above, ...replicas, ...under] : groupedOrder(ids, groups, groupOf);
   const labels = groups.length === 0 ? [] : groupLabels(order, nodes);
   // Operation labels go above or below their bars, so client lanes are taller if space allows.
-  const hasRoom = bottom - top >= order.length * ROOMY;
+  const fitsLabels = bottom - top >= order.length * MIN_LABELED_HEIGHT;
   const weightOf = (id: number): number => {
     if (thinNodes.includes(nodes[id]!.name)) return THIN_WEIGHT;
-    return hasRoom && nodes[id]!.kind === "client" ? CLIENT_WEIGHT : 1;
+    return fitsLabels && nodes[id]!.kind === "client" ? CLIENT_WEIGHT : 1;
   };
   const gapBefore = (index: number): number => (index > 0 && labels[index]?.isFirst === true ? GAP : 0);
   const gaps = sum(order.map((_, index) => gapBefore(index)));
@@ -65,8 +65,8 @@ export function layoutLanes(
     const isUnder = groups.length === 0 && under.includes(node);
     const label = labels[index];
     const height = unit * weightOf(node);
-    const share = isClient && hasRoom ? (isUnder ? 0.3 : 0.7) : 0.5;
-    const y = Math.round(edge + height * share) + 0.5;
+    const fraction = isClient && fitsLabels ? (isUnder ? 0.3 : 0.7) : 0.5;
+    const y = Math.round(edge + height * fraction) + 0.5;
     edge += height;
     return { node, name: nodes[node]!.name, isClient, y, height, isUnder, ...(label && { label }) };
   });
@@ -97,7 +97,7 @@ const GAP = 0.4;
 const CLIENT_WEIGHT = 1.5;
 const THIN_WEIGHT = 0.3;
 /** Minimum lane height, in pixels, at which labels fit between lanes. */
-const ROOMY = 22;
+const MIN_LABELED_HEIGHT = 22;
 
 /**
  * Returns the y coordinates of a partition's walls, between adjacent lanes on different sides. Clients are considered

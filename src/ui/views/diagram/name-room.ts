@@ -1,35 +1,35 @@
 import type { NodeInfo } from "../../../session/index.ts";
-import { LETTER } from "../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../shared/components/short-name.ts";
 import { groupsOf, nameInGroup } from "../../run/data/groups.ts";
 
 /** Total padding on both sides of a name, in pixels. */
-const ASIDE = 12;
+const PADDING = 12;
 /** Maximum fraction of the diagram's width used for names. Longer names are shortened. */
-const MOST_SHARE = 0.16;
-const MOST_SHARE_ON_PHONE = 0.22;
+const MAX_FRACTION = 0.16;
+const MAX_FRACTION_ON_PHONE = 0.22;
 /** Maximum fraction on a phone when both the group and node names are shown. */
-const MOST_SHARE_OF_TWO = 0.28;
+const MAX_GROUPED_FRACTION_ON_PHONE = 0.28;
 
 /** Returns the width of the lane name column, in pixels. */
-export function nameRoom(
+export function nameColumnWidth(
   nodes: readonly NodeInfo[],
   textSize: number,
   isPhone: boolean,
   width: number,
 ): number {
-  const least = isPhone ? 34 : 44;
+  const minWidth = isPhone ? 34 : 44;
   const isGrouped = groupsOf(nodes).length > 0;
   const lettersOf = (node: NodeInfo): number =>
     isGrouped ? node.group!.length + 1 + nameInGroup(node).length : node.name.length;
   const longest = nodes.reduce((letters, node) => Math.max(letters, lettersOf(node)), 0);
-  const most = Math.max(
-    least,
-    width * (!isPhone ? MOST_SHARE : isGrouped ? MOST_SHARE_OF_TWO : MOST_SHARE_ON_PHONE),
+  const maxWidth = Math.max(
+    minWidth,
+    width * (!isPhone ? MAX_FRACTION : isGrouped ? MAX_GROUPED_FRACTION_ON_PHONE : MAX_FRACTION_ON_PHONE),
   );
-  return Math.ceil(Math.min(most, Math.max(least, longest * textSize * LETTER + ASIDE)));
+  return Math.ceil(Math.min(maxWidth, Math.max(minWidth, longest * textSize * CHAR_WIDTH_EM + PADDING)));
 }
 
 /** Returns the number of characters that fit in a name column of the given width. */
-export function lettersIn(room: number, textSize: number): number {
-  return (room - ASIDE) / (textSize * LETTER);
+export function lettersIn(columnWidth: number, textSize: number): number {
+  return (columnWidth - PADDING) / (textSize * CHAR_WIDTH_EM);
 }

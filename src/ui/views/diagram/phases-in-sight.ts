@@ -3,7 +3,7 @@ import type { NodePhase } from "../../run/data/node-history.ts";
 import type { Scene } from "./scene.ts";
 
 /** A node's phase during an interval. `phase` is undefined before the node's first known phase. */
-export interface SeenPhase {
+export interface VisiblePhase {
   readonly phase: NodePhase | undefined;
   readonly startUs: number;
   readonly endUs: number;
@@ -13,20 +13,20 @@ export interface SeenPhase {
  * Returns the played phases of a node that overlap the window. Of several phases within one pixel only the first is
  * returned, so the drawing cost does not grow with the run.
  */
-export function phasesInSight(scene: Scene, node: number): SeenPhase[] {
+export function visiblePhases(scene: Scene, node: number): VisiblePhase[] {
   const { nodes } = scene.data;
   const phases = nodes.phases(node);
   const last = nodes.indexAt(node, scene.seenEvent);
   if (last < 0) return [{ phase: undefined, startUs: scene.fromUs, endUs: scene.seenUs }];
-  let index = Math.max(0, firstIn(phases, scene.fromUs));
+  let index = Math.max(0, phaseIndexAt(phases, scene.fromUs));
   const beginUs = phases[index]!.timeUs;
-  const seen: SeenPhase[] = [];
+  const seen: VisiblePhase[] = [];
   if (beginUs > scene.fromUs) seen.push({ phase: undefined, startUs: scene.fromUs, endUs: beginUs });
   const pixelUs = (scene.toUs - scene.fromUs) / (scene.plot.right - scene.plot.left);
   while (index <= last && phases[index]!.timeUs <= scene.toUs) {
     const phase = phases[index]!;
     const startUs = Math.max(phase.timeUs, scene.fromUs);
-    const next = Math.max(index + 1, Math.min(last, firstIn(phases, startUs + pixelUs)));
+    const next = Math.max(index + 1, Math.min(last, phaseIndexAt(phases, startUs + pixelUs)));
     seen.push({ phase, startUs: phase.timeUs, endUs: next <= last ? phases[next]!.timeUs : scene.seenUs });
     index = next;
   }
@@ -34,7 +34,7 @@ export function phasesInSight(scene: Scene, node: number): SeenPhase[] {
 }
 
 /** Returns the index of the phase in effect at `us`, or -1 if that precedes the first phase. */
-function firstIn(phases: readonly NodePhase[], us: number): number {
+function phaseIndexAt(phases: readonly NodePhase[], us: number): number {
   return countLeading(phases.length, (index) => phases[index]!.timeUs <= us) - 1;
 }
 

@@ -1,5 +1,5 @@
 import { isDrop } from "../../run/data/kinds.ts";
-import { densityShare } from "./drawing/draw-density.ts";
+import { densityOpacity } from "./drawing/draw-density.ts";
 import type { Lane } from "./lanes.ts";
 import { hitAt, type Scene } from "./scene.ts";
 
@@ -12,7 +12,7 @@ const LANE_REACH = 14;
  */
 export function pickEvent(scene: Scene, x: number, y: number, reach: number): number {
   const hit = hitAt(scene.hits, x, y, reach);
-  if (hit >= 0 || densityShare(scene) < 0.5) return hit;
+  if (hit >= 0 || densityOpacity(scene) < 0.5) return hit;
   const lane = pickLane(scene, y);
   if (lane === undefined || x < scene.plot.left || x > scene.plot.right) return -1;
   const { data, seenEvent } = scene;

@@ -1,13 +1,13 @@
 import { create } from "zustand";
-import { countText, secondsText, axisDigits } from "../../shared/format/time.ts";
+import { formatInteger, formatSeconds, axisDigits } from "../../shared/format/time.ts";
 import { EventKind, isDrop, isMessage } from "../../run/data/kinds.ts";
-import { densityShare } from "./drawing/draw-density.ts";
+import { densityOpacity } from "./drawing/draw-density.ts";
 import { pickLane } from "./pick.ts";
 import { columnUs, type Scene } from "./scene.ts";
 import { columnWidthUs } from "./time-columns.ts";
 
 /** Maximum number of event kinds listed by name. The others appear only in the total. */
-const MOST_NAMES = 3;
+const MAX_NAMES = 3;
 
 /** Event counts for the time column under the pointer. Empty when events are drawn individually. */
 export const useReadout = create<{ readonly text: string }>(() => ({ text: "" }));
@@ -24,15 +24,15 @@ export function readoutAt(scene: Scene, x: number, y: number): string {
   const lane = pickLane(scene, y);
   const { plot, data } = scene;
   const atUs = scene.x.invert(x);
-  if (lane === undefined || densityShare(scene) < 0.5 || x < plot.left || x > plot.right) return "";
+  if (lane === undefined || densityOpacity(scene) < 0.5 || x < plot.left || x > plot.right) return "";
   const widthUs = columnWidthUs(columnUs(scene));
   const fromUs = Math.floor(atUs / widthUs) * widthUs;
   if (fromUs > scene.seenUs) return "";
   const bound = (us: number): number => Math.min(scene.seenEvent, data.columns.lastAt(us - 1)) + 1;
   const counts = countsOf(scene, lane.node, bound(fromUs), bound(fromUs + widthUs));
   const digits = Math.min(6, axisDigits(widthUs) + 1);
-  const when = `${lane.name} from ${secondsText(fromUs, digits)} to ${secondsText(fromUs + widthUs, digits)} s`;
-  return `${when}: ${words(counts)}`;
+  const when = `${lane.name} from ${formatSeconds(fromUs, digits)} to ${formatSeconds(fromUs + widthUs, digits)} s`;
+  return `${when}: ${formatCounts(counts)}`;
 }
 
 interface Counts {
@@ -70,11 +70,11 @@ function nameOf(kind: number, tag: string): string {
   return kind === EventKind.start ? "starts" : tag;
 }
 
-function words({ byName, events, dropped }: Counts): string {
-  const names = [...byName].sort((a, b) => b[1] - a[1]).slice(0, MOST_NAMES);
+function formatCounts({ byName, events, dropped }: Counts): string {
+  const names = [...byName].sort((a, b) => b[1] - a[1]).slice(0, MAX_NAMES);
   const parts = [
-    `${countText(events)} ${events === 1 ? "event" : "events"}`,
-    ...names.map(([name, count]) => `${countText(count)} ${name}`),
+    `${formatInteger(events)} ${events === 1 ? "event" : "events"}`,
+    ...names.map(([name, count]) => `${formatInteger(count)} ${name}`),
   ];
-  return parts.join(", ") + (dropped === 0 ? "" : `; ${countText(dropped)} dropped`);
+  return parts.join(", ") + (dropped === 0 ? "" : `; ${formatInteger(dropped)} dropped`);
 }

@@ -6,19 +6,19 @@
  */
 export function drawRuns(
   edges: Float64Array,
-  lookOf: (column: number) => number,
+  styleOf: (column: number) => number,
   draw: (x: number, width: number, look: number) => void,
 ): void {
   const count = edges.length - 1;
   let start = 0;
-  let look = 0;
+  let style = 0;
   for (let column = 0; column <= count; column++) {
-    const here = column < count ? lookOf(column) : 0;
-    if (here === look) continue;
+    const here = column < count ? styleOf(column) : 0;
+    if (here === style) continue;
     const width = edges[column]! - edges[start]!;
-    if (look !== 0 && width > 0) draw(edges[start]!, width, look);
+    if (style !== 0 && width > 0) draw(edges[start]!, width, style);
     start = column;
-    look = here;
+    style = here;
   }
 }
 

@@ -9,14 +9,14 @@ import { useDifference } from "../../run/state/difference-store.ts";
 import { runNow, useCompared } from "../../run/state/run-store.ts";
 import type { Side } from "../../run/state/sides.ts";
 import { useShownWitness, witnessIn } from "../../run/state/witness-store.ts";
-import { nameRoom } from "./name-room.ts";
-import { heightOfLanes, scrolled } from "./lane-window.ts";
+import { nameColumnWidth } from "./name-room.ts";
+import { heightOfLanes, applyLaneScroll } from "./lane-window.ts";
 import { layoutLanes } from "./lanes.ts";
 import type { Palette } from "./drawing/palette.ts";
 import type { Scene } from "./scene.ts";
-import { timesNow } from "./times-now.ts";
-import { searchNow } from "./search-now.ts";
-import { windowNow } from "./view.ts";
+import { currentLogicalTimes } from "./times-now.ts";
+import { currentSearch } from "./search-now.ts";
+import { currentTimeWindow } from "./view.ts";
 
 /**
  * Canvas and style settings from which `sceneOf` builds a scene. This module loads with the diagram, after the topology
@@ -36,27 +36,28 @@ export function sceneOf(surface: Surface, side: Side): Scene | undefined {
   const { info, data } = side.run.getState();
   if (info === undefined || data === undefined) return undefined;
   const { context, palette, width, height, isPhone, textSize } = surface;
-  const { fromUs, toUs } = windowNow(isPhone);
+  const { fromUs, toUs } = currentTimeWindow(isPhone);
   const playhead = side.playhead.getState();
   const plot = {
-    left: nameRoom(info.nodes, textSize, isPhone, width),
+    left: nameColumnWidth(info.nodes, textSize, isPhone, width),
     right: width - (isPhone ? 84 : textSize > 16 ? 190 : 128),
     top: textSize + 14,
     bottom: height - textSize - 8,
   };
   const filter = filterNow();
-  const room = plot.bottom - plot.top;
-  const high = heightOfLanes(info.nodes.length - filter.hiddenNodes.length, room, textSize);
-  const laidOut = layoutLanes(info.nodes, firstPartition(data), plot.top, plot.top + high, filter);
-  const { lanes, outOfSight } = scrolled(laidOut, high, room);
+  const plotHeight = plot.bottom - plot.top;
+  const lanesHeight = heightOfLanes(info.nodes.length - filter.hiddenNodes.length, plotHeight, textSize);
+  const laidOut = layoutLanes(info.nodes, firstPartition(data), plot.top, plot.top + lanesHeight, filter);
+  const { lanes, outOfSight } = applyLaneScroll(laidOut, lanesHeight, plotHeight);
   const laneOf: Scene["laneOf"][number][] = [];
   for (const lane of lanes) laneOf[lane.node] = lane;
   const { selection, hovered } = side.selection.getState();
   const selected = selection.kind === "event" && selection.event < data.columns.length ? selection.event : -1;
-  const cone = coneNow(data, info.nodes.length, selected, playhead.seenEvent);
-  const found = searchNow(info, data);
+  const cone = currentLightCone(data, info.nodes.length, selected, playhead.seenEvent);
+  const found = currentSearch(info, data);
   const kind = filter.timestamps;
-  const times = kind === "lamport" || kind === "vector" ? timesNow(data, info.nodes.length) : undefined;
+  const times =
+    kind === "lamport" || kind === "vector" ? currentLogicalTimes(data, info.nodes.length) : undefined;
   return {
     context,
     palette,
@@ -82,7 +83,7 @@ export function sceneOf(surface: Surface, side: Side): Scene | undefined {
     search: found?.search,
     timestampOf: timestampsFor(kind, data, times?.times),
     witness: witnessIn(useShownWitness.getState(), data),
-    difference: differenceNow(),
+    difference: currentDifference(),
     isUnfinished:
       (selected >= 0 && cone === undefined) || found?.isComplete === false || times?.isComplete === false,
     hits: [],
@@ -111,7 +112,7 @@ function firstPartition(data: RunData): FaultSpan | undefined {
   return (runNow().data ?? data).faults.spans.find(isPartition) ?? compared.faults.spans.find(isPartition);
 }
 
-function differenceNow(): Scene["difference"] {
+function currentDifference(): Scene["difference"] {
   const { at, lanesFromUs } = useDifference.getState();
   return at === undefined ? undefined : { atUs: at.timeUs, lanesFromUs };
 }
@@ -122,7 +123,7 @@ function hiddenOf({ tags }: RunInfo, names: readonly string[]): boolean[] | unde
 }
 
 /** Maximum number of records scanned per frame when computing a light cone. */
-const MOST_RECORDS = 1_000_000;
+const MAX_RECORDS_PER_FRAME = 1_000_000;
 
 const cones = new WeakMap<RunData, LightCone>();
 
@@ -131,7 +132,7 @@ const cones = new WeakMap<RunData, LightCone>();
  * Returns undefined while it is incomplete, which can take several frames in a run with millions of events; call again
  * in the next frame.
  */
-export function coneNow(
+export function currentLightCone(
   data: RunData,
   nodes: number,
   selected: number,
@@ -140,9 +141,9 @@ export function coneNow(
   if (selected < 0) return undefined;
   const { columns } = data;
   let cone = cones.get(data);
-  if (cone?.event === selected) extendPast(cone, columns, MOST_RECORDS);
-  else cones.set(data, (cone = coneOf(columns, selected, nodes, MOST_RECORDS)));
+  if (cone?.event === selected) extendPast(cone, columns, MAX_RECORDS_PER_FRAME);
+  else cones.set(data, (cone = coneOf(columns, selected, nodes, MAX_RECORDS_PER_FRAME)));
   const end = Math.min(seenEvent, columns.length - 1);
-  extendCone(cone, columns, Math.min(end, cone.scanned + MOST_RECORDS));
+  extendCone(cone, columns, Math.min(end, cone.scanned + MAX_RECORDS_PER_FRAME));
   return cone.reached === 0 && cone.scanned >= end ? cone : undefined;
 }

@@ -2,7 +2,7 @@ import type { RunInfo } from "../../../session/index.ts";
 import type { LinearScale } from "../../shared/components/linear-scale.ts";
 import type { LightCone } from "../../run/data/light-cone.ts";
 import type { RunData } from "../../run/data/run-data.ts";
-import type { OutOfSight } from "./lane-window.ts";
+import type { LaneOverflow } from "./lane-window.ts";
 import type { Lane } from "./lanes.ts";
 import type { Palette } from "./drawing/palette.ts";
 import type { Search } from "./search.ts";
@@ -16,7 +16,7 @@ export interface Scene {
   readonly lanes: readonly Lane[];
   readonly laneOf: readonly (Lane | undefined)[];
   /** Set if the lanes overflow the plot. */
-  readonly outOfSight?: OutOfSight | undefined;
+  readonly outOfSight?: LaneOverflow | undefined;
   /** Scale from time to pixels. */
   readonly x: LinearScale;
   readonly plot: {
@@ -67,12 +67,12 @@ export function countInWindow({ data, fromUs, toUs, seenEvent }: Scene): number 
 }
 
 /** Maximum number of cells (lanes × columns) that can be drawn within one frame. */
-const MOST_LOOKS = 12_000;
+const MAX_CELLS = 12_000;
 
 /** Returns the minimum duration of a density column: one pixel's worth, or more if there are many lanes. */
 export function columnUs({ fromUs, toUs, plot, lanes }: Scene): number {
   const widthPx = plot.right - plot.left;
-  return ((toUs - fromUs) / widthPx) * Math.max(1, (lanes.length * widthPx) / MOST_LOOKS);
+  return ((toUs - fromUs) / widthPx) * Math.max(1, (lanes.length * widthPx) / MAX_CELLS);
 }
 
 /** Returns the x coordinate where drawing ends: the furthest point played, or the end of the window. */
@@ -84,7 +84,7 @@ export function seenX(scene: Scene): number {
  * Returns the point in time that the state labels on the right describe. This is the playhead if it is visible,
  * otherwise the window's right edge, limited to the played range.
  */
-export function momentAtEnd({
+export function stateLabelTime({
   data,
   fromUs,
   toUs,

@@ -12,13 +12,13 @@ const searches = new WeakMap<RunData, { readonly text: string; readonly search: 
  * Advances the current search and returns it, with whether it has covered the whole run. Returns undefined if the query
  * is empty.
  */
-export function searchNow(
+export function currentSearch(
   info: RunInfo,
   data: RunData,
 ): { readonly search: Search; readonly isComplete: boolean } | undefined {
   const text = filterNow().search.trim();
   if (text === "") return undefined;
-  let known = searches.get(data);
-  if (known?.text !== text) searches.set(data, (known = { text, search: new Search(info, data, text) }));
-  return { search: known.search, isComplete: known.search.extend(BUDGET_MS) };
+  let cached = searches.get(data);
+  if (cached?.text !== text) searches.set(data, (cached = { text, search: new Search(info, data, text) }));
+  return { search: cached.search, isComplete: cached.search.extend(BUDGET_MS) };
 }

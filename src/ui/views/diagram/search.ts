@@ -1,12 +1,12 @@
 import type { RunInfo } from "../../../session/index.ts";
-import { operationText, type Operation } from "../../run/data/operations.ts";
+import { formatClientOperation, type Operation } from "../../run/data/operations.ts";
 import { rank } from "../../run/data/rank.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 import { eventFilter, type EventFilter } from "../tables/event-filter.ts";
 import { hasWord, searchWords, tokensOf } from "../tables/search-words.ts";
 
 /** Number of operations to search between deadline checks. */
-const SLICE = 500;
+const BATCH_SIZE = 500;
 
 /**
  * Incremental search over a run. Matches events whose node, message, timer or kind contains every query word, as well
@@ -42,7 +42,7 @@ export class Search {
     const { all } = this.#data.operations;
     const endMs = performance.now() + budgetMs;
     while (this.#seenOperations < all.length && performance.now() < endMs) {
-      const end = Math.min(all.length, this.#seenOperations + SLICE);
+      const end = Math.min(all.length, this.#seenOperations + BATCH_SIZE);
       for (; this.#seenOperations < end; this.#seenOperations++) this.#look(all[this.#seenOperations]!);
     }
     return this.#seenOperations === all.length;
@@ -99,7 +99,7 @@ export class Search {
   }
 
   #look(operation: Operation): void {
-    const tokens = tokensOf(operationText(operation, "open"));
+    const tokens = tokensOf(formatClientOperation(operation, "open"));
     tokens.push(this.#info.nodes[operation.node]?.name.toLowerCase() ?? "");
     if (!this.#hasAll(tokens) || this.#isKnown(operation.invokeEvent)) return;
     // Operations invoked by the same event count as one match.

@@ -10,13 +10,13 @@ import { useView } from "../../run/state/view-store.ts";
 import { themeKey, useTheme } from "../../shared/theme/theme-store.ts";
 import { ConeLine } from "./cone-line.tsx";
 import { drawDiagram } from "./drawing/draw.ts";
-import { DrawingFrame } from "./drawing/drawing-frame.ts";
+import { DrawScheduler } from "./drawing/drawing-frame.ts";
 import { pointAt, useGestures, type Pointer } from "./gestures.ts";
 import { fitCanvas } from "../../shared/components/fit-canvas.ts";
 import { scrollLanes, useLaneWindow } from "./lane-window.ts";
 import { paletteFor } from "./drawing/palette.ts";
 import type { Scene } from "./scene.ts";
-import { Shown } from "./shown.tsx";
+import { DiagramDescription } from "./shown.tsx";
 import { sceneOf, type Surface } from "./scene-now.ts";
 import { ZoomTools } from "./zoom-tools.tsx";
 import "./space-time.css";
@@ -53,7 +53,7 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
   const shownId = useId();
   const isPhone = useIsPhone();
   const pointer = useRef<Pointer>(undefined);
-  const setPointer = useCallback((place: Pointer | undefined) => void (pointer.current = place), []);
+  const setPointer = useCallback((position: Pointer | undefined) => void (pointer.current = position), []);
   const scene = useDrawing(canvas, pointer, isPhone);
   const { area, handlers } = useGestures(canvas, scene, setPointer, isPhone);
   return (
@@ -69,11 +69,12 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
       tabIndex={0}
       data-keys=""
       onKeyDown={(event) => {
-        const way = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
-        if (way !== 0 && scrollLanes(scene.current?.outOfSight, way * KEY_PX)) event.preventDefault();
+        const direction = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
+        if (direction !== 0 && scrollLanes(scene.current?.outOfSight, direction * KEY_PX))
+          event.preventDefault();
       }}
     >
-      <Shown id={shownId} isPhone={isPhone} />
+      <DiagramDescription id={shownId} isPhone={isPhone} />
       <canvas ref={canvas} aria-hidden="true" {...handlers} />
       {area !== undefined && <div className="space-time-area" style={area} />}
     </div>
@@ -100,11 +101,11 @@ function useDrawing(
     const textSize = isProjector ? 20 : isPhone ? 13 : 12;
     const palette = paletteFor(context, `${theme} ${fonts}`);
     const surface: Surface = { context, palette, width, height, isPhone, textSize };
-    const frame = new DrawingFrame(() => {
+    const frame = new DrawScheduler(() => {
       scene.current = sceneOf(surface, side);
       if (scene.current === undefined) context.clearRect(0, 0, width, height);
       else {
-        if (!drawDiagram(scene.current, width, height)) frame.atNext();
+        if (!drawDiagram(scene.current, width, height)) frame.drawInNextFrame();
         if (pointer.current !== undefined) pointAt(side, scene.current, pointer.current, isPhone);
       }
     });
@@ -118,8 +119,12 @@ function useDrawing(
       useDifference,
       useShownWitness,
     ];
-    const stops = stores.map((store) => store.subscribe(() => frame.atNext()));
-    stops.push(side.playhead.subscribe(({ isPlaying }) => (isPlaying ? frame.inThis() : frame.atNext())));
+    const stops = stores.map((store) => store.subscribe(() => frame.drawInNextFrame()));
+    stops.push(
+      side.playhead.subscribe(({ isPlaying }) =>
+        isPlaying ? frame.drawInCurrentFrame() : frame.drawInNextFrame(),
+      ),
+    );
     return () => {
       frame.stop();
       for (const stop of stops) stop();

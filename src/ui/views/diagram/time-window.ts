@@ -5,7 +5,7 @@ export interface TimeWindow {
 }
 
 /** Minimum window length, at which individual microseconds are distinguishable. */
-export const SHORTEST_US = 10;
+export const MIN_WINDOW_US = 10;
 
 /** Default window length, in multiples of the typical message latency. */
 const DEFAULT_FLIGHTS = 56;
@@ -26,16 +26,16 @@ export function windowAt(timeUs: number, spanUs: number): TimeWindow {
 }
 
 /** Zooms by `factor` around the fixed point `atUs`. A factor greater than 1 zooms in. */
-export function zoomed(window: TimeWindow, factor: number, atUs: number, longestUs: number): TimeWindow {
+export function zoomWindow(window: TimeWindow, factor: number, atUs: number, longestUs: number): TimeWindow {
   const span = window.toUs - window.fromUs;
-  const wanted = Math.min(Math.max(SHORTEST_US, span / factor), Math.max(SHORTEST_US, longestUs));
-  const share = span === 0 ? 0 : (atUs - window.fromUs) / span;
-  const fromUs = Math.max(0, atUs - wanted * share);
+  const wanted = Math.min(Math.max(MIN_WINDOW_US, span / factor), Math.max(MIN_WINDOW_US, longestUs));
+  const fraction = span === 0 ? 0 : (atUs - window.fromUs) / span;
+  const fromUs = Math.max(0, atUs - wanted * fraction);
   return { fromUs, toUs: fromUs + wanted };
 }
 
 /** Pans by `byUs`. The window never starts before 0 or lies entirely after `endUs`. */
-export function panned(window: TimeWindow, byUs: number, endUs: number): TimeWindow {
+export function panWindow(window: TimeWindow, byUs: number, endUs: number): TimeWindow {
   const span = window.toUs - window.fromUs;
   const fromUs = Math.min(Math.max(0, window.fromUs + byUs), Math.max(0, endUs - span / 4));
   return { fromUs, toUs: fromUs + span };
@@ -45,7 +45,7 @@ export function panned(window: TimeWindow, byUs: number, endUs: number): TimeWin
  * Returns the window after a pinch gesture. The time at the fingers' midpoint follows the midpoint, and the zoom factor
  * is the ratio of their distances. Positions are fractions of the window length.
  */
-export function pinched(
+export function pinchWindow(
   window: TimeWindow,
   from: { readonly at: number; readonly apart: number },
   to: { readonly at: number; readonly apart: number },
@@ -53,7 +53,7 @@ export function pinched(
 ): TimeWindow {
   const span = window.toUs - window.fromUs;
   const atUs = window.fromUs + from.at * span;
-  const wanted = zoomed(window, to.apart / from.apart, atUs, longestUs);
+  const wanted = zoomWindow(window, to.apart / from.apart, atUs, longestUs);
   const length = wanted.toUs - wanted.fromUs;
   const fromUs = Math.max(0, atUs - to.at * length);
   return { fromUs, toUs: fromUs + length };

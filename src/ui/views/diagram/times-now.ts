@@ -2,16 +2,16 @@ import { LogicalTime } from "../../run/data/logical-time.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 
 /** Maximum number of records processed per frame. */
-const MOST = 400_000;
+const MAX_RECORDS_PER_FRAME = 400_000;
 
-const known = new WeakMap<RunData, LogicalTime>();
+const cache = new WeakMap<RunData, LogicalTime>();
 
 /** Returns a run's logical timestamps and whether they are complete. If they are not, call again in the next frame. */
-export function timesNow(
+export function currentLogicalTimes(
   data: RunData,
   nodes: number,
 ): { readonly times: LogicalTime; readonly isComplete: boolean } {
-  let times = known.get(data);
-  if (times === undefined) known.set(data, (times = new LogicalTime(data, nodes)));
-  return { times, isComplete: times.extend(MOST) };
+  let times = cache.get(data);
+  if (times === undefined) cache.set(data, (times = new LogicalTime(data, nodes)));
+  return { times, isComplete: times.extend(MAX_RECORDS_PER_FRAME) };
 }

@@ -1,7 +1,7 @@
 import { useRetry } from "../../shared/components/use-retry.ts";
 import { useFilter } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { timesNow } from "./times-now.ts";
+import { currentLogicalTimes } from "./times-now.ts";
 
 /** Vector timestamp: for each node name, the number of its events that happen before or equal the given event. */
 type NamedVector = readonly (readonly [name: string, count: number])[];
@@ -17,7 +17,9 @@ export function useLogicalTimes(
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   const now =
-    isWanted && info !== undefined && data !== undefined ? timesNow(data, info.nodes.length) : undefined;
+    isWanted && info !== undefined && data !== undefined
+      ? currentLogicalTimes(data, info.nodes.length)
+      : undefined;
   useRetry(now?.isComplete === false);
   if (now === undefined || info === undefined) return undefined;
   const vector = now.times
@@ -27,6 +29,6 @@ export function useLogicalTimes(
 }
 
 /** Formats a vector timestamp, such as `n1 217, n2 47, c1 2`. */
-export function namedVector(vector: NamedVector): string {
+export function formatNamedVector(vector: NamedVector): string {
   return vector.map(([name, count]) => `${name} ${count}`).join(", ");
 }

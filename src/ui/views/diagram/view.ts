@@ -1,7 +1,14 @@
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { defaultSpanUs, panned, SHORTEST_US, windowAt, zoomed, type TimeWindow } from "./time-window.ts";
+import {
+  defaultSpanUs,
+  panWindow,
+  MIN_WINDOW_US,
+  windowAt,
+  zoomWindow,
+  type TimeWindow,
+} from "./time-window.ts";
 
 /** Derives the diagram's time window from the stores, and implements panning and zooming. */
 
@@ -14,7 +21,7 @@ usePlayhead.subscribe(({ timeUs, isPlaying }, before) => {
   else setView({ fromUs: Math.max(0, timeUs - spanUs / 2) });
 });
 
-export function windowNow(isPhone: boolean): TimeWindow {
+export function currentTimeWindow(isPhone: boolean): TimeWindow {
   const { spanUs, fromUs, isFollowing } = useView.getState();
   const span = spanUs > 0 ? spanUs : defaultSpanUs(runNow().data?.usualFlightUs ?? 5_000, isPhone);
   if (!isFollowing) return { fromUs, toUs: fromUs + span };
@@ -37,28 +44,28 @@ function withLastEvent(window: TimeWindow): TimeWindow {
  *   visible, otherwise the center.
  */
 export function zoomBy(factor: number, isPhone: boolean, atUs?: number): void {
-  const now = windowNow(isPhone);
+  const now = currentTimeWindow(isPhone);
   const isFollowing = useView.getState().isFollowing && atUs === undefined;
   const { timeUs } = playheadNow();
-  const isInSight = timeUs >= now.fromUs && timeUs <= now.toUs;
-  const anchor = atUs ?? (isInSight ? timeUs : (now.fromUs + now.toUs) / 2);
-  showWindow(zoomed(now, factor, anchor, longestUs()), isFollowing);
+  const isVisible = timeUs >= now.fromUs && timeUs <= now.toUs;
+  const anchor = atUs ?? (isVisible ? timeUs : (now.fromUs + now.toUs) / 2);
+  showWindow(zoomWindow(now, factor, anchor, maxWindowUs()), isFollowing);
 }
 
-export function panBy(shareOrUs: number, isPhone: boolean, isShare = true): void {
-  const now = windowNow(isPhone);
-  const byUs = isShare ? shareOrUs * (now.toUs - now.fromUs) : shareOrUs;
-  showWindow(panned(now, byUs, playheadNow().seenUs));
+export function panBy(fractionOrUs: number, isPhone: boolean, isFraction = true): void {
+  const now = currentTimeWindow(isPhone);
+  const byUs = isFraction ? fractionOrUs * (now.toUs - now.fromUs) : fractionOrUs;
+  showWindow(panWindow(now, byUs, playheadNow().seenUs));
 }
 
 /** Shows a time range, widened to the minimum window length if necessary. */
 export function showWindow({ fromUs, toUs }: TimeWindow, isFollowing = false): void {
-  const spanUs = Math.max(SHORTEST_US, toUs - fromUs);
+  const spanUs = Math.max(MIN_WINDOW_US, toUs - fromUs);
   setView({ fromUs: Math.max(0, fromUs), spanUs, isFollowing });
 }
 
 /** Returns the maximum window length, which is the duration of the run. */
-export function longestUs(): number {
+export function maxWindowUs(): number {
   return runNow().info?.untilUs ?? 1;
 }
 

@@ -3,14 +3,14 @@ import { formatTime } from "../../../base/index.ts";
 import { toggleFilterBar, useFilter, useFilterBar } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
-import { fit, follow, windowNow, zoomBy } from "./view.ts";
+import { fit, follow, currentTimeWindow, zoomBy } from "./view.ts";
 
 /** Shows the window length and the zoom buttons. */
 export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): ReactNode {
   const isFollowing = useView((state) => state.isFollowing);
   useView((state) => state.spanUs);
   useRun((state) => state.data?.usualFlightUs);
-  const { fromUs, toUs } = windowNow(isPhone);
+  const { fromUs, toUs } = currentTimeWindow(isPhone);
   return (
     <div className="view-tools">
       <span>

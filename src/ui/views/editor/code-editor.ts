@@ -8,8 +8,8 @@ import { basicSetup } from "codemirror";
 import { completeScenario } from "./completions.ts";
 import { useDraft, write, type Draft } from "./draft.ts";
 import { hoverHelp } from "./hover-help.ts";
-import { lastMove, markMove } from "./last-move.ts";
-import { look } from "./look.ts";
+import { lastChangeHighlight, highlightChangedLines } from "./last-move.ts";
+import { editorTheme } from "./look.ts";
 import { toDiagnostics } from "./problems.ts";
 
 /** CodeMirror extensions. Edits are written to the draft store, and draft changes are applied to the editor. */
@@ -20,8 +20,8 @@ const extensions: readonly Extension[] = [
   autocompletion({ override: [completeScenario], icons: false, tooltipClass: () => "editor-completions" }),
   hoverHelp,
   lintGutter(),
-  lastMove,
-  look,
+  lastChangeHighlight,
+  editorTheme,
   keymap.of([indentWithTab]),
   EditorView.lineWrapping,
   EditorView.contentAttributes.of({
@@ -36,7 +36,7 @@ const extensions: readonly Extension[] = [
 ];
 
 /** Text and selection when the editor was last closed. The undo history is not saved. */
-let kept: Pick<EditorState, "doc" | "selection"> | undefined;
+let savedState: Pick<EditorState, "doc" | "selection"> | undefined;
 
 /**
  * Mounts an editor in `parent` and returns a function that unmounts it.
@@ -55,7 +55,7 @@ export function openEditor(
   });
   const list = Prec.high(keymap.of([{ key: "Mod-Shift-m", run: () => (onList(), true) }]));
   const doc = draft.text;
-  const selection = kept?.doc.toString() === doc ? kept.selection : undefined;
+  const selection = savedState?.doc.toString() === doc ? savedState.selection : undefined;
   const state = EditorState.create({
     doc,
     extensions: [list, ...extensions, listen],
@@ -67,7 +67,7 @@ export function openEditor(
   return () => {
     stop();
     const { doc: left, selection: at } = view.state;
-    kept = { doc: left, selection: at };
+    savedState = { doc: left, selection: at };
     view.destroy();
   };
 }
@@ -80,15 +80,20 @@ function show(view: EditorView, { text, errors, checked }: Draft): void {
 /** Replaces only the changed range, to preserve the cursor and scroll position. */
 function replace(view: EditorView, text: string): void {
   const before = view.state.doc.toString();
-  const least = Math.min(before.length, text.length);
+  const minLength = Math.min(before.length, text.length);
   let from = 0;
-  while (from < least && before[from] === text[from]) from++;
+  while (from < minLength && before[from] === text[from]) from++;
   let tail = 0;
-  while (tail < least - from && before[before.length - 1 - tail] === text[text.length - 1 - tail]) tail++;
+  while (tail < minLength - from && before[before.length - 1 - tail] === text[text.length - 1 - tail]) tail++;
   const changes = { from, to: before.length - tail, insert: text.slice(from, text.length - tail) };
   view.dispatch({
     changes,
-    effects: markMove(before, view.state.changes(changes).apply(view.state.doc), from, text.length - tail),
+    effects: highlightChangedLines(
+      before,
+      view.state.changes(changes).apply(view.state.doc),
+      from,
+      text.length - tail,
+    ),
     annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)],
   });
 }

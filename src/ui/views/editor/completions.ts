@@ -6,46 +6,49 @@ import {
   type CompletionResult,
 } from "@codemirror/autocomplete";
 import type { EditorView } from "@codemirror/view";
-import { formatNow } from "./format.ts";
-import { placesToWrite, type Place } from "./place.ts";
+import { currentScenarioSchema } from "./format.ts";
+import { completionLocations, type YamlLocation } from "./place.ts";
 import { suggestionsAt, type Suggestion } from "./suggest.ts";
 
 /** Returns completions at the cursor, from the schema and the names defined in the scenario. */
 export function completeScenario(context: CompletionContext): CompletionResult | null {
-  const format = formatNow();
+  const format = currentScenarioSchema();
   if (format === undefined) return null;
   const text = context.state.doc.toString();
-  for (const place of placesToWrite(text, context.pos)) {
-    if (place.from === context.pos && !context.explicit && !invites(text, context.pos)) continue;
-    const suggestions = suggestionsAt(format, place);
+  for (const location of completionLocations(text, context.pos)) {
+    if (location.from === context.pos && !context.explicit && !opensAutomatically(text, context.pos))
+      continue;
+    const suggestions = suggestionsAt(format, location);
     if (suggestions.length === 0) continue;
-    const options = suggestions.map((one, index) => option(one, place, text, { index, cursor: context.pos }));
-    return { from: place.from, options };
+    const options = suggestions.map((one, index) =>
+      option(one, location, text, { index, cursor: context.pos }),
+    );
+    return { from: location.from, options };
   }
   return null;
 }
 
 /** Returns whether completion should open automatically, which it does after `key: `, a comma or an opening bracket. */
-function invites(text: string, offset: number): boolean {
+function opensAutomatically(text: string, offset: number): boolean {
   return /(: |[[{] ?|, )$/.test(text.slice(Math.max(0, offset - 2), offset));
 }
 
-const MOST_BOOST = 99;
+const MAX_BOOST = 99;
 
 function option(
   suggestion: Suggestion,
-  place: Place,
+  location: YamlLocation,
   text: string,
   { index, cursor }: { readonly index: number; readonly cursor: number },
 ): Completion {
   const { text: label, kind, beside, says } = suggestion;
   // Also replace the text after the cursor if it is the rest of the completed word.
-  const rest = label.endsWith(text.slice(cursor, place.to)) ? place.to - cursor : 0;
-  const insert = textOf(suggestion, { ...place, to: cursor + rest }, text);
+  const rest = label.endsWith(text.slice(cursor, location.to)) ? location.to - cursor : 0;
+  const insert = textOf(suggestion, { ...location, to: cursor + rest }, text);
   return {
     label,
     type: kind,
-    boost: Math.max(-MOST_BOOST, MOST_BOOST - index),
+    boost: Math.max(-MAX_BOOST, MAX_BOOST - index),
     apply: (view, completion, from, to) => apply(view, completion, { from, to: to + rest }, insert),
     ...(beside === "" ? {} : { detail: beside }),
     ...(says === "" ? {} : { info: says }),
@@ -58,10 +61,11 @@ interface Insert {
   readonly asksOn: boolean;
 }
 
-function textOf({ text, kind, holds }: Suggestion, place: Place, document: string): Insert {
-  if (place.part === "value") return { snippet: escape(quoted(text, kind, place, document)), asksOn: false };
-  if (/^[ \t]*:/.test(document.slice(place.to))) return { snippet: escape(text), asksOn: false };
-  if (place.isFlow) {
+function textOf({ text, kind, holds }: Suggestion, location: YamlLocation, document: string): Insert {
+  if (location.part === "value")
+    return { snippet: escape(quoteIfNeeded(text, kind, location, document)), asksOn: false };
+  if (/^[ \t]*:/.test(document.slice(location.to))) return { snippet: escape(text), asksOn: false };
+  if (location.isFlow) {
     const braces = { map: "{ ${} }", list: "[${}]", value: "${}" }[holds ?? "value"];
     return { snippet: `${escape(text)}: ${braces}`, asksOn: true };
   }
@@ -70,7 +74,12 @@ function textOf({ text, kind, holds }: Suggestion, place: Place, document: strin
 }
 
 /** Quotes a value if it contains a character, such as a comma, that is unsafe in YAML flow style. */
-function quoted(text: string, kind: Suggestion["kind"], { from, isFlow }: Place, document: string): string {
+function quoteIfNeeded(
+  text: string,
+  kind: Suggestion["kind"],
+  { from, isFlow }: YamlLocation,
+  document: string,
+): string {
   const isQuoted = /["']/.test(document[from - 1] ?? "");
   return kind === "value" && isFlow && !isQuoted && /[,()*]/.test(text) ? `"${text}"` : text;
 }

@@ -1,11 +1,15 @@
 import { schemasAt, type JsonSchema } from "../../../session/index.ts";
-import type { Place } from "./place.ts";
+import type { YamlLocation } from "./place.ts";
 
 /**
  * Returns the schemas declared at a path. Unlike `schemasAt`, does not expand unions, so a union's own description is
  * preserved.
  */
-export function declaredAt(root: JsonSchema, path: Place["path"], data: unknown): readonly JsonSchema[] {
+export function declaredAt(
+  root: JsonSchema,
+  path: YamlLocation["path"],
+  data: unknown,
+): readonly JsonSchema[] {
   const last = path.at(-1);
   if (last === undefined) return [root];
   return schemasAt(root, path.slice(0, -1), data).flatMap((parent) => {

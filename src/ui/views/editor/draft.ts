@@ -37,7 +37,7 @@ const APPLY_AFTER_MS = 400;
 const empty: Draft = { text: "", base: "", errors: [], checked: undefined, theirs: undefined };
 
 export const useDraft = create<Draft>(() => empty);
-const draftNow = (): Draft => useDraft.getState();
+const currentDraft = (): Draft => useDraft.getState();
 
 let checkTimer: ReturnType<typeof setTimeout> | undefined;
 let applyTimer: ReturnType<typeof setTimeout> | undefined;
@@ -45,14 +45,14 @@ let applyTimer: ReturnType<typeof setTimeout> | undefined;
 let sent: string | undefined;
 
 if (runNow().refused === undefined) follow(runNow().info?.text);
-else correct(runNow());
+else loadRejectedScenario(runNow());
 // Warm up the validator. The engine loads its modules on the first check, which should not delay the first error.
-if (draftNow().text !== "") void checkText(draftNow().text);
+if (currentDraft().text !== "") void checkText(currentDraft().text);
 useRun.subscribe((run, before) => {
   const { info, refused } = run;
   if (refused !== undefined) {
-    if (refused !== before.refused) correct(run);
-  } else if (before.refused !== undefined) adopt(info?.text ?? draftNow().text);
+    if (refused !== before.refused) loadRejectedScenario(run);
+  } else if (before.refused !== undefined) adopt(info?.text ?? currentDraft().text);
   else if (info?.text !== before.info?.text) follow(info?.text);
 });
 
@@ -62,7 +62,7 @@ export function isSaved({ text, base }: Draft): boolean {
 
 /** Updates the draft with the user's edit and schedules validation and applying. */
 export function write(text: string): void {
-  if (text === draftNow().text) return;
+  if (text === currentDraft().text) return;
   useDraft.setState({ text });
   clearTimeout(checkTimer);
   clearTimeout(applyTimer);
@@ -72,20 +72,20 @@ export function write(text: string): void {
 
 /** Replaces unsaved text with the run's text. */
 export function takeTheirs(): void {
-  const { theirs, base } = draftNow();
+  const { theirs, base } = currentDraft();
   adopt(theirs ?? base);
 }
 
 /** Keeps the draft's text and applies it to the run if it is valid. */
 export function keepMine(): void {
-  const { theirs, base } = draftNow();
+  const { theirs, base } = currentDraft();
   useDraft.setState({ base: theirs ?? base, theirs: undefined });
   void apply();
 }
 
 function follow(text: string | undefined): void {
   if (text === undefined) return;
-  const draft = draftNow();
+  const draft = currentDraft();
   if (text === draft.text || text === sent) useDraft.setState({ base: text, theirs: undefined });
   // A version 1 draft comes back converted to version 2.
   else if (isSaved(draft) || draft.text === sent) adopt(text);
@@ -100,7 +100,7 @@ function adopt(text: string): void {
 }
 
 /** Loads the text and errors of a scenario that failed to open. */
-function correct({ refused, errors }: RunState): void {
+function loadRejectedScenario({ refused, errors }: RunState): void {
   const text = refused?.text ?? "";
   useDraft.setState({ text, base: "", errors, checked: text, theirs: undefined });
   // The error list may have been dismissed before the editor loaded.
@@ -108,11 +108,11 @@ function correct({ refused, errors }: RunState): void {
 }
 
 async function check(): Promise<readonly InputError[] | undefined> {
-  const { text } = draftNow();
+  const { text } = currentDraft();
   const errors = await checkText(text);
-  if (errors === undefined || text !== draftNow().text) return undefined;
+  if (errors === undefined || text !== currentDraft().text) return undefined;
   useDraft.setState({ errors, checked: text });
-  followMistakes(errors);
+  syncErrorList(errors);
   return errors;
 }
 
@@ -120,17 +120,17 @@ async function check(): Promise<readonly InputError[] | undefined> {
  * Keeps the error list of a rejected scenario in sync with the edited text. The list disappears when the scenario
  * opens.
  */
-function followMistakes(errors: readonly InputError[]): void {
+function syncErrorList(errors: readonly InputError[]): void {
   const { refused, errors: listed } = runNow();
   if (refused === undefined || listed.length === 0 || errors.length === 0) return;
   useRun.setState({ errors: errors.map((error) => ({ ...error, file: refused.file })) });
 }
 
 async function apply(): Promise<void> {
-  const { text, base, theirs } = draftNow();
+  const { text, base, theirs } = currentDraft();
   if (text === base || theirs !== undefined) return;
-  const errors = draftNow().checked === text ? draftNow().errors : await check();
-  if (errors === undefined || errors.length > 0 || text !== draftNow().text) return;
+  const errors = currentDraft().checked === text ? currentDraft().errors : await check();
+  if (errors === undefined || errors.length > 0 || text !== currentDraft().text) return;
   const { refused: corrected } = runNow();
   if (corrected !== undefined) {
     setView({ tab: "scenario" });
@@ -140,7 +140,7 @@ async function apply(): Promise<void> {
   sent = text;
   const refused = await edit({ do: "text", text, usesFileSeed: true }, false);
   sent = undefined;
-  if (text !== draftNow().text) return;
+  if (text !== currentDraft().text) return;
   useDraft.setState({ errors: refused, checked: text });
-  if (isSaved(draftNow())) announce("The run follows the edited text");
+  if (isSaved(currentDraft())) announce("The run follows the edited text");
 }

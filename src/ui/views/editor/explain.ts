@@ -1,7 +1,7 @@
 import { schemasAt, type JsonSchema } from "../../../session/index.ts";
 import { declaredAt } from "./declared-at.ts";
-import type { Place } from "./place.ts";
-import { valueText } from "./suggest.ts";
+import type { YamlLocation } from "./place.ts";
+import { formatScenarioValue } from "./suggest.ts";
 
 /** Schema documentation for a key or value. */
 export interface Explanation {
@@ -16,36 +16,37 @@ export interface Explanation {
   readonly isAll: boolean;
 }
 
-const MOST_ACCEPTED = 12;
+const MAX_ACCEPTED = 12;
 
 /** Returns the documentation for a location, or undefined if the schema does not cover it. */
-export function explain(root: JsonSchema, place: Place, text: string): Explanation | undefined {
-  const path = place.part === "key" ? [...place.path, text.slice(place.from, place.to)] : place.path;
-  const declared = declaredAt(root, path, place.data);
+export function explain(root: JsonSchema, location: YamlLocation, text: string): Explanation | undefined {
+  const path =
+    location.part === "key" ? [...location.path, text.slice(location.from, location.to)] : location.path;
+  const declared = declaredAt(root, path, location.data);
   const [first] = declared;
   if (first === undefined) return undefined;
-  const value = place.part === "value" ? text.slice(place.from, place.to) : undefined;
-  const forms = schemasAt(root, path, place.data);
-  const named = forms.find((form) => form.const !== undefined && valueText(form.const) === value);
+  const value = location.part === "value" ? text.slice(location.from, location.to) : undefined;
+  const forms = schemasAt(root, path, location.data);
+  const named = forms.find((form) => form.const !== undefined && formatScenarioValue(form.const) === value);
   const choices = forms.flatMap(choicesOf);
   const examples = forms.flatMap((form) =>
-    (form.title === "a name" ? [] : (form.examples ?? [])).map(valueText),
+    (form.title === "a name" ? [] : (form.examples ?? [])).map(formatScenarioValue),
   );
   return {
-    path: pathText(path),
+    path: formatPath(path),
     says: named?.description ?? first.description ?? "",
     kind: Array.from(new Set(forms.map(kindOf)))
       .filter(Boolean)
       .join(", or "),
-    fallback: first.default === undefined ? undefined : valueText(first.default),
-    accepted: Array.from(new Set(choices.length > 0 ? choices : examples)).slice(0, MOST_ACCEPTED),
-    isAll: choices.length > 0 && choices.length <= MOST_ACCEPTED,
+    fallback: first.default === undefined ? undefined : formatScenarioValue(first.default),
+    accepted: Array.from(new Set(choices.length > 0 ? choices : examples)).slice(0, MAX_ACCEPTED),
+    isAll: choices.length > 0 && choices.length <= MAX_ACCEPTED,
   };
 }
 
 function choicesOf(form: JsonSchema): readonly string[] {
-  if (form.const !== undefined) return [valueText(form.const)];
-  return (form.enum ?? []).map(valueText);
+  if (form.const !== undefined) return [formatScenarioValue(form.const)];
+  return (form.enum ?? []).map(formatScenarioValue);
 }
 
 const KINDS: Readonly<Record<string, string>> = {
@@ -63,7 +64,7 @@ function kindOf({ title, type, enum: values, const: only }: JsonSchema): string 
   return typeof type === "string" ? (KINDS[type] ?? "") : "";
 }
 
-function pathText(path: Place["path"]): string {
+function formatPath(path: YamlLocation["path"]): string {
   return path.reduce<string>(
     (text, part) => (typeof part === "number" ? `${text}[${part}]` : text === "" ? part : `${text}.${part}`),
     "",

@@ -5,30 +5,30 @@ import type { JsonSchema } from "../../../session/index.ts";
  * The scenario JSON Schema, fetched once from the web app's directory. Completion and help are unavailable until it
  * loads.
  */
-export const useFormat = create<JsonSchema | undefined>(() => undefined);
+export const useScenarioSchema = create<JsonSchema | undefined>(() => undefined);
 
-let asked = false;
+let isRequested = false;
 
-export function loadFormat(): void {
-  if (asked) return;
-  asked = true;
+export function loadScenarioSchema(): void {
+  if (isRequested) return;
+  isRequested = true;
   void fetch("scenario.schema.json")
-    .then(async (answer) => {
-      if (answer.ok) useFormat.setState(readFormat(await answer.text()), true);
-      else asked = false;
+    .then(async (response) => {
+      if (response.ok) useScenarioSchema.setState(parseScenarioSchema(await response.text()), true);
+      else isRequested = false;
     })
     .catch(() => {
-      asked = false;
+      isRequested = false;
     });
 }
 
-export const formatNow = (): JsonSchema | undefined => useFormat.getState();
+export const currentScenarioSchema = (): JsonSchema | undefined => useScenarioSchema.getState();
 
 /**
  * Parses the schema and inlines each `$ref` as `callPolicy`, which must precede its references in the file. Properties
  * next to a `$ref` take precedence.
  */
-export function readFormat(text: string): JsonSchema {
+export function parseScenarioSchema(text: string): JsonSchema {
   let shared: object | undefined;
   return JSON.parse(text, (key, value: unknown) => {
     if (key === "callPolicy") shared = value as object;

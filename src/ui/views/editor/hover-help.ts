@@ -1,23 +1,24 @@
 import { hoverTooltip } from "@codemirror/view";
 import { explain, type Explanation } from "./explain.ts";
-import { formatNow } from "./format.ts";
-import { placeAt } from "./place.ts";
+import { currentScenarioSchema } from "./format.ts";
+import { yamlLocationAt } from "./place.ts";
 
 /** Tooltip with the schema description of the key or value under the pointer. */
 export const hoverHelp = hoverTooltip((view, offset) => {
-  const format = formatNow();
+  const format = currentScenarioSchema();
   const text = view.state.doc.toString();
-  const place = format === undefined ? undefined : placeAt(text, offset);
-  const explanation = format === undefined || place === undefined ? undefined : explain(format, place, text);
-  if (place === undefined || explanation === undefined) return null;
-  return { pos: place.from, end: place.to, above: true, create: () => ({ dom: render(explanation) }) };
+  const location = format === undefined ? undefined : yamlLocationAt(text, offset);
+  const explanation =
+    format === undefined || location === undefined ? undefined : explain(format, location, text);
+  if (location === undefined || explanation === undefined) return null;
+  return { pos: location.from, end: location.to, above: true, create: () => ({ dom: render(explanation) }) };
 });
 
 /** Returns the same help as the tooltip for the line below the editor, so that it is accessible without a pointer. */
 export function explanationAt(text: string, offset: number): Explanation | undefined {
-  const format = formatNow();
-  const place = format === undefined ? undefined : placeAt(text, offset);
-  return format === undefined || place === undefined ? undefined : explain(format, place, text);
+  const format = currentScenarioSchema();
+  const location = format === undefined ? undefined : yamlLocationAt(text, offset);
+  return format === undefined || location === undefined ? undefined : explain(format, location, text);
 }
 
 function render({ path, says, kind, fallback, accepted, isAll }: Explanation): HTMLElement {

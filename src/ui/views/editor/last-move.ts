@@ -2,13 +2,13 @@ import { StateEffect, StateField, type Extension, type Text } from "@codemirror/
 import { Decoration, EditorView, type DecorationSet } from "@codemirror/view";
 
 /** Offsets of the lines written by an external change. */
-const moved = StateEffect.define<readonly number[]>();
+const changedLines = StateEffect.define<readonly number[]>();
 const line = Decoration.line({ class: "cm-moved" });
 
 const marks = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update: (before, { changes, docChanged, effects }) => {
-    const found = effects.find((effect) => effect.is(moved));
+    const found = effects.find((effect) => effect.is(changedLines));
     if (found !== undefined) return Decoration.set(found.value.map((at) => line.range(at)));
     return docChanged ? before.map(changes) : before;
   },
@@ -19,7 +19,7 @@ const marks = StateField.define<DecorationSet>({
  * Highlights the lines written by the last external change, such as a fault added in the topology view, a new
  * component, or an undo.
  */
-export const lastMove: Extension = [
+export const lastChangeHighlight: Extension = [
   marks,
   EditorView.theme({
     ".cm-moved": {
@@ -32,7 +32,7 @@ export const lastMove: Extension = [
 /**
  * Highlights the lines of `after` between `from` and `to` that are not in `before`, and scrolls the first into view.
  */
-export function markMove(
+export function highlightChangedLines(
   before: string,
   after: Text,
   from: number,
@@ -48,7 +48,7 @@ export function markMove(
   }
   const [first] = written;
   return [
-    moved.of(written),
+    changedLines.of(written),
     ...(first === undefined ? [] : [EditorView.scrollIntoView(first, { y: "center" })]),
   ];
 }

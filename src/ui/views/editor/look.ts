@@ -7,7 +7,7 @@ import { tags } from "@lezer/highlight";
  * Monochrome syntax highlighting: bold keys, plain values, muted punctuation. Hues have meanings in the simulated
  * system throughout the UI, so only errors are colored.
  */
-const words = HighlightStyle.define([
+const highlightStyle = HighlightStyle.define([
   { tag: tags.propertyName, color: "var(--ink)", fontWeight: "var(--weight-strong)" },
   { tag: tags.definition(tags.propertyName), color: "var(--ink)", fontWeight: "var(--weight-strong)" },
   { tag: tags.content, color: "var(--ink)" },
@@ -16,7 +16,7 @@ const words = HighlightStyle.define([
   { tag: [tags.separator, tags.punctuation, tags.squareBracket, tags.brace], color: "var(--ink-2)" },
 ]);
 
-const surface = EditorView.theme({
+const baseTheme = EditorView.theme({
   "&": { height: "100%", fontSize: "var(--text-s)", backgroundColor: "var(--paper)", color: "var(--ink)" },
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "var(--lead-s)" },
@@ -96,4 +96,4 @@ const surface = EditorView.theme({
   ".cm-searchMatch": { backgroundColor: "var(--candidate-wash)", outline: "1px solid var(--candidate)" },
 });
 
-export const look: Extension = [surface, syntaxHighlighting(words)];
+export const editorTheme: Extension = [baseTheme, syntaxHighlighting(highlightStyle)];

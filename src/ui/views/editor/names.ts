@@ -1,5 +1,5 @@
 import { knownPaths, type JsonSchema } from "../../../session/index.ts";
-import type { Place } from "./place.ts";
+import type { YamlLocation } from "./place.ts";
 
 /** Node selectors for faults. A test checks that they match the engine's. */
 export const SELECTORS: Readonly<Record<string, string>> = {
@@ -22,13 +22,17 @@ export interface Name {
 }
 
 /** Returns the names that are valid values at a location whose schema expects a name. */
-export function namesFor(root: JsonSchema, { path, data }: Place, schema: JsonSchema): readonly Name[] {
+export function namesFor(
+  root: JsonSchema,
+  { path, data }: YamlLocation,
+  schema: JsonSchema,
+): readonly Name[] {
   const [section, second] = path;
   const key = path.findLast((part) => typeof part === "string");
   if (section === "params" && key === "path")
     return knownPaths(root, data).map((name) => ({ name, what: "a setting" }));
   const nodes = [...replicasOf(data), ...clientsOf(data)];
-  if (schema.title !== "a name") return speaksOfNodes(schema) ? replicasOf(data, path) : [];
+  if (schema.title !== "a name") return describesNode(schema) ? replicasOf(data, path) : [];
   if (section === "faults")
     return [
       ...nodes,
@@ -38,7 +42,7 @@ export function namesFor(root: JsonSchema, { path, data }: Place, schema: JsonSc
       ...(key === "partition" ? [{ name: "rest", what: "whoever is left" }] : []),
     ];
   if (section === "network" && second === "links")
-    return [...nodes, ...groupNames(data), ...regionsOf(data), ...words(LINK_ENDS)];
+    return [...nodes, ...groupNames(data), ...regionsOf(data), ...toNames(LINK_ENDS)];
   if (section === "clients" && key === "calls") return systemNames(data);
   if (section === "workload" || section === "clients") return key === "client" ? clientsOf(data, path) : [];
   if (section === "cluster" || section === "services") return key === "nodes" ? [] : replicasOf(data, path);
@@ -46,7 +50,7 @@ export function namesFor(root: JsonSchema, { path, data }: Place, schema: JsonSc
 }
 
 /** Returns the names that are valid map keys at a location. */
-export function keyNamesFor({ path, data }: Place): readonly Name[] {
+export function keyNamesFor({ path, data }: YamlLocation): readonly Name[] {
   const [section] = path;
   const isNamed = section === "services" || section === "clients";
   if (path.length !== (isNamed ? 3 : 2)) return [];
@@ -62,28 +66,29 @@ export function keyNamesFor({ path, data }: Place): readonly Name[] {
   return [...replicas, ...clients];
 }
 
-function speaksOfNodes({ description = "", type, enum: values }: JsonSchema): boolean {
+function describesNode({ description = "", type, enum: values }: JsonSchema): boolean {
   return type === "string" && values === undefined && /\b(replica|node)\b/.test(description);
 }
 
 /** Returns the replicas of all systems, or of one system if the path points into it. */
-export function replicasOf(data: unknown, path: Place["path"] = []): Name[] {
+export function replicasOf(data: unknown, path: YamlLocation["path"] = []): Name[] {
   const services = Object.entries(mapIn(data, "services"));
-  if (services.length === 0) return named(field(field(data, "cluster"), "nodes") ?? 3, "n", "a replica");
+  if (services.length === 0)
+    return expandNames(field(field(data, "cluster"), "nodes") ?? 3, "n", "a replica");
   const wanted = path[0] === "services" ? path[1] : undefined;
   return services
     .filter(([name]) => wanted === undefined || name === wanted)
-    .flatMap(([name, system]) => named(field(system, "nodes") ?? 3, name, `a replica of ${name}`));
+    .flatMap(([name, system]) => expandNames(field(system, "nodes") ?? 3, name, `a replica of ${name}`));
 }
 
-function clientsOf(data: unknown, path: Place["path"] = []): Name[] {
+function clientsOf(data: unknown, path: YamlLocation["path"] = []): Name[] {
   const workload = field(data, "workload");
-  if (workload !== undefined) return named(field(workload, "clients") ?? 1, "c", "a client");
+  if (workload !== undefined) return expandNames(field(workload, "clients") ?? 1, "c", "a client");
   const wanted = path[0] === "clients" ? path[1] : undefined;
   return Object.entries(mapIn(data, "clients"))
     .filter(([name]) => wanted === undefined || name === wanted)
     .flatMap(([name, group]) =>
-      named(field(group, "count") ?? 1, name, `a client of ${String(field(group, "calls"))}`),
+      expandNames(field(group, "count") ?? 1, name, `a client of ${String(field(group, "calls"))}`),
     );
 }
 
@@ -100,11 +105,11 @@ const ROLES = ["leader", "follower", "followers"];
 
 function rolesOf(data: unknown): Name[] {
   const systems = systemNames(data);
-  if (systems.length < 2) return words(SELECTORS);
+  if (systems.length < 2) return toNames(SELECTORS);
   const roles = systems.flatMap(({ name }) =>
     ROLES.map((role) => ({ name: `${name}.${role}`, what: SELECTORS[role]! })),
   );
-  return [...roles, ...words(SELECTORS).filter(({ name }) => !ROLES.includes(name))];
+  return [...roles, ...toNames(SELECTORS).filter(({ name }) => !ROLES.includes(name))];
 }
 
 function regionsOf(data: unknown): Name[] {
@@ -112,16 +117,16 @@ function regionsOf(data: unknown): Name[] {
 }
 
 /** Maximum number of node names suggested per group. */
-const MOST_NAMES = 50;
+const MAX_NAMES = 50;
 
-function named(value: unknown, letter: string, what: string): Name[] {
+function expandNames(value: unknown, letter: string, what: string): Name[] {
   const names = Array.isArray(value)
     ? value.filter((name) => typeof name === "string")
-    : Array.from({ length: Math.min(Number(value) || 0, MOST_NAMES) }, (_, index) => `${letter}${index + 1}`);
-  return names.slice(0, MOST_NAMES).map((name) => ({ name, what }));
+    : Array.from({ length: Math.min(Number(value) || 0, MAX_NAMES) }, (_, index) => `${letter}${index + 1}`);
+  return names.slice(0, MAX_NAMES).map((name) => ({ name, what }));
 }
 
-function words(meanings: Readonly<Record<string, string>>): Name[] {
+function toNames(meanings: Readonly<Record<string, string>>): Name[] {
   return Object.entries(meanings).map(([name, what]) => ({ name, what }));
 }
 

@@ -1,8 +1,8 @@
 import { Suspense, useState, type ReactNode } from "react";
-import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import "./seed.css";
 
-const Editor = soonOnDemand(
+const Editor = onDemandWithoutSuspense(
   async () => (await import("./scenario-editor.tsx")).ScenarioEditor,
   <p className="quiet">Loading the editor…</p>,
 );

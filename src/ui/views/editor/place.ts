@@ -1,7 +1,7 @@
 import { isAlias, isMap, isScalar, isSeq, parseDocument, type Document, type Scalar } from "yaml";
 
 /** Location of the key or value being edited or hovered in a scenario that may be incomplete. */
-export interface Place {
+export interface YamlLocation {
   /** Path of the value or, for a key, of the map that contains it. */
   readonly path: readonly (string | number)[];
   readonly part: "key" | "value";
@@ -15,17 +15,17 @@ export interface Place {
 }
 
 /** Placeholder for the word at the cursor. It does not occur in scenarios. */
-const MARK = "‸";
+const PLACEHOLDER = "‸";
 /** Completion and help are disabled for longer texts. */
-const MOST_CHARACTERS = 200_000;
+const MAX_CHARACTERS = 200_000;
 const WORD = "[\\w./*()%+-]*";
 
 /**
  * Returns the possible locations at `offset`, most likely first, or none inside a comment. Replaces the word at the
  * cursor with a placeholder, as a key or as a value, and finds it using the error-tolerant YAML parser.
  */
-export function placesToWrite(text: string, offset: number): readonly Place[] {
-  if (text.length > MOST_CHARACTERS || isComment(text, offset)) return [];
+export function completionLocations(text: string, offset: number): readonly YamlLocation[] {
+  if (text.length > MAX_CHARACTERS || isComment(text, offset)) return [];
   const lineStart = text.lastIndexOf("\n", offset - 1) + 1;
   const before = new RegExp(`${WORD}$`).exec(text.slice(lineStart, offset))![0];
   const after = new RegExp(`^${WORD}`).exec(text.slice(offset))![0];
@@ -33,16 +33,16 @@ export function placesToWrite(text: string, offset: number): readonly Place[] {
   const to = offset + after.length;
   const opensLine = /^[ ]*(- +)*$/.test(text.slice(lineStart, from));
   const closesLine = /^[ \t]*(#.*)?(\n|$)/.test(text.slice(to));
-  const marks = opensLine && closesLine ? [`${MARK}: 0`, MARK] : [MARK];
+  const marks = opensLine && closesLine ? [`${PLACEHOLDER}: 0`, PLACEHOLDER] : [PLACEHOLDER];
   return marks.flatMap((mark) => {
-    const place = findMark(text.slice(0, from) + mark + text.slice(to), { from, to });
-    return place === undefined ? [] : [place];
+    const candidate = findPlaceholder(text.slice(0, from) + mark + text.slice(to), { from, to });
+    return candidate === undefined ? [] : [candidate];
   });
 }
 
 /** Returns the location of the key or value at `offset`. */
-export function placeAt(text: string, offset: number): Place | undefined {
-  if (text.length > MOST_CHARACTERS) return undefined;
+export function yamlLocationAt(text: string, offset: number): YamlLocation | undefined {
+  if (text.length > MAX_CHARACTERS) return undefined;
   const document = parse(text);
   const found = search(document.contents, [], false, (scalar) => {
     const range = scalar.range;
@@ -55,7 +55,7 @@ export function placeAt(text: string, offset: number): Place | undefined {
 
 /** Returns the index of the list entry on the line containing `offset`, or -1 if none. */
 export function entryOnLine(text: string, offset: number, list: string): number {
-  if (text.length > MOST_CHARACTERS) return -1;
+  if (text.length > MAX_CHARACTERS) return -1;
   const node: unknown = parse(text).get(list, true);
   if (!isSeq(node)) return -1;
   const lineStart = text.lastIndexOf("\n", offset - 1) + 1;
@@ -72,13 +72,16 @@ function isComment(text: string, offset: number): boolean {
   return /(^|\s)#[^"']*$/.test(text.slice(text.lastIndexOf("\n", offset - 1) + 1, offset));
 }
 
-function findMark(text: string, word: { readonly from: number; readonly to: number }): Place | undefined {
+function findPlaceholder(
+  text: string,
+  word: { readonly from: number; readonly to: number },
+): YamlLocation | undefined {
   const document = parse(text);
-  const found = search(document.contents, [], false, ({ value }) => String(value).includes(MARK));
+  const found = search(document.contents, [], false, ({ value }) => String(value).includes(PLACEHOLDER));
   if (found === undefined) return undefined;
   const { scalar, where } = found;
   const data = toPlain(document);
-  if (scalar.value === MARK && scalar.type === "PLAIN") return { ...where, ...word, data };
+  if (scalar.value === PLACEHOLDER && scalar.type === "PLAIN") return { ...where, ...word, data };
   // The placeholder is part of a longer or quoted value, so replace from the start of that value.
   const start = scalar.range![0] + (scalar.type === "PLAIN" ? 0 : 1);
   const isOneLine = !text.slice(start, scalar.range![1]).includes("\n");
@@ -93,12 +96,12 @@ function parse(text: string): Document {
 
 interface Found {
   readonly scalar: Scalar;
-  readonly where: Pick<Place, "path" | "part" | "isFlow">;
+  readonly where: Pick<YamlLocation, "path" | "part" | "isFlow">;
 }
 
 function search(
   node: unknown,
-  path: Place["path"],
+  path: YamlLocation["path"],
   isFlow: boolean,
   isWanted: (scalar: Scalar) => boolean,
 ): Found | undefined {
@@ -131,11 +134,11 @@ function toPlain({ contents }: Document): unknown {
 
 function plainOf(node: unknown, depth: number): unknown {
   if (depth > 60 || isAlias(node)) return undefined;
-  if (isScalar(node)) return node.value === MARK ? undefined : node.value;
+  if (isScalar(node)) return node.value === PLACEHOLDER ? undefined : node.value;
   if (isSeq(node)) return node.items.map((item) => plainOf(item, depth + 1));
   if (!isMap(node)) return undefined;
   const entries = node.items.flatMap(({ key, value }): [string, unknown][] =>
-    isScalar(key) && key.value !== MARK ? [[String(key.value), plainOf(value, depth + 1)]] : [],
+    isScalar(key) && key.value !== PLACEHOLDER ? [[String(key.value), plainOf(value, depth + 1)]] : [],
   );
   return Object.fromEntries(entries);
 }

@@ -2,11 +2,11 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 
 /** Largest random seed. Larger numbers are hard to read aloud. */
-const SEEDS = 100_000;
+const MAX_SEED = 100_000;
 
 /** Returns a random seed that differs from the current one. The run itself remains deterministic. */
 export function anotherSeed(seed: string): string {
-  const drawn = String(1 + Math.floor(Math.random() * SEEDS));
+  const drawn = String(1 + Math.floor(Math.random() * MAX_SEED));
   return drawn === seed ? `${drawn}0` : drawn;
 }
 

@@ -1,18 +1,18 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hasLesson, startWriting, useLesson } from "../../run/state/lesson-store.ts";
-import { useIsSealed } from "../exercises/sealed.ts";
+import { useIsUnsolvedExercise } from "../exercises/sealed.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { AtCursor } from "./at-cursor.tsx";
 import { openEditor } from "./code-editor.ts";
 import { isSaved, keepMine, takeTheirs, useDraft, write } from "./draft.ts";
-import { loadFormat } from "./format.ts";
+import { loadScenarioSchema } from "./format.ts";
 import { Problem, ProblemList } from "./problem-list.tsx";
 import "./editor.css";
 
 export function ScenarioEditor(): ReactNode {
-  if (useIsSealed())
+  if (useIsUnsolvedExercise())
     return (
       <p className="table-empty quiet">The text names the mistake: it is shown once you have found it.</p>
     );
@@ -24,7 +24,7 @@ function Editor(): ReactNode {
   const [frame, setFrame] = useState<HTMLDivElement | null>(null);
   const [cursor, setCursor] = useState(0);
   const [isListed, setListed] = useState(false);
-  useEffect(loadFormat, []);
+  useEffect(loadScenarioSchema, []);
   useEffect(
     () => (frame === null ? undefined : openEditor(frame, setCursor, () => setListed((was) => !was))),
     [frame],
@@ -35,7 +35,7 @@ function Editor(): ReactNode {
       <div ref={setFrame} className="editor-frame" />
       {isListed ? <ProblemList frame={frame} /> : <FirstProblem frame={frame} />}
       <div className="editor-foot">
-        <Standing isListed={isListed} onList={() => setListed(!isListed)} />
+        <DraftStatus isListed={isListed} onList={() => setListed(!isListed)} />
         <Tools />
       </div>
       <div className="editor-foot editor-hints">
@@ -60,7 +60,7 @@ function FirstProblem({ frame }: { readonly frame: HTMLElement | null }): ReactN
 }
 
 /** Shows whether the current run reflects the editor's text. */
-function Standing({
+function DraftStatus({
   isListed,
   onList,
 }: {

@@ -1,7 +1,7 @@
 import { schemasAt, type JsonSchema } from "../../../session/index.ts";
 import { declaredAt } from "./declared-at.ts";
 import { keyNamesFor, namesFor } from "./names.ts";
-import type { Place } from "./place.ts";
+import type { YamlLocation } from "./place.ts";
 
 /** A completion suggestion. */
 export interface Suggestion {
@@ -17,27 +17,29 @@ export interface Suggestion {
 }
 
 /** Returns the suggestions at a location, from the schema and the scenario's own names. Required keys come first. */
-export function suggestionsAt(root: JsonSchema, place: Place): readonly Suggestion[] {
-  const found = place.part === "key" ? keys(root, place) : values(root, place);
+export function suggestionsAt(root: JsonSchema, location: YamlLocation): readonly Suggestion[] {
+  const found = location.part === "key" ? keys(root, location) : values(root, location);
   const seen = new Set<string>();
   const unique = found.filter(({ text }) => !seen.has(text) && seen.add(text));
   return [...unique.filter(({ isNeeded }) => isNeeded), ...unique.filter(({ isNeeded }) => !isNeeded)];
 }
 
-function keys(root: JsonSchema, place: Place): Suggestion[] {
-  const present = presentKeys(place);
-  const maps = schemasAt(root, place.path, place.data);
+function keys(root: JsonSchema, location: YamlLocation): Suggestion[] {
+  const present = presentKeys(location);
+  const maps = schemasAt(root, location.path, location.data);
   // In a union, a key is required only if every variant requires it.
   const isNeeded = (key: string): boolean => maps.every(({ required = [] }) => required.includes(key));
   const known = maps.flatMap(({ properties = {} }) =>
     Object.entries(properties).map(([key, schema]) => toKey(key, schema, isNeeded(key))),
   );
   const isOpen = maps.some(({ additionalProperties }) => typeof additionalProperties === "object");
-  const names = isOpen ? keyNamesFor(place).map(({ name, what }) => toName(name, what, "key" as const)) : [];
+  const names = isOpen
+    ? keyNamesFor(location).map(({ name, what }) => toName(name, what, "key" as const))
+    : [];
   return [...known, ...names].filter(({ text }) => !present.has(text));
 }
 
-function presentKeys({ path, data }: Place): Set<string> {
+function presentKeys({ path, data }: YamlLocation): Set<string> {
   const map = path.reduce<unknown>(
     (value, part) => (value as Record<string, unknown> | undefined)?.[part],
     data,
@@ -46,24 +48,35 @@ function presentKeys({ path, data }: Place): Set<string> {
 }
 
 function toKey(key: string, schema: JsonSchema, isNeeded: boolean): Suggestion {
-  const beside = isNeeded ? "needed" : schema.default === undefined ? "" : valueText(schema.default);
-  return { text: key, kind: "key", beside, says: schema.description ?? "", isNeeded, holds: holding(schema) };
+  const beside = isNeeded
+    ? "needed"
+    : schema.default === undefined
+      ? ""
+      : formatScenarioValue(schema.default);
+  return {
+    text: key,
+    kind: "key",
+    beside,
+    says: schema.description ?? "",
+    isNeeded,
+    holds: valueKindOf(schema),
+  };
 }
 
-function holding(schema: JsonSchema): "map" | "list" | "value" {
+function valueKindOf(schema: JsonSchema): "map" | "list" | "value" {
   const [first] = schema.anyOf ?? schema.oneOf ?? [schema];
   if (first?.type === "object") return "map";
   return first?.type === "array" ? "list" : "value";
 }
 
-function values(root: JsonSchema, place: Place): Suggestion[] {
-  const declared = declaredAt(root, place.path, place.data);
+function values(root: JsonSchema, location: YamlLocation): Suggestion[] {
+  const declared = declaredAt(root, location.path, location.data);
   const says = declared.find(({ description }) => description !== undefined)?.description ?? "";
   const fallback = declared.find((schema) => schema.default !== undefined)?.default;
-  return schemasAt(root, place.path, place.data).flatMap((schema) => [
-    ...namesFor(root, place, schema).map(({ name, what }) => toName(name, what, "name")),
+  return schemasAt(root, location.path, location.data).flatMap((schema) => [
+    ...namesFor(root, location, schema).map(({ name, what }) => toName(name, what, "name")),
     ...literals(schema).map((value): Suggestion => ({
-      text: valueText(value),
+      text: formatScenarioValue(value),
       kind: "value",
       beside: value === fallback ? "default" : "",
       says: schema.const === undefined ? says : (schema.description ?? says),
@@ -85,6 +98,6 @@ function toName(name: string, what: string, kind: "key" | "name"): Suggestion {
 }
 
 /** Formats a value as it is written in a scenario. */
-export function valueText(value: unknown): string {
+export function formatScenarioValue(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }

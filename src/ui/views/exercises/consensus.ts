@@ -1,7 +1,7 @@
-import type { MistakesOf } from "./mistake.ts";
+import type { ProtocolExercises } from "./mistake.ts";
 
 /** Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version, 2014. */
-export const raft: MistakesOf = {
+export const raft: ProtocolExercises = {
   name: "raft",
   title: "Raft",
   others: [],
@@ -69,7 +69,7 @@ export const raft: MistakesOf = {
 };
 
 /** Leslie Lamport, "Paxos Made Simple", 2001. */
-export const multiPaxos: MistakesOf = {
+export const multiPaxos: ProtocolExercises = {
   name: "paxos",
   title: "Multi-Paxos",
   others: ["A proposer takes a command for chosen when a minority has accepted it."],

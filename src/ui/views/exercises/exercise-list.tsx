@@ -1,20 +1,20 @@
 import type { ReactNode } from "react";
 import { DoneIcon } from "../../shared/components/icons.tsx";
-import { useRead } from "../courses/progress.ts";
+import { useCompletedLessons } from "../courses/progress.ts";
 import { exercises } from "./exercise.ts";
-import { exerciseHash, keptName } from "./sealed.ts";
+import { exerciseHash, exerciseStorageKey } from "./sealed.ts";
 import "./mistakes.css";
 
 /** Lists the exercises by protocol and number, with a check mark for solved ones. */
 export function ExerciseList(): ReactNode {
-  const solved = useRead((state) => state.names);
+  const solved = useCompletedLessons((state) => state.names);
   return (
     <ul className="exercises">
       {exercises.map(([protocol, group]) => (
         <li key={protocol}>
           <span>{protocol}</span>
           {group.map(({ name, title }, index) => {
-            const isSolved = solved.includes(keptName(name));
+            const isSolved = solved.includes(exerciseStorageKey(name));
             return (
               <a
                 key={name}

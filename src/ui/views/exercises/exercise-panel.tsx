@@ -1,13 +1,13 @@
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
-import { listed } from "../../shared/format/listed.ts";
-import { keepAnswer } from "../lesson/keep-answer.ts";
+import { formatWordList } from "../../shared/format/listed.ts";
+import { saveLessonAnswer } from "../lesson/keep-answer.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
-import { markRead, useRead } from "../courses/progress.ts";
+import { markLessonCompleted, useCompletedLessons } from "../courses/progress.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { exerciseAfter, findExercise, type Exercise } from "./exercise.ts";
 import { Explanation } from "./explanation.tsx";
-import { exerciseHash, keptName } from "./sealed.ts";
-import { useWayBack } from "./use-way-back.ts";
+import { exerciseHash, exerciseStorageKey } from "./sealed.ts";
+import { useViolationNotice } from "./use-way-back.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./mistakes.css";
 
@@ -41,14 +41,14 @@ function Steps({ exercise }: { readonly exercise: Exercise }): ReactNode {
   const { question, name } = exercise;
   const task = useLesson((state) => state.text);
   const [chosen, setChosen] = useState<number>();
-  const isSolved = useRead(({ names }) => names.includes(keptName(name)));
-  useWayBack(name, !isSolved && chosen === undefined);
+  const isSolved = useCompletedLessons(({ names }) => names.includes(exerciseStorageKey(name)));
+  useViolationNotice(name, !isSolved && chosen === undefined);
   const checks = useRun((state) => state.judgement?.checks);
   const violated = checks?.filter(({ verdict }) => verdict === "invalid").map((check) => check.name) ?? [];
   const answer = (choice: number): void => {
     setChosen(choice);
-    void keepAnswer(choice, "", keptName(name));
-    if (choice === question.answer - 1) markRead(keptName(name));
+    void saveLessonAnswer(choice, "", exerciseStorageKey(name));
+    if (choice === question.answer - 1) markLessonCompleted(exerciseStorageKey(name));
   };
   if (isSolved || chosen !== undefined)
     return <Explanation exercise={exercise} chosen={chosen ?? question.answer - 1} />;
@@ -57,7 +57,7 @@ function Steps({ exercise }: { readonly exercise: Exercise }): ReactNode {
       {violated.length === 0 && <p className="prose">{task}</p>}
       <output className="exercise-found">
         {violated.length > 0
-          ? `This run violates ${listed(violated)}.`
+          ? `This run violates ${formatWordList(violated)}.`
           : checks === undefined
             ? "Computing the run…"
             : "No check is violated in this run."}

@@ -7,7 +7,7 @@ interface ScenarioData {
 }
 
 /** Scenario sections that reveal the bug or solve the exercise. */
-const TELLING = ["summary", "keywords", "faults", "params", "claims"];
+const REVEALING_SECTIONS = ["summary", "keywords", "faults", "params", "claims"];
 
 /**
  * Converts a known-bad scenario into an exercise. Keeps the cluster, clients and checks, and removes the description
@@ -17,14 +17,14 @@ export function exerciseText(data: unknown, title: string): string {
   const { network = {}, checks = [], ...rest } = data as ScenarioData;
   const { links: _, ...links } = network;
   const document = new Document({
-    ...Object.fromEntries(Object.entries(rest).filter(([key]) => !TELLING.includes(key))),
+    ...Object.fromEntries(Object.entries(rest).filter(([key]) => !REVEALING_SECTIONS.includes(key))),
     title: `Find the mistake: ${title}`,
     network: links,
     checks: checks.map(withoutExpectation),
   });
   visit(document, {
     Collection(_key, node, path) {
-      if (path.length > DEEP) node.flow = true;
+      if (path.length > MAX_BLOCK_DEPTH) node.flow = true;
     },
   });
   return document.toString({ lineWidth: 0 });
@@ -34,7 +34,7 @@ export function exerciseText(data: unknown, title: string): string {
  * Collections nested below a section's own settings use flow style. The path to such a setting has five nodes:
  * document, map, pair, map, pair.
  */
-const DEEP = 5;
+const MAX_BLOCK_DEPTH = 5;
 
 /** Strips a check's expected verdict: `linearizable: invalid` becomes `linearizable`. */
 function withoutExpectation(check: string | object): string {

@@ -1,6 +1,6 @@
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { multiPaxos, raft } from "./consensus.ts";
-import type { Mistake, MistakesOf } from "./mistake.ts";
+import type { ExerciseBug, ProtocolExercises } from "./mistake.ts";
 import { abd, chain, primaryBackup, quorum } from "./replication.ts";
 import { spanner, transactional, twoPhase } from "./transactions.ts";
 import { causal, multiLeader } from "./weak-consistency.ts";
@@ -11,7 +11,7 @@ export interface Exercise {
   readonly name: string;
   /** Display title, such as `Raft 3`. */
   readonly title: string;
-  readonly mistake: Mistake;
+  readonly mistake: ExerciseBug;
   readonly question: Prediction;
 }
 
@@ -40,9 +40,9 @@ export function exerciseAfter(name: string): Exercise | undefined {
   return inOrder[inOrder.findIndex((exercise) => exercise.name === name) + 1];
 }
 
-function toExercise(all: MistakesOf, mistake: Mistake, index: number): Exercise {
+function toExercise(all: ProtocolExercises, mistake: ExerciseBug, index: number): Exercise {
   const right = mistake.does;
-  const choices = [right, ...wrongAnswers(all, mistake, index)].toSorted();
+  const choices = [right, ...distractors(all, mistake, index)].toSorted();
   return {
     name: `${all.name}-${index + 1}`,
     title: `${all.title} ${index + 1}`,
@@ -56,7 +56,11 @@ function toExercise(all: MistakesOf, mistake: Mistake, index: number): Exercise 
 }
 
 /** Returns three distractors. By default they are the next bugs in the protocol's list, wrapping around. */
-function wrongAnswers({ mistakes, others }: MistakesOf, own: Mistake, index: number): readonly string[] {
+function distractors(
+  { mistakes, others }: ProtocolExercises,
+  own: ExerciseBug,
+  index: number,
+): readonly string[] {
   const following = [...mistakes.slice(index + 1), ...mistakes.slice(0, index)].map(({ does }) => does);
   return (own.others ?? [...following, ...others]).slice(0, 3);
 }

@@ -1,5 +1,5 @@
 /** A deliberate bug in a protocol implementation, as presented in an exercise. */
-export interface Mistake {
+export interface ExerciseBug {
   /**
    * Name of the scenario in `scenarios/known-bad` that contains the bug and a schedule that exposes it, such as
    * `skip-log-check`.
@@ -18,11 +18,11 @@ export interface Mistake {
 }
 
 /** The exercises of one protocol. Their positions appear in URLs and saved progress, so add new ones at the end. */
-export interface MistakesOf {
+export interface ProtocolExercises {
   /** Prefix of the exercise names, such as `raft` in `raft-3`. */
   readonly name: string;
   readonly title: string;
-  readonly mistakes: readonly Mistake[];
+  readonly mistakes: readonly ExerciseBug[];
   /** Additional distractors for a protocol with few bugs. No variant of the protocol may have these bugs. */
   readonly others: readonly string[];
 }

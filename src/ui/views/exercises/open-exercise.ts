@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "../../../base/index.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
-import type { Opening } from "../../run/link/opened.ts";
+import type { OpenRequest } from "../../run/link/opened.ts";
 import { findExercise } from "./exercise.ts";
 import { exerciseText } from "./exercise-text.ts";
 import { exerciseFile } from "./sealed.ts";
@@ -9,7 +9,7 @@ const TASK =
   "The code of this cluster breaks one rule of its protocol. Inject faults until a check is violated, then say which rule it is.";
 
 /** Resolves a URL such as `#/mistake/raft-3` to the run to open. */
-export async function openingOfExercise(name: string): Promise<Result<Opening, string>> {
+export async function resolveExercise(name: string): Promise<Result<OpenRequest, string>> {
   const exercise = findExercise(name);
   const scenario = await scenarioFile(`known-bad/${exercise?.mistake.scenario}`);
   if (exercise === undefined || scenario === undefined)

@@ -1,9 +1,9 @@
-import type { MistakesOf } from "./mistake.ts";
+import type { ProtocolExercises } from "./mistake.ts";
 
 const ACKNOWLEDGED_TOO_SOON = "A replica acknowledges a write before it is on its disk.";
 
 /** Hagit Attiya, Amotz Bar-Noy and Danny Dolev, "Sharing Memory Robustly in Message-Passing Systems", JACM 1995. */
-export const abd: MistakesOf = {
+export const abd: ProtocolExercises = {
   name: "abd",
   title: "ABD register",
   others: ["A replica replaces its value by an older one that arrives late."],
@@ -36,7 +36,7 @@ export const abd: MistakesOf = {
 };
 
 /** Giuseppe DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007. */
-export const quorum: MistakesOf = {
+export const quorum: ProtocolExercises = {
   name: "quorum",
   title: "Quorums",
   others: [
@@ -64,7 +64,7 @@ export const quorum: MistakesOf = {
 };
 
 /** Robbert van Renesse and Fred Schneider, "Chain Replication for Supporting High Throughput and Availability", OSDI 2004. */
-export const chain: MistakesOf = {
+export const chain: ProtocolExercises = {
   name: "chain",
   title: "Chain replication",
   others: ["A server passes updates on in another order than it received them."],
@@ -97,7 +97,7 @@ export const chain: MistakesOf = {
 };
 
 /** Barbara Liskov and James Cowling, "Viewstamped Replication Revisited", 2012. */
-export const primaryBackup: MistakesOf = {
+export const primaryBackup: ProtocolExercises = {
   name: "backup",
   title: "Primary and backups",
   others: ["A backup acknowledges entries before they are on its disk."],

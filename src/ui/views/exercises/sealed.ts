@@ -1,14 +1,14 @@
-import { useRead } from "../courses/progress.ts";
+import { useCompletedLessons } from "../courses/progress.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 
 /** Settings that reveal the bug. Forms omit them until the exercise is solved. */
-export const TELLING_SETTINGS = ["cluster.options.bug", "cluster.options.dependencies"];
+export const REVEALING_SETTINGS = ["cluster.options.bug", "cluster.options.dependencies"];
 
 /** Returns the file name of an exercise's run, which identifies the exercise in saved runs and links. */
 export const exerciseFile = (name: string): string => `mistakes/${name}.yaml`;
 
 /** Returns the storage key for an exercise's answers and progress. */
-export const keptName = (name: string): string => `mistake/${name}`;
+export const exerciseStorageKey = (name: string): string => `mistake/${name}`;
 
 export const exerciseHash = (name: string): string => `#/mistake/${name}`;
 
@@ -20,13 +20,13 @@ export function useExerciseName(): string | undefined {
 const exerciseOf = (file = ""): string | undefined => /^mistakes\/(.+)\.yaml$/.exec(file)?.[1];
 
 /** Returns whether the current run is an unsolved exercise. */
-export function useIsSealed(): boolean {
+export function useIsUnsolvedExercise(): boolean {
   const name = useExerciseName();
-  return !useRead(({ names }) => name === undefined || names.includes(keptName(name)));
+  return !useCompletedLessons(({ names }) => name === undefined || names.includes(exerciseStorageKey(name)));
 }
 
-/** Equivalent of `useIsSealed` for code outside React components. */
-export function isSealedNow(): boolean {
+/** Equivalent of `useIsUnsolvedExercise` for code outside React components. */
+export function isUnsolvedExercise(): boolean {
   const name = exerciseOf(runNow().source?.file);
-  return name !== undefined && !useRead.getState().names.includes(keptName(name));
+  return name !== undefined && !useCompletedLessons.getState().names.includes(exerciseStorageKey(name));
 }

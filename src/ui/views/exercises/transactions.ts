@@ -1,4 +1,4 @@
-import type { MistakesOf } from "./mistake.ts";
+import type { ProtocolExercises } from "./mistake.ts";
 
 const NOT_DURABLE = "A commit is acknowledged before it is on the disk.";
 const DIRTY = "A transaction reads values that another one has not committed.";
@@ -8,7 +8,7 @@ const MOVING = "A transaction reads the newest committed versions, not those of 
 const BOTH_COMMIT = "A transaction commits although another one has changed the same key since its start.";
 
 /** Hal Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995. */
-export const transactional: MistakesOf = {
+export const transactional: ProtocolExercises = {
   name: "database",
   title: "Transactions",
   others: [],
@@ -62,7 +62,7 @@ export const transactional: MistakesOf = {
 };
 
 /** James C. Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012. */
-export const spanner: MistakesOf = {
+export const spanner: ProtocolExercises = {
   name: "spanner",
   title: "Spanner",
   others: [
@@ -91,7 +91,7 @@ export const spanner: MistakesOf = {
 };
 
 /** Jim Gray and Leslie Lamport, "Consensus on Transaction Commit", 2006. */
-export const twoPhase: MistakesOf = {
+export const twoPhase: ProtocolExercises = {
   name: "two-phase-commit",
   title: "Two-phase commit",
   others: [

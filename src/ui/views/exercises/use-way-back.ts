@@ -12,7 +12,7 @@ let stopWatching = (): void => {};
  * While the calling panel is unmounted, as behind another tab on a phone, notifies the user of a violated check and
  * links back to the question.
  */
-export function useWayBack(name: string, isOpen: boolean): void {
+export function useViolationNotice(name: string, isOpen: boolean): void {
   useEffect(() => {
     stopWatching();
     dismiss(SUBJECT);
@@ -27,12 +27,12 @@ function watch(file: string): () => void {
     if (source?.file !== file) {
       stop();
       dismiss(SUBJECT);
-    } else if (judgement !== before.judgement) tell(judgement?.checks ?? []);
+    } else if (judgement !== before.judgement) notifyViolation(judgement?.checks ?? []);
   });
   return stop;
 }
 
-function tell(checks: readonly { readonly verdict: string }[]): void {
+function notifyViolation(checks: readonly { readonly verdict: string }[]): void {
   if (!checks.some(({ verdict }) => verdict === "invalid")) return dismiss(SUBJECT);
   notify({
     subject: SUBJECT,

@@ -1,4 +1,4 @@
-import type { MistakesOf } from "./mistake.ts";
+import type { ProtocolExercises } from "./mistake.ts";
 
 const BY_ARRIVAL =
   "A replica applies updates in the order of arrival, also one that depends on a missing one.";
@@ -9,7 +9,7 @@ const NOT_OF_A_SET = [
 ];
 
 /** Marc Shapiro, Nuno Preguiça, Carlos Baquero and Marek Zawirski, "Conflict-free Replicated Data Types", SSS 2011. */
-export const multiLeader: MistakesOf = {
+export const multiLeader: ProtocolExercises = {
   name: "replicated-data",
   title: "Replicated data types",
   others: [],
@@ -62,7 +62,7 @@ export const multiLeader: MistakesOf = {
 };
 
 /** Rivka Ladin, Barbara Liskov, Liuba Shrira and Sanjay Ghemawat, "Providing High Availability Using Lazy Replication", TOCS 1992. */
-export const causal: MistakesOf = {
+export const causal: ProtocolExercises = {
   name: "causal",
   title: "Causal store",
   others: [

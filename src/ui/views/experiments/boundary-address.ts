@@ -1,13 +1,13 @@
-import type { DocumentAddress } from "../../run/worker-pool/run-source.ts";
-import { runAddress } from "../../shared/navigation/route.ts";
+import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
+import { parseRunUrlParams } from "../../shared/navigation/route.ts";
 
 /** URL state of a search for the highest load at which a scenario recovers on its own. */
-export interface BoundaryAddress extends DocumentAddress {
+export interface ThresholdUrl extends ScenarioRef {
   /** Range of loads to search, such as `100/s..900/s`. */
   readonly range?: string;
 }
 
-export function boundaryHash({ of, seed, set = [], range }: BoundaryAddress): string {
+export function thresholdHash({ of, seed, set = [], range }: ThresholdUrl): string {
   const query = new URLSearchParams();
   if (seed !== undefined) query.set("seed", seed);
   for (const [path, value] of set) query.append("set", `${path}=${value}`);
@@ -16,9 +16,9 @@ export function boundaryHash({ of, seed, set = [], range }: BoundaryAddress): st
   return `#/boundary/${of}${text === "" ? "" : `?${text}`}`;
 }
 
-/** Parses the path after `#/boundary/` and its query string. Inverse of `boundaryHash`. */
-export function readBoundaryAddress(of: string, query: string): BoundaryAddress {
-  const { seed, set } = runAddress(of, query);
+/** Parses the path after `#/boundary/` and its query string. Inverse of `thresholdHash`. */
+export function parseThresholdUrl(of: string, query: string): ThresholdUrl {
+  const { seed, set } = parseRunUrlParams(of, query);
   const range = new URLSearchParams(query).get("range");
   return {
     of,

@@ -1,7 +1,7 @@
-import type { DocumentAddress } from "../../run/worker-pool/run-source.ts";
-import { runAddress } from "../../shared/navigation/route.ts";
+import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
+import { parseRunUrlParams } from "../../shared/navigation/route.ts";
 
-export function failuresHash({ of, seed, set = [] }: DocumentAddress): string {
+export function fuzzHash({ of, seed, set = [] }: ScenarioRef): string {
   const query = new URLSearchParams();
   if (seed !== undefined) query.set("seed", seed);
   for (const [path, value] of set) query.append("set", `${path}=${value}`);
@@ -9,8 +9,8 @@ export function failuresHash({ of, seed, set = [] }: DocumentAddress): string {
   return `#/failures/${of}${text === "" ? "" : `?${text}`}`;
 }
 
-/** Parses the path after `#/failures/` and its query string. Inverse of `failuresHash`. */
-export function readFailuresAddress(of: string, query: string): DocumentAddress {
-  const { seed, set } = runAddress(of, query);
+/** Parses the path after `#/failures/` and its query string. Inverse of `fuzzHash`. */
+export function parseFuzzUrl(of: string, query: string): ScenarioRef {
+  const { seed, set } = parseRunUrlParams(of, query);
   return { of, ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };
 }

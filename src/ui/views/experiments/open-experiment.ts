@@ -20,6 +20,6 @@ export function openSweep(name?: string): void {
 }
 
 /** Opens the fuzzer, which searches for faults that violate the current run's checks. */
-export function openFailures(): void {
-  openExperiment(async () => (await import("./open-failures.ts")).openFailures());
+export function openFuzzer(): void {
+  openExperiment(async () => (await import("./open-failures.ts")).openFuzzPage());
 }

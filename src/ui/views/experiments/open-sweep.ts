@@ -1,5 +1,5 @@
-import { documentNow } from "../../run/worker-pool/document-now.ts";
-import { isSealedNow } from "../exercises/sealed.ts";
+import { currentScenarioRef } from "../../run/worker-pool/document-now.ts";
+import { isUnsolvedExercise } from "../exercises/sealed.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import { goTo } from "../../shared/navigation/address.ts";
 import { sweepHash } from "./sweep-address.ts";
@@ -10,8 +10,8 @@ import { sweepHash } from "./sweep-address.ts";
  * @param name - Parameter or path to vary. Default: the first parameter.
  */
 export async function openSweep(name?: string): Promise<void> {
-  if (isSealedNow())
+  if (isUnsolvedExercise())
     return notify({ subject: "link", text: "Find this run's mistake first: a sweep shows its settings." });
-  const address = await documentNow();
+  const address = await currentScenarioRef();
   if (address !== undefined) goTo(sweepHash({ ...address, vary: name === undefined ? [] : [[name, ""]] }));
 }

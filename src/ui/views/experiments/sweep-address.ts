@@ -1,9 +1,9 @@
-import type { DocumentAddress } from "../../run/worker-pool/run-source.ts";
-import { runAddress, type Settings } from "../../shared/navigation/route.ts";
+import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
+import { parseRunUrlParams, type Settings } from "../../shared/navigation/route.ts";
 
 /** URL state of a sweep: the scenario, the varied settings, and the displayed result. */
-export interface SweepAddress extends DocumentAddress {
-  /** Parameters or scenario paths, with their values in the syntax of `readValues`. */
+export interface SweepUrl extends ScenarioRef {
+  /** Parameters or scenario paths, with their values in the syntax of `parseValueList`. */
   readonly vary: Settings;
   /** Limits the sweep to a sample of the combinations, like `--sample`. */
   readonly sample?: string;
@@ -26,7 +26,7 @@ export interface SweepAddress extends DocumentAddress {
   readonly matter?: true;
 }
 
-export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: SweepAddress): string {
+export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: SweepUrl): string {
   const query = new URLSearchParams();
   if (seed !== undefined) query.set("seed", seed);
   for (const [path, value] of set) query.append("set", `${path}=${value}`);
@@ -39,8 +39,8 @@ export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: S
 }
 
 /** Parses the path after `#/sweep/` and its query string. Inverse of `sweepHash`. */
-export function readSweepAddress(of: string, query: string): SweepAddress {
-  const { seed, set } = runAddress(of, query);
+export function parseSweepUrl(of: string, query: string): SweepUrl {
+  const { seed, set } = parseRunUrlParams(of, query);
   const fields = new URLSearchParams(query);
   const vary = fields.getAll("vary").flatMap((text): [string, string][] => {
     const at = text.indexOf("=");
@@ -48,7 +48,7 @@ export function readSweepAddress(of: string, query: string): SweepAddress {
   });
   const metrics = fields.getAll("metric");
   const [seeds, cell] = [countOf(fields.get("seeds")), countOf(fields.get("cell"))];
-  const words = (["sample", "show", "against", "keep", "cost"] as const).flatMap((name) => {
+  const textFields = (["sample", "show", "against", "keep", "cost"] as const).flatMap((name) => {
     const text = fields.get(name);
     return text === null ? [] : [[name, text] as const];
   });
@@ -60,7 +60,7 @@ export function readSweepAddress(of: string, query: string): SweepAddress {
     ...(metrics.length === 0 ? {} : { metrics }),
     ...(seeds === undefined || seeds === 0 ? {} : { seeds }),
     ...(cell === undefined ? {} : { cell }),
-    ...Object.fromEntries(words),
+    ...Object.fromEntries(textFields),
     ...(fields.has("matter") ? { matter: true } : {}),
   };
 }

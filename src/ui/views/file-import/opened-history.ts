@@ -21,18 +21,18 @@ export function openHistory(source: HistorySource): void {
 }
 
 /** Number of leading bytes read to detect the file type. */
-const HEAD = 1 << 16;
+const SNIFF_BYTES = 1 << 16;
 
 /**
  * Matches the start of Lightcone files and of traces from other tools. Any other file is treated as a recorded history.
  */
-const OTHERS =
+const NON_HISTORY_PATTERN =
   /\blightcone(?:\.run\b|-path\b|"?\s*:)|(?:^|[{,])\s*"?(?:title|cluster|clients|services)"?\s*:|"(?:traceEvents|resourceSpans)"|^\[\s*\{[^}]*"ph"|\(\?<(?:event|host|clock)>|^time_us,/m;
 
 /** Returns whether a file is a recorded history, based on its extension and first bytes. */
 export async function isHistory(file: File): Promise<boolean> {
   if (/\.(?:ya?ml|md|csv)$/i.test(file.name)) return false;
-  return looksLikeHistory(await file.slice(0, HEAD).text());
+  return looksLikeHistory(await file.slice(0, SNIFF_BYTES).text());
 }
 
-export const looksLikeHistory = (head: string): boolean => !OTHERS.test(head);
+export const looksLikeHistory = (head: string): boolean => !NON_HISTORY_PATTERN.test(head);

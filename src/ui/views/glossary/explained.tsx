@@ -6,7 +6,7 @@ import { runHash } from "../../shared/navigation/route.ts";
 import type { Term } from "./terms.ts";
 
 /** Shows a term's definition and a scenario that demonstrates it. */
-export function Explained({ term: { names, says, lesson } }: { readonly term: Term }): ReactNode {
+export function TermDefinition({ term: { names, says, lesson } }: { readonly term: Term }): ReactNode {
   const entry = findScenario(lesson);
   return (
     <>

@@ -1,11 +1,11 @@
 import { Suspense, useRef, type ReactNode } from "react";
 import { create } from "zustand";
 import { onDemand } from "../../shared/components/on-demand.tsx";
-import { keepInside, placeBeside } from "../../shared/components/popover.tsx";
+import { clampToWindow, positionPopover } from "../../shared/components/popover.tsx";
 import type { Term } from "./terms.ts";
 import "./terms.css";
 
-const Explained = onDemand(async () => (await import("./explained.tsx")).Explained);
+const Explained = onDemand(async () => (await import("./explained.tsx")).TermDefinition);
 
 const PANEL = "term-says";
 
@@ -18,7 +18,7 @@ interface Props {
 }
 
 /** Inline glossary term. Clicking it shows its definition in the {@link TermPanel}. */
-export function TermWord({ term, children }: Props): ReactNode {
+export function GlossaryTerm({ term, children }: Props): ReactNode {
   return (
     <button
       type="button"
@@ -26,7 +26,7 @@ export function TermWord({ term, children }: Props): ReactNode {
       popoverTarget={PANEL}
       onClick={({ currentTarget }) => {
         useTerm.setState({ term });
-        placeBeside(currentTarget, document.getElementById(PANEL));
+        positionPopover(currentTarget, document.getElementById(PANEL));
       }}
     >
       {children}
@@ -44,7 +44,7 @@ export function TermPanel(): ReactNode {
       id={PANEL}
       popover="auto"
       className="popover term-says"
-      onToggle={() => keepInside(panel.current)}
+      onToggle={() => clampToWindow(panel.current)}
     >
       <Suspense fallback={null}>
         {term !== undefined && <Explained key={term.names[0]} term={term} />}

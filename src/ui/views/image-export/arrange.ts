@@ -9,7 +9,7 @@ export interface Drawing {
 
 /** Space above each drawing for its name, and the gap between drawings. */
 const NAME_PX = 24;
-const APART_PX = 16;
+const GAP_PX = 16;
 
 /** Arranges drawings in a row or column with their names. A single drawing is returned unchanged. */
 export function arrange(
@@ -25,8 +25,8 @@ export function arrange(
     const body = `<g transform="translate(${x} ${y})">${name}<g transform="translate(0 ${NAME_PX})">${drawing.body}</g></g>`;
     width = Math.max(width, x + drawing.width);
     height = Math.max(height, y + NAME_PX + drawing.height);
-    if (direction === "row") x = width + APART_PX;
-    else y = height + APART_PX;
+    if (direction === "row") x = width + GAP_PX;
+    else y = height + GAP_PX;
     return body;
   });
   return { width, height, body: bodies.join("\n") };

@@ -8,7 +8,7 @@ import { SvgContext } from "./svg-context.ts";
 import { SvgPath } from "./svg-path.ts";
 
 /** Image size in pixels if the diagram is not on screen. */
-const USUAL = { width: 1_200, height: 420 };
+const DEFAULT_SIZE = { width: 1_200, height: 420 };
 
 /** Current layout settings of the UI. */
 export interface Layout {
@@ -22,13 +22,13 @@ export interface Layout {
  * @param canvas - The on-screen canvas, if any, which determines the size.
  * @param prefix - Prefix for all element IDs.
  */
-export function drawDiagramPicture(
+export function renderDiagramSvg(
   side: Side,
   canvas: Element | undefined,
   { isPhone, textSize }: Layout,
   prefix: string,
 ): Drawing | undefined {
-  const { width, height } = sizeOf(canvas) ?? USUAL;
+  const { width, height } = sizeOf(canvas) ?? DEFAULT_SIZE;
   const patterns = new SvgPatterns(prefix);
   const recorder = new SvgContext(textMeasure(), prefix);
   // `SvgContext` implements the subset of the canvas API that `drawDiagram` documents.

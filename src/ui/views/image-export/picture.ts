@@ -1,24 +1,24 @@
 import { runName, type RunInfo } from "../../../session/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import type { Side } from "../../run/state/sides.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { arrange, type Drawing } from "./arrange.ts";
-import { drawDiagramPicture } from "./diagram-picture.ts";
-import { picturedSides, sideNames } from "./pictured-sides.ts";
+import { renderDiagramSvg } from "./diagram-picture.ts";
+import { sidesToExport, sideNames } from "./pictured-sides.ts";
 import { toPng } from "./rasterize.ts";
-import { drawStagePicture } from "./stage-picture.ts";
-import { element, escapeText, svgDocument, type Picture } from "../../../base/index.ts";
+import { renderTopologySvg } from "./stage-picture.ts";
+import { element, escapeText, svgDocument, type SvgImage } from "../../../base/index.ts";
 
-export type PictureOf = "stage" | "diagram";
-export type PictureFormat = "svg" | "png";
+export type ImageSubject = "stage" | "diagram";
+export type ImageFormat = "svg" | "png";
 
-export interface PictureFile {
+export interface ImageFile {
   readonly name: string;
   readonly content: Blob;
 }
 
 /** The run to export and the current UI layout. */
-export interface Shown {
+export interface ExportSource {
   readonly side: Side;
   readonly isPhone: boolean;
 }
@@ -30,52 +30,55 @@ const CAPTION_PX = 24;
 const PREFIXES = ["a-", "b-"] as const;
 
 /** Exports a view as an image in the current theme. Returns undefined if the view is not displayed. */
-export async function pictureOf(
-  what: PictureOf,
-  format: PictureFormat,
-  { side, isPhone }: Shown,
-): Promise<PictureFile | undefined> {
-  const sides = picturedSides(side);
-  const drawings = what === "stage" ? stages(sides.length) : diagrams(sides, isPhone);
+export async function exportImage(
+  what: ImageSubject,
+  format: ImageFormat,
+  { side, isPhone }: ExportSource,
+): Promise<ImageFile | undefined> {
+  const sides = sidesToExport(side);
+  const drawings = what === "stage" ? topologies(sides.length) : diagrams(sides, isPhone);
   const style = { fill: token("ink-2"), style: `font: 600 12px ${token("sans")}` };
   const drawing = arrange(drawings, sideNames(sides), what === "stage" ? "row" : "column", style);
   const { info } = side.run.getState();
   if (drawing === undefined || info === undefined) return undefined;
   const { timeUs } = side.playhead.getState();
-  const picture = framed(drawing, drawings.length > 1 ? momentOf(info, timeUs) : captionOf(info, timeUs));
+  const picture = addFrame(
+    drawing,
+    drawings.length > 1 ? comparisonCaption(info, timeUs) : captionOf(info, timeUs),
+  );
   const svg = (styles?: string): string => svgDocument(picture, styles);
   const content = format === "png" ? await toPng(svg, picture) : new Blob([svg()], { type: "image/svg+xml" });
   return { name: `${runName(info.fileName, info.seed)}.${what}.${format}`, content };
 }
 
 /** Renders the displayed topology views, with run A first. */
-function stages(most: number): Drawing[] {
-  const shown = [...document.querySelectorAll("svg.stage-drawing")].slice(0, most);
-  return shown.flatMap((stage, index) => drawStagePicture(stage, PREFIXES[index]!) ?? []);
+function topologies(maxCount: number): Drawing[] {
+  const shown = [...document.querySelectorAll("svg.stage-drawing")].slice(0, maxCount);
+  return shown.flatMap((stage, index) => renderTopologySvg(stage, PREFIXES[index]!) ?? []);
 }
 
 function diagrams(sides: readonly Side[], isPhone: boolean): Drawing[] {
   const canvases = document.querySelectorAll(".space-time canvas");
-  const layout = { isPhone, textSize: textSizeNow(isPhone) };
+  const layout = { isPhone, textSize: currentTextSize(isPhone) };
   return sides.flatMap(
-    (side, index) => drawDiagramPicture(side, canvases[index], layout, PREFIXES[index]!) ?? [],
+    (side, index) => renderDiagramSvg(side, canvases[index], layout, PREFIXES[index]!) ?? [],
   );
 }
 
 /** Returns the caption for two runs, whose names already appear in the image. */
-function momentOf({ title }: RunInfo, timeUs: number): string {
-  return `${title}, ${secondsText(timeUs)} s`;
+function comparisonCaption({ title }: RunInfo, timeUs: number): string {
+  return `${title}, ${formatSeconds(timeUs)} s`;
 }
 
 /** Returns a caption with the scenario, seed, branch and time, which are enough to reproduce the image. */
 function captionOf({ title, seed, branch, branches }: RunInfo, timeUs: number): string {
   const name = branch === 0 ? undefined : branches.find(({ id }) => id === branch)?.name;
-  return [title, `seed ${seed}`, name, `${secondsText(timeUs)} s`]
+  return [title, `seed ${seed}`, name, `${formatSeconds(timeUs)} s`]
     .filter((part) => part !== undefined)
     .join(", ");
 }
 
-function framed({ width, height, body }: Drawing, caption: string): Picture {
+function addFrame({ width, height, body }: Drawing, caption: string): SvgImage {
   const [left, baseline] = [String(MARGIN_PX), String(Math.ceil(height) + MARGIN_PX + CAPTION_PX)];
   const style = `font: 400 12px ${token("sans")}`;
   const line = element("text", { x: left, y: baseline, fill: token("ink-3"), style }, escapeText(caption));
@@ -88,7 +91,7 @@ function framed({ width, height, body }: Drawing, caption: string): Picture {
   };
 }
 
-function textSizeNow(isPhone: boolean): number {
+function currentTextSize(isPhone: boolean): number {
   return useTheme.getState().isProjector ? 20 : isPhone ? 13 : 12;
 }
 

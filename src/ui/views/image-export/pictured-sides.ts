@@ -5,7 +5,7 @@ import { useCompared } from "../../run/state/run-store.ts";
 import type { Side } from "../../run/state/sides.ts";
 
 /** Returns the runs to export at the playhead's time: the current run and, during a comparison, run B. */
-export function picturedSides(page: Side): readonly Side[] {
+export function sidesToExport(page: Side): readonly Side[] {
   if (useCompared.getState().info === undefined) return [page];
   const now = playheadNow();
   const there = {

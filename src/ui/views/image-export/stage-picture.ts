@@ -62,11 +62,11 @@ const GEOMETRY = [
  *
  * @param prefix - Prefix for all element IDs.
  */
-export function drawStagePicture(stage: Element, prefix: string): Drawing | undefined {
-  const { width, height } = stage.getBoundingClientRect();
+export function renderTopologySvg(topology: Element, prefix: string): Drawing | undefined {
+  const { width, height } = topology.getBoundingClientRect();
   if (width === 0 || height === 0) return undefined;
-  const patterns = new StagePatterns(prefix);
-  const shapes = [...stage.children].map((child) => copyOf(child, INITIAL, patterns)).join("\n");
+  const patterns = new TopologyPatterns(prefix);
+  const shapes = [...topology.children].map((child) => copyOf(child, INITIAL, patterns)).join("\n");
   const edge = `<clipPath id="${prefix}edge"><path d="M0 0h${width}v${height}h${-width}z"/></clipPath>`;
   const defs = `<defs>${edge}${patterns.toSvg()}</defs>`;
   return { width, height, body: `${defs}\n<g clip-path="url(#${prefix}edge)">${shapes}</g>` };
@@ -75,14 +75,16 @@ export function drawStagePicture(stage: Element, prefix: string): Drawing | unde
 type Styles = Readonly<Record<string, string>>;
 
 /** Serializes an element and its children, skipping invisible ones. Adds referenced patterns to `patterns`. */
-function copyOf(from: Element, above: Styles, patterns: StagePatterns): string {
+function copyOf(from: Element, parentStyles: Styles, patterns: TopologyPatterns): string {
   const computed = getComputedStyle(from);
   if (computed.display === "none" || computed.visibility === "hidden" || computed.opacity === "0") return "";
   const styles = stylesOf(computed);
   if (isInvisible(from, styles)) return "";
   const attributes = [
     ...geometryOf(from),
-    ...INHERITED.filter((name) => styles[name] !== above[name]).map((name) => [name, styles[name]!] as const),
+    ...INHERITED.filter((name) => styles[name] !== parentStyles[name]).map(
+      (name) => [name, styles[name]!] as const,
+    ),
     ...(computed.opacity === "1" ? [] : [["opacity", computed.opacity] as const]),
     ...(computed.transform === "none" || from.hasAttribute("transform")
       ? []
@@ -94,7 +96,7 @@ function copyOf(from: Element, above: Styles, patterns: StagePatterns): string {
   return `<${from.localName}${text}>${content}</${from.localName}>`;
 }
 
-function contentOf(from: Element, styles: Styles, patterns: StagePatterns): string {
+function contentOf(from: Element, styles: Styles, patterns: TopologyPatterns): string {
   return [...from.childNodes]
     .map((child) => {
       if (child instanceof Element) return copyOf(child, styles, patterns);
@@ -116,10 +118,10 @@ function geometryOf(from: Element): (readonly [string, string])[] {
 
 /** Returns whether a shape has no paint, such as a hit target. */
 function isInvisible(from: Element, { fill, stroke }: Styles): boolean {
-  return isShape(from) && isNothing(fill) && isNothing(stroke);
+  return isShape(from) && isTransparent(fill) && isTransparent(stroke);
 }
 
-function isNothing(paint: string | undefined): boolean {
+function isTransparent(paint: string | undefined): boolean {
   return paint === undefined || paint === "none" || paint === "transparent" || /^rgba\(.*, 0\)$/.test(paint);
 }
 
@@ -128,7 +130,7 @@ function isShape({ localName }: Element): boolean {
 }
 
 /** Copies the referenced fill patterns, with resolved colors and prefixed IDs. */
-class StagePatterns {
+class TopologyPatterns {
   readonly #prefix: string;
   readonly #copies = new Map<string, string>();
 

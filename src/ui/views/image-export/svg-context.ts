@@ -1,4 +1,4 @@
-import { short, SvgPath } from "./svg-path.ts";
+import { formatCoordinate, SvgPath } from "./svg-path.ts";
 import { element, escapeText, type Attributes } from "../../../base/index.ts";
 
 interface Style {
@@ -135,8 +135,8 @@ export class SvgContext {
     const anchor =
       textAlign === "center" ? "middle" : textAlign === "right" || textAlign === "end" ? "end" : undefined;
     const attributes = {
-      x: short(x),
-      y: short(y),
+      x: formatCoordinate(x),
+      y: formatCoordinate(y),
       fill: fillStyle,
       ...(anchor === undefined ? {} : { "text-anchor": anchor }),
       ...this.#alpha(),
@@ -154,7 +154,7 @@ export class SvgContext {
     return {
       fill: "none",
       stroke: strokeStyle,
-      "stroke-width": short(lineWidth),
+      "stroke-width": formatCoordinate(lineWidth),
       ...(dash.length === 0 ? {} : { "stroke-dasharray": dash.join(" ") }),
       ...this.#alpha(),
     };
@@ -180,9 +180,9 @@ export class SvgContext {
 /** Returns a rectangle's SVG attributes. Normalizes negative sizes, which a canvas allows but SVG does not. */
 function box(x: number, y: number, width: number, height: number): Attributes {
   return {
-    x: short(Math.min(x, x + width)),
-    y: short(Math.min(y, y + height)),
-    width: short(Math.abs(width)),
-    height: short(Math.abs(height)),
+    x: formatCoordinate(Math.min(x, x + width)),
+    y: formatCoordinate(Math.min(y, y + height)),
+    width: formatCoordinate(Math.abs(width)),
+    height: formatCoordinate(Math.abs(height)),
   };
 }

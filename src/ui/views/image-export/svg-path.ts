@@ -8,17 +8,17 @@ export class SvgPath {
   }
 
   moveTo(x: number, y: number): void {
-    this.#d += `M${short(x)} ${short(y)}`;
+    this.#d += `M${formatCoordinate(x)} ${formatCoordinate(y)}`;
     this.#isOpen = true;
   }
 
   lineTo(x: number, y: number): void {
     if (!this.#isOpen) this.moveTo(x, y);
-    else this.#d += `L${short(x)} ${short(y)}`;
+    else this.#d += `L${formatCoordinate(x)} ${formatCoordinate(y)}`;
   }
 
   rect(x: number, y: number, width: number, height: number): void {
-    this.#d += `M${short(x)} ${short(y)}h${short(width)}v${short(height)}h${short(-width)}z`;
+    this.#d += `M${formatCoordinate(x)} ${formatCoordinate(y)}h${formatCoordinate(width)}v${formatCoordinate(height)}h${formatCoordinate(-width)}z`;
     this.#isOpen = false;
   }
 
@@ -28,7 +28,7 @@ export class SvgPath {
     this.lineTo(...pointAt(x, y, radius, from));
     for (const angle of [from + turn / 2, from + turn]) {
       const [endX, endY] = pointAt(x, y, radius, angle);
-      this.#d += `A${short(radius)} ${short(radius)} 0 0 1 ${short(endX)} ${short(endY)}`;
+      this.#d += `A${formatCoordinate(radius)} ${formatCoordinate(radius)} 0 0 1 ${formatCoordinate(endX)} ${formatCoordinate(endY)}`;
     }
   }
 
@@ -43,6 +43,6 @@ function pointAt(x: number, y: number, radius: number, angle: number): [number, 
 }
 
 /** Formats a coordinate with at most two decimals. */
-export function short(value: number): string {
+export function formatCoordinate(value: number): string {
   return String(Math.round(value * 100) / 100 || 0);
 }

@@ -1,4 +1,4 @@
-import { lookOfRole } from "../common/role-look.ts";
+import { styleOfRole } from "../common/role-look.ts";
 import { groupsOf } from "../../run/data/groups.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
@@ -7,13 +7,13 @@ import {
   linkFaults,
   messageFaults,
   nodeFaults,
-  requests,
+  leaderCommands,
   systemFaults,
   type FaultChoice,
 } from "./fault-entries.ts";
 import type { FaultTarget } from "./fault-menu-store.ts";
 
-const MOST_HEIRS = 6;
+const MAX_TRANSFER_TARGETS = 6;
 
 /** Returns the faults available for a target at the playhead, in menu groups. */
 export function choicesFor(target: FaultTarget, names: readonly string[]): FaultChoice[][] {
@@ -49,10 +49,10 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
   }
   if (target.kind !== "node") return [];
   if (info?.nodes[target.node]?.kind === "client") {
-    const last = data?.operations.ofNode(target.node)[0] ?? data?.operations.all[0];
+    const firstOperation = data?.operations.ofNode(target.node)[0] ?? data?.operations.all[0];
     return clientFaults(
       names[target.node] ?? "",
-      last?.key || "x",
+      firstOperation?.key || "x",
       atUs,
       info.nodes[target.node]?.workload ?? "",
     );
@@ -61,11 +61,11 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
   const name = names[target.node] ?? "";
   const phase = data?.nodes.at(target.node, event);
   const groups = nodeFaults(name, phase?.status ?? "up", inForce, atUs);
-  if (phase?.status !== "up" || lookOfRole(phase.role) !== "leader") return groups;
+  if (phase?.status !== "up" || styleOfRole(phase.role) !== "leader") return groups;
   const system = info?.nodes[target.node]?.group;
   const others =
     info?.nodes.filter((node) => node.kind === "replica" && node.name !== name && node.group === system) ??
     [];
-  const heirs = others.slice(0, MOST_HEIRS).map((node) => node.name);
-  return [...groups, requests(name, heirs)];
+  const transferTargets = others.slice(0, MAX_TRANSFER_TARGETS).map((node) => node.name);
+  return [...groups, leaderCommands(name, transferTargets)];
 }

@@ -1,8 +1,8 @@
 import { edit } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { playheadNow } from "../../run/state/playhead-store.ts";
-import { wholeLabel, type FaultChoice } from "./fault-entries.ts";
+import { fullFaultLabel, type FaultChoice } from "./fault-entries.ts";
 import { openFaultForm } from "./fault-menu-store.ts";
 
 /** Executes a menu choice: opens its form, or adds its entry to the fault plan. */
@@ -13,7 +13,9 @@ export function chooseFault(choice: FaultChoice): void {
   }
   const atUs = choice.atUs ?? Math.ceil(playheadNow().timeUs);
   void edit({ do: "inject", atUs, yaml: choice.yaml }).then((errors) => {
-    const at = secondsText(atUs);
-    announce(errors.length === 0 ? `Injected at ${at} seconds: ${wholeLabel(choice)}` : errors[0]!.problem);
+    const at = formatSeconds(atUs);
+    announce(
+      errors.length === 0 ? `Injected at ${at} seconds: ${fullFaultLabel(choice)}` : errors[0]!.problem,
+    );
   });
 }

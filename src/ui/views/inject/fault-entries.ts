@@ -1,6 +1,6 @@
 import type { LinkFrame } from "../../../session/index.ts";
-import { listed } from "../../shared/format/listed.ts";
-import { momentText } from "../../shared/format/time.ts";
+import { formatWordList } from "../../shared/format/listed.ts";
+import { formatTimestamp } from "../../shared/format/time.ts";
 import type { NodeStatus } from "../../run/data/node-history.ts";
 import {
   clockForm,
@@ -25,7 +25,7 @@ export type FaultChoice = {
   readonly whole?: string;
 } & ({ readonly yaml: string; readonly atUs?: number } | { readonly form: FaultForm });
 
-export const wholeLabel = ({ label, whole }: FaultChoice): string => whole ?? label;
+export const fullFaultLabel = ({ label, whole }: FaultChoice): string => whole ?? label;
 
 type Condition = LinkFrame["kind"];
 
@@ -64,7 +64,7 @@ export function nodeFaults(
       form: clockForm(name, atUs),
     },
   ];
-  return [life, healings(inForce, inForce), slow].filter((group) => group.length > 0);
+  return [life, healChoices(inForce, inForce), slow].filter((group) => group.length > 0);
 }
 
 /**
@@ -105,7 +105,7 @@ export function systemFaults(
 }
 
 /** Returns the admin commands for a leader. */
-export function requests(name: string, others: readonly string[]): FaultChoice[] {
+export function leaderCommands(name: string, others: readonly string[]): FaultChoice[] {
   return others.map((other) => ({
     label: `Hand leadership to ${other}`,
     whole: `Hand leadership from ${name} to ${other}`,
@@ -114,7 +114,7 @@ export function requests(name: string, others: readonly string[]): FaultChoice[]
 }
 
 /** Fault plan entries that heal network conditions. Each applies to the whole network. */
-const HEALINGS: readonly {
+const HEAL_ENTRIES: readonly {
   readonly yaml: string;
   readonly words: readonly (readonly [Condition, string])[];
   readonly label: (words: string) => string;
@@ -140,11 +140,11 @@ const HEALINGS: readonly {
 ];
 
 /** Returns the entries that heal a condition in `here`, each labeled with all the active conditions that it heals. */
-function healings(here: ReadonlySet<Condition>, inForce: ReadonlySet<Condition>): FaultChoice[] {
-  return HEALINGS.filter(({ words }) => words.some(([kind]) => here.has(kind))).map(
+function healChoices(here: ReadonlySet<Condition>, inForce: ReadonlySet<Condition>): FaultChoice[] {
+  return HEAL_ENTRIES.filter(({ words }) => words.some(([kind]) => here.has(kind))).map(
     ({ yaml, words, label }) => {
       const lifted = words.filter(([kind]) => inForce.has(kind)).map(([, word]) => word);
-      return { label: label(listed(lifted)), yaml };
+      return { label: label(formatWordList(lifted)), yaml };
     },
   );
 }
@@ -176,7 +176,7 @@ export function linkFaults(
         form: lossyLinkForm(from, to, atUs),
       },
     ],
-    healings(here, inForce),
+    healChoices(here, inForce),
   ].filter((group) => group.length > 0);
 }
 
@@ -187,21 +187,21 @@ export function messageFaults(message: MessageNames, nowUs: number): FaultChoice
     [
       {
         label: "Drop this message",
-        whole: `Drop ${messageText(message)}`,
+        whole: `Drop ${formatMessage(message)}`,
         yaml: messageYaml("drop-message", message),
         atUs,
       },
       {
         label: "Delay this message…",
-        whole: `Delay ${messageText(message)}…`,
+        whole: `Delay ${formatMessage(message)}…`,
         form: delayForm(message, atUs),
       },
     ],
   ];
 }
 
-function messageText({ type, from, to, sentUs }: MessageNames): string {
-  return `${type} ${from} to ${to}, sent at ${momentText(sentUs)}`;
+function formatMessage({ type, from, to, sentUs }: MessageNames): string {
+  return `${type} ${from} to ${to}, sent at ${formatTimestamp(sentUs)}`;
 }
 
 /** Returns the menu item for issuing an operation in addition to the client's workload. */
@@ -211,7 +211,7 @@ export function clientFaults(name: string, key: string, atUs: number, kind: stri
   return [[{ label: "Issue an operation…", whole: `${name} issues an operation…`, form }]];
 }
 
-export function targetText(target: FaultTarget, names: readonly string[]): string {
+export function formatFaultTarget(target: FaultTarget, names: readonly string[]): string {
   if (target.kind === "node") return names[target.node] ?? "";
   if (target.kind === "system") return target.name;
   if (target.kind === "fault") return "";

@@ -1,6 +1,6 @@
 import { err, ok, parseDuration, type Result } from "../../../base/index.ts";
 import type { Change } from "../../../session/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 
 /** A field of a fault form. */
 export interface FormField {
@@ -29,7 +29,7 @@ export interface FaultForm {
 }
 
 /** Creates a form that adds one entry to `faults:` at `atUs`. */
-export function injecting(
+export function createInjectionForm(
   title: string,
   atUs: number,
   fields: readonly FormField[],
@@ -39,7 +39,7 @@ export function injecting(
   return { title, submit: "Inject", fields, toChanges };
 }
 
-const LASTS = { name: "for", label: "for", value: "", hint: "for ever when empty" } as const;
+const DURATION_FIELD = { name: "for", label: "for", value: "", hint: "for ever when empty" } as const;
 
 export function outageForm(node: string, atUs: number): FaultForm {
   const what = {
@@ -52,16 +52,19 @@ export function outageForm(node: string, atUs: number): FaultForm {
       ["isolate", "isolate from all others"],
     ],
   } as const;
-  const fields = [what, { ...LASTS, value: "500ms" }];
-  return injecting(`${node}, for a while`, atUs, fields, (values) =>
+  const fields = [what, { ...DURATION_FIELD, value: "500ms" }];
+  return createInjectionForm(`${node}, for a while`, atUs, fields, (values) =>
     entry([values["what"]!, node], ["for", values["for"]]),
   );
 }
 
 export function slowNodeForm(node: string, atUs: number): FaultForm {
   const add = { name: "add", label: "each event takes longer by", value: "20ms" };
-  return injecting(`Slow processor of ${node}`, atUs, [add, { ...LASTS, value: "2s" }], (values) =>
-    entry(["slow-node", node], ["add", values["add"]], ["for", values["for"]]),
+  return createInjectionForm(
+    `Slow processor of ${node}`,
+    atUs,
+    [add, { ...DURATION_FIELD, value: "2s" }],
+    (values) => entry(["slow-node", node], ["add", values["add"]], ["for", values["for"]]),
   );
 }
 
@@ -75,8 +78,11 @@ export function diskForm(node: string, atUs: number): FaultForm {
       ["disk-lose-writes", "loses what it acknowledges"],
     ],
   } as const;
-  return injecting(`Disk of ${node}`, atUs, [what, { ...LASTS, value: "500ms" }], (values) =>
-    entry([values["what"]!, node], ["for", values["for"]]),
+  return createInjectionForm(
+    `Disk of ${node}`,
+    atUs,
+    [what, { ...DURATION_FIELD, value: "500ms" }],
+    (values) => entry([values["what"]!, node], ["for", values["for"]]),
   );
 }
 
@@ -104,8 +110,8 @@ export function clockForm(node: string, atUs: number): FaultForm {
     hint: "-10% is slower; 200ppm",
     only: { field: "what", values: ["clock-drift"] },
   };
-  const lasts = { ...LASTS, only: { field: "what", values: ["clock-drift"] } };
-  return injecting(`Clock of ${node}`, atUs, [what, step, drift, lasts], (values) =>
+  const duration = { ...DURATION_FIELD, only: { field: "what", values: ["clock-drift"] } };
+  return createInjectionForm(`Clock of ${node}`, atUs, [what, step, drift, duration], (values) =>
     values["what"] === "clock-step"
       ? entry(["clock-step", node], ["by", values["step"]])
       : entry(["clock-drift", node], ["by", values["drift"]], ["for", values["for"]]),
@@ -126,8 +132,8 @@ function directionField(from: string, to: string): FormField {
 }
 
 export function cutForm(from: string, to: string, atUs: number): FaultForm {
-  const fields = [directionField(from, to), { ...LASTS, value: "1s" }];
-  return injecting("Cut one direction", atUs, fields, (values) =>
+  const fields = [directionField(from, to), { ...DURATION_FIELD, value: "1s" }];
+  return createInjectionForm("Cut one direction", atUs, fields, (values) =>
     entry(["cut", values["direction"]!], ["for", values["for"]]),
   );
 }
@@ -137,9 +143,9 @@ export function slowLinkForm(from: string, to: string, atUs: number): FaultForm 
     directionField(from, to),
     { name: "factor", label: "delays times", value: "10" },
     { name: "add", label: "and longer by", value: "0" },
-    LASTS,
+    DURATION_FIELD,
   ];
-  return injecting("Slow one direction", atUs, fields, (values) =>
+  return createInjectionForm("Slow one direction", atUs, fields, (values) =>
     entry(
       ["slow-link", values["direction"]!],
       ["factor", values["factor"]],
@@ -160,9 +166,9 @@ export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm
       ["reorder", "are held back"],
     ],
   } as const;
-  const share = { name: "probability", label: "how many", value: "50%" };
-  const fields = [directionField(from, to), what, share, LASTS];
-  return injecting("Lose, duplicate, reorder", atUs, fields, (values) =>
+  const probability = { name: "probability", label: "how many", value: "50%" };
+  const fields = [directionField(from, to), what, probability, DURATION_FIELD];
+  return createInjectionForm("Lose, duplicate, reorder", atUs, fields, (values) =>
     entry(
       [values["what"]!, values["direction"]!],
       ["probability", values["probability"]],
@@ -185,19 +191,21 @@ export interface MessageNames {
  */
 export function messageYaml(kind: "drop-message" | "delay-message", message: MessageNames, by = ""): string {
   const { from, to, type, sentUs } = message;
-  const sent = `${Number(secondsText(sentUs, 6))}s`;
+  const sent = `${Number(formatSeconds(sentUs, 6))}s`;
   return entry([kind, `[${from}, ${to}]`], ["by", by], ["sent", sent], ["type", type]);
 }
 
 export function delayForm(message: MessageNames, atUs: number): FaultForm {
   const by = { name: "by", label: "later by", value: "50ms" };
   const title = `Delay this ${message.type}`;
-  return injecting(title, atUs, [by], (values) => messageYaml("delay-message", message, values["by"]));
+  return createInjectionForm(title, atUs, [by], (values) =>
+    messageYaml("delay-message", message, values["by"]),
+  );
 }
 
 /** Creates a form for editing the time and YAML of an existing fault. */
 export function editForm(fault: number, atUs: number, yaml: string): FaultForm {
-  const at = `${Number(secondsText(atUs, 6))}s`;
+  const at = `${Number(formatSeconds(atUs, 6))}s`;
   const fields = [
     { name: "at", label: "at", value: at, hint: "2.1s, 2100ms" },
     { name: "yaml", label: "entry", value: yaml, isCode: true },

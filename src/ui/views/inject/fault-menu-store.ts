@@ -35,7 +35,7 @@ export const useFaultMenu = create<FaultMenu>(() => ({
 }));
 
 /** Maximum offset of the menu from the opener's left edge, in pixels. */
-const WIDEST = 160;
+const MAX_OFFSET_PX = 160;
 
 /** Opens the menu next to a node or control, or at the midpoint of a link. */
 export function openFaultMenu(target: FaultTarget, opener: Element): void {
@@ -44,7 +44,7 @@ export function openFaultMenu(target: FaultTarget, opener: Element): void {
   useFaultMenu.setState({
     target,
     opener,
-    x: isLine ? box.left + box.width / 2 : box.left + Math.min(box.width, WIDEST) + 4,
+    x: isLine ? box.left + box.width / 2 : box.left + Math.min(box.width, MAX_OFFSET_PX) + 4,
     y: isLine ? box.top + box.height / 2 : box.top,
     form: undefined,
   });
@@ -60,7 +60,7 @@ export function openFaultForm(form: FaultForm): void {
 }
 
 /** Centers the menu horizontally when no element opened it. Focus is not restored on close. */
-export function placeFaultMenu(): void {
+export function centerFaultMenu(): void {
   useFaultMenu.setState({
     target: undefined,
     opener: undefined,

@@ -1,14 +1,14 @@
 import { DropdownMenu } from "radix-ui";
 import { Fragment, type ReactNode } from "react";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { chooseFault } from "./choose-fault.ts";
 import { choicesFor } from "./choices.ts";
-import { targetText, type FaultChoice } from "./fault-entries.ts";
+import { formatFaultTarget, type FaultChoice } from "./fault-entries.ts";
 import { FaultFormPanel } from "./fault-form-panel.tsx";
 import { closeFaultMenu, useFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
-import { menuPlace } from "./menu-place.ts";
+import { menuContainer } from "./menu-place.ts";
 import { PlanItems } from "./plan-items.tsx";
 import "./fault-menu.css";
 
@@ -27,7 +27,7 @@ export function FaultMenu(): ReactNode {
       <DropdownMenu.Trigger asChild>
         <span className="fault-anchor" style={{ left: x, top: y }} aria-hidden="true" tabIndex={-1} />
       </DropdownMenu.Trigger>
-      <DropdownMenu.Portal container={menuPlace()}>
+      <DropdownMenu.Portal container={menuContainer()}>
         <DropdownMenu.Content
           className="menu"
           align="start"
@@ -51,7 +51,7 @@ function FaultItems({ target }: { readonly target: FaultTarget }): ReactNode {
   return (
     <>
       <DropdownMenu.Label className="menu-label">
-        {targetText(target, names)} at {secondsText(playheadNow().timeUs)} s
+        {formatFaultTarget(target, names)} at {formatSeconds(playheadNow().timeUs)} s
       </DropdownMenu.Label>
       {choicesFor(target, names).map((group, index) => (
         <Fragment key={group[0]?.label}>

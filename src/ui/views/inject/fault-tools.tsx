@@ -5,7 +5,7 @@ import { redo, undo } from "../../run/engine/run-controller.ts";
 import { RedoIcon, UndoIcon } from "../../shared/components/icons.tsx";
 import { useIsPhone } from "../../shared/components/use-media.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { InjectWords } from "./inject-words.tsx";
+import { InjectLabel } from "./inject-words.tsx";
 import { InjectMenu } from "./on-demand.ts";
 import "./fault-tools.css";
 
@@ -52,7 +52,7 @@ export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
 function InjectButton({ onClick }: { readonly onClick?: () => void }): ReactNode {
   return (
     <button type="button" className="small" aria-haspopup="menu" aria-expanded={false} onClick={onClick}>
-      <InjectWords />
+      <InjectLabel />
     </button>
   );
 }

@@ -1,14 +1,14 @@
 import { DropdownMenu } from "radix-ui";
 import { useRef, type ReactNode } from "react";
 import type { RunInfo } from "../../../session/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { groupsOf, isSystem } from "../../run/data/groups.ts";
 import { select } from "../../run/state/selection-store.ts";
-import { flightsNow, linkTargets, MOST_NODES } from "./targets.ts";
+import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS } from "./targets.ts";
 import { FaultItem } from "./fault-menu.tsx";
 import { openFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
-import { InjectWords } from "./inject-words.tsx";
-import { menuPlace } from "./menu-place.ts";
+import { InjectLabel } from "./inject-words.tsx";
+import { menuContainer } from "./menu-place.ts";
 import { beginPartition } from "./partition-store.ts";
 
 /**
@@ -40,36 +40,38 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
     <DropdownMenu.Root defaultOpen modal={false}>
       <DropdownMenu.Trigger asChild>
         <button ref={trigger} type="button" className="small">
-          <InjectWords />
+          <InjectLabel />
         </button>
       </DropdownMenu.Trigger>
-      <DropdownMenu.Portal container={menuPlace()}>
+      <DropdownMenu.Portal container={menuContainer()}>
         <DropdownMenu.Content className="menu" align="end" collisionPadding={8} onCloseAutoFocus={onClosed}>
           <DropdownMenu.Label className="menu-label">Fault on</DropdownMenu.Label>
           {systems.length === 0 &&
-            replicas.slice(0, MOST_NODES).map((node) => item(nameOf(node), { kind: "node", node }))}
+            replicas.slice(0, MAX_LISTED_TARGETS).map((node) => item(nameOf(node), { kind: "node", node }))}
           {systems.map(({ name, nodes }) => (
-            <Part key={name} title={name}>
+            <Submenu key={name} title={name}>
               {[
                 item(`All of ${name}, or its leader`, { kind: "system", name }),
-                ...nodes.slice(0, MOST_NODES).map((node) => item(nameOf(node), { kind: "node", node })),
+                ...nodes
+                  .slice(0, MAX_LISTED_TARGETS)
+                  .map((node) => item(nameOf(node), { kind: "node", node })),
               ]}
-            </Part>
+            </Submenu>
           ))}
           <DropdownMenu.Separator className="menu-line" />
-          <Part title="Clients">
-            {clients.slice(0, MOST_NODES).map((node) => item(nameOf(node), { kind: "node", node }))}
-          </Part>
-          <Part title="Links">
+          <Submenu title="Clients">
+            {clients.slice(0, MAX_LISTED_TARGETS).map((node) => item(nameOf(node), { kind: "node", node }))}
+          </Submenu>
+          <Submenu title="Links">
             {linkTargets(info.nodes).map((link) => item(`${nameOf(link.from)} – ${nameOf(link.to)}`, link))}
-          </Part>
-          <Part title="Messages on their way">
-            {flightsNow().map((flight) => {
+          </Submenu>
+          <Submenu title="Messages on their way">
+            {inFlightTargets().map((flight) => {
               const words = `${info.tags[flight.tag]?.name} ${nameOf(flight.from)} to ${nameOf(flight.to)}`;
-              const label = `${words}, sent ${secondsText(flight.sentUs, 6)}`;
+              const label = `${words}, sent ${formatSeconds(flight.sentUs, 6)}`;
               return item(label, { kind: "message", ...flight }, flight.record);
             })}
-          </Part>
+          </Submenu>
           <DropdownMenu.Separator className="menu-line" />
           <DropdownMenu.Item className="menu-item" onSelect={() => beginPartition("line")}>
             Draw a partition
@@ -85,7 +87,7 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
 }
 
 /** Renders a submenu, or nothing if it has no items. */
-function Part({
+function Submenu({
   title,
   children,
 }: {
@@ -101,7 +103,7 @@ function Part({
           ›
         </span>
       </DropdownMenu.SubTrigger>
-      <DropdownMenu.Portal container={menuPlace()}>
+      <DropdownMenu.Portal container={menuContainer()}>
         <DropdownMenu.SubContent className="menu" sideOffset={2} collisionPadding={8}>
           {children}
         </DropdownMenu.SubContent>

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { FaultIcon } from "../../shared/components/icons.tsx";
 
 /** Label of the fault injection button. Phones show only the first word, and the rest remains for screen readers. */
-export function InjectWords(): ReactNode {
+export function InjectLabel(): ReactNode {
   return (
     <>
       <FaultIcon />

@@ -1,7 +1,7 @@
-import { injecting, type FaultForm, type FormField } from "./fault-forms.ts";
+import { createInjectionForm, type FaultForm, type FormField } from "./fault-forms.ts";
 
 /** Operations that the user can issue for one kind of workload. */
-interface KindOfOperations {
+interface WorkloadOperations {
   /** Operation selected by default. */
   readonly first: string;
   readonly choices: readonly (readonly [f: string, words: string])[];
@@ -13,7 +13,7 @@ interface KindOfOperations {
 
 const READ = ["read", "read"] as const;
 
-const kinds: Readonly<Record<string, KindOfOperations>> = {
+const kinds: Readonly<Record<string, WorkloadOperations>> = {
   "key-value": {
     first: "write",
     choices: [READ, ["write", "write"], ["cas", "compare and set"], ["delete", "delete"]],
@@ -67,7 +67,7 @@ export function operationForm(
   const what = { name: "what", label: "operation", value: first, choices };
   const keys = isKeyless === true ? [] : [{ name: "key", label: "key", value: key }];
   const fields: FormField[] = [what, ...keys, ...parts];
-  return injecting(`${client} issues an operation`, atUs, fields, (values) => {
+  return createInjectionForm(`${client} issues an operation`, atUs, fields, (values) => {
     const f = values["what"] ?? first;
     const shown = fields.slice(1).filter(({ only }) => only === undefined || only.values.includes(f));
     const given = shown.map(({ name, isText }) => yamlOf(values[name] ?? "", isText === true));

@@ -2,12 +2,12 @@ import { Dialog } from "radix-ui";
 import { useState, type FormEvent, type ReactNode } from "react";
 import type { RunInfo } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { groupsOf, type NodeGroup } from "../../run/data/groups.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { isPartition, partitionYaml, sidesText, type Sides } from "./partition-sides.ts";
+import { isPartition, partitionYaml, formatPartitionSides, type Sides } from "./partition-sides.ts";
 import { endPartition, usePartitioning } from "./partition-store.ts";
 import "../../shared/components/dialog.css";
 import "./partition.css";
@@ -21,7 +21,7 @@ export function PartitionDialog(): ReactNode {
       <Dialog.Portal>
         <Dialog.Overlay className="dialog-ground" />
         <Dialog.Content className="dialog partition-dialog" aria-describedby={undefined}>
-          <Dialog.Title>Partition at {secondsText(playheadNow().timeUs)} s</Dialog.Title>
+          <Dialog.Title>Partition at {formatSeconds(playheadNow().timeUs)} s</Dialog.Title>
           {info !== undefined && <Choice info={info} />}
         </Dialog.Content>
       </Dialog.Portal>
@@ -29,7 +29,7 @@ export function PartitionDialog(): ReactNode {
   );
 }
 
-const MOST_LISTED = 60;
+const MAX_LISTED = 60;
 
 interface GroupProps {
   readonly group: NodeGroup;
@@ -56,7 +56,7 @@ function GroupChoice({ group: { name, nodes }, first, put, choice }: GroupProps)
         />
         {name}
       </label>
-      {nodes.slice(0, MOST_LISTED).map(choice)}
+      {nodes.slice(0, MAX_LISTED).map(choice)}
     </div>
   );
 }
@@ -69,7 +69,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   const [first, setFirst] = useState<ReadonlySet<number>>(
     () => new Set(groups[0]?.nodes ?? replicas.slice(0, Math.floor((replicas.length - 1) / 2))),
   );
-  const [lasts, setLasts] = useState("");
+  const [duration, setDuration] = useState("");
   const [problem, setProblem] = useState("");
   const ids = info.nodes.map((_, id) => id);
   // A client on neither side can reach all nodes.
@@ -92,12 +92,12 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   );
   const submit = (event: FormEvent): void => {
     event.preventDefault();
-    const yaml = partitionYaml(sides, names, lasts.trim(), groups);
+    const yaml = partitionYaml(sides, names, duration.trim(), groups);
     const atUs = Math.ceil(playheadNow().timeUs);
     void edit({ do: "inject", atUs, yaml }, false).then((errors) => {
       setProblem(errors[0]?.problem ?? "");
       if (errors.length > 0) return;
-      announce(`Partition ${sidesText(sides, names, groups)}`);
+      announce(`Partition ${formatPartitionSides(sides, names, groups)}`);
       endPartition();
     });
   };
@@ -106,23 +106,23 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
       <fieldset>
         <legend>Replicas on one side; the rest are on the other</legend>
         {groups.length === 0 ? (
-          <div className="partition-nodes">{ids.slice(0, MOST_LISTED).map(choice)}</div>
+          <div className="partition-nodes">{ids.slice(0, MAX_LISTED).map(choice)}</div>
         ) : (
           groups.map((group) => <GroupChoice key={group.name} {...{ group, first, put, choice }} />)
         )}
       </fieldset>
       <p className="partition-words" aria-live="polite">
         {isPartition(sides, isReplica)
-          ? sidesText(sides, names, groups)
+          ? formatPartitionSides(sides, names, groups)
           : "Replicas on both sides make a partition"}
       </p>
       <label className="partition-lasts">
         for
         <input
           type="text"
-          value={lasts}
+          value={duration}
           placeholder="until it is healed"
-          onChange={(event) => setLasts(event.currentTarget.value)}
+          onChange={(event) => setDuration(event.currentTarget.value)}
         />
       </label>
       {problem !== "" && (

@@ -1,16 +1,16 @@
 import { useEffect, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import { inject } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { holdText } from "../../shared/components/hold-text.ts";
+import { suppressTextSelection } from "../../shared/components/hold-text.ts";
 import type { NodeGroup } from "../../run/data/groups.ts";
 import type { Point } from "../topology/layout/stage-layout.ts";
 import {
-  across,
+  extendLine,
   isLine,
   isPartition,
   partitionYaml,
   sidesOf,
-  sidesText,
+  formatPartitionSides,
   type DrawnLine,
   type Sides,
 } from "./partition-sides.ts";
@@ -46,7 +46,7 @@ export function PartitionLine(props: Props): ReactNode {
   };
   const onPointerDown = (event: PointerEvent): void => {
     event.currentTarget.setPointerCapture(event.pointerId);
-    holdText();
+    suppressTextSelection();
     setLine({ from: pointOf(event), to: pointOf(event) });
   };
   const onPointerUp = (): void => {
@@ -54,7 +54,7 @@ export function PartitionLine(props: Props): ReactNode {
     setLine(undefined);
     if (!isReady) return;
     endPartition();
-    const words = sidesText(sides, names, groups);
+    const words = formatPartitionSides(sides, names, groups);
     void inject(partitionYaml(sides, names, "", groups)).then((errors) =>
       announce(errors[0]?.problem ?? `Partition ${words}`),
     );
@@ -68,13 +68,13 @@ export function PartitionLine(props: Props): ReactNode {
       onPointerCancel={() => setLine(undefined)}
     >
       <rect ref={ground} className="partition-ground" width={width} height={height} />
-      {line !== undefined && <Wall line={across(line, width, height)} isReady={isReady} />}
+      {line !== undefined && <Wall line={extendLine(line, width, height)} isReady={isReady} />}
       {sides !== undefined && <Marks sides={sides} points={points} radius={radius} />}
       <text className="mid tf tb halo" x={width / 2} y={height - 8}>
         {sides === undefined
           ? "Drag a line between the nodes to partition them. Esc cancels."
           : isReady
-            ? sidesText(sides, names, groups)
+            ? formatPartitionSides(sides, names, groups)
             : "Replicas on both sides make a partition"}
       </text>
     </g>

@@ -11,10 +11,10 @@ export interface DrawnLine {
 export type Sides = readonly [readonly number[], readonly number[]];
 
 /** Minimum drag length that counts as a line, in pixels. */
-const SHORTEST = 24;
+const MIN_LINE_PX = 24;
 
 export function isLine({ from, to }: DrawnLine): boolean {
-  return Math.hypot(to.x - from.x, to.y - from.y) >= SHORTEST;
+  return Math.hypot(to.x - from.x, to.y - from.y) >= MIN_LINE_PX;
 }
 
 export function sidesOf(line: DrawnLine, nodes: readonly number[], points: readonly Point[]): Sides {
@@ -28,7 +28,7 @@ export function sidesOf(line: DrawnLine, nodes: readonly number[], points: reado
 }
 
 /** Extends a line so that it crosses a drawing of the given size. */
-export function across({ from, to }: DrawnLine, width: number, height: number): DrawnLine {
+export function extendLine({ from, to }: DrawnLine, width: number, height: number): DrawnLine {
   const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
   const far = (width + height) / length;
   const dx = (to.x - from.x) * far;
@@ -44,24 +44,24 @@ export function isPartition(sides: Sides, isReplica: (node: number) => boolean):
 export function partitionYaml(
   sides: Sides,
   names: readonly string[],
-  lasts = "",
+  duration = "",
   systems: readonly NodeGroup[] = [],
 ): string {
-  const groups = sides.map((side) => `[${wordsOf(side, names, systems).join(", ")}]`).join(", ");
-  return `{ partition: [${groups}]${lasts === "" ? "" : `, for: ${lasts}`} }`;
+  const groups = sides.map((side) => `[${sideLabels(side, names, systems).join(", ")}]`).join(", ");
+  return `{ partition: [${groups}]${duration === "" ? "" : `, for: ${duration}`} }`;
 }
 
 /** Formats the sides, such as `n1 n2 | n3 n4 n5` or `store people | backup`. */
-export function sidesText(
+export function formatPartitionSides(
   sides: Sides,
   names: readonly string[],
   systems: readonly NodeGroup[] = [],
 ): string {
-  return sides.map((side) => wordsOf(side, names, systems).join(" ")).join(" | ");
+  return sides.map((side) => sideLabels(side, names, systems).join(" ")).join(" | ");
 }
 
 /** Returns the names on one side, using the group name for a group that is entirely on that side. */
-function wordsOf(
+function sideLabels(
   side: readonly number[],
   names: readonly string[],
   groups: readonly NodeGroup[],

@@ -1,9 +1,9 @@
 import { DropdownMenu } from "radix-ui";
 import type { ReactNode } from "react";
-import { faultWords } from "../../../base/index.ts";
+import { formatFaultLabel } from "../../../base/index.ts";
 import type { Change } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { recordOfFault } from "../../run/data/find-record.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
@@ -23,43 +23,43 @@ export function PlanItems({ fault, near }: Props): ReactNode {
   const planned = runNow().info?.faults.find(({ entry }) => entry === fault);
   if (planned === undefined) return null;
   const { atUs, yaml, disabled } = planned;
-  const text = faultWords(planned.text);
+  const text = formatFaultLabel(planned.text);
   const nowUs = Math.ceil(playheadNow().timeUs);
   const item = (label: string, onSelect: () => void): ReactNode => (
     <DropdownMenu.Item className="menu-item" onSelect={onSelect}>
       {label}
     </DropdownMenu.Item>
   );
-  const make = (change: Change, done: string): void =>
+  const applyChange = (change: Change, done: string): void =>
     void edit(change).then((errors) => announce(errors[0]?.problem ?? done));
   return (
     <>
       <DropdownMenu.Label className="menu-label">
-        {text} at {secondsText(atUs)} s{disabled ? ", muted" : ""}
+        {text} at {formatSeconds(atUs)} s{disabled ? ", muted" : ""}
       </DropdownMenu.Label>
       {yaml !== undefined && item("Edit…", () => openFaultForm(editForm(fault, atUs, yaml)))}
       {nowUs !== atUs &&
-        item(`Move to the playhead, ${secondsText(nowUs)} s`, () =>
-          make({ do: "fault-time", fault, atUs: nowUs }, `Moved to ${secondsText(nowUs)} seconds`),
+        item(`Move to the playhead, ${formatSeconds(nowUs)} s`, () =>
+          applyChange({ do: "fault-time", fault, atUs: nowUs }, `Moved to ${formatSeconds(nowUs)} seconds`),
         )}
       {item("Go to this moment", () => goToFault(atUs))}
       <DropdownMenu.Separator className="menu-line" />
       {item(disabled ? "Unmute" : "Mute", () =>
-        make(
+        applyChange(
           { do: "fault-mute", fault, muted: !disabled },
           disabled ? `${text} strikes again` : `${text} is muted`,
         ),
       )}
-      {item("Delete", () => make({ do: "fault-delete", fault }, `${text} is deleted`))}
-      {near.length > 0 && <NearItems fault={fault} near={near} />}
+      {item("Delete", () => applyChange({ do: "fault-delete", fault }, `${text} is deleted`))}
+      {near.length > 0 && <OverlappingFaultItems fault={fault} near={near} />}
     </>
   );
 }
 
 /** Lists the faults whose markers overlap this one. Selecting one switches the menu to that fault. */
-function NearItems({ fault, near }: Props): ReactNode {
+function OverlappingFaultItems({ fault, near }: Props): ReactNode {
   const faults = runNow().info?.faults ?? [];
-  const turnTo = (event: Event, other: number): void => {
+  const switchTo = (event: Event, other: number): void => {
     event.preventDefault();
     const others = [fault, ...near].filter((entry) => entry !== other);
     useFaultMenu.setState({ target: { kind: "fault", fault: other, near: others } });
@@ -72,8 +72,8 @@ function NearItems({ fault, near }: Props): ReactNode {
         const planned = faults.find(({ entry }) => entry === other);
         if (planned === undefined) return null;
         return (
-          <DropdownMenu.Item key={other} className="menu-item" onSelect={(event) => turnTo(event, other)}>
-            {faultWords(planned.text)} at {secondsText(planned.atUs)} s
+          <DropdownMenu.Item key={other} className="menu-item" onSelect={(event) => switchTo(event, other)}>
+            {formatFaultLabel(planned.text)} at {formatSeconds(planned.atUs)} s
           </DropdownMenu.Item>
         );
       })}

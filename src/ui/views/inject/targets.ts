@@ -6,8 +6,8 @@ import { runNow } from "../../run/state/run-store.ts";
 import type { FaultTarget } from "./fault-menu-store.ts";
 
 /** Maximum number of targets in a list. The others can be selected in the topology view. */
-export const MOST_NODES = 12;
-const MOST_LINKED = 8;
+export const MAX_LISTED_TARGETS = 12;
+const MAX_LINKED_REPLICAS = 8;
 
 /**
  * Returns each unordered pair among the first few replicas. With several systems, returns the pairs within each system.
@@ -19,21 +19,21 @@ export function linkTargets(nodes: readonly NodeInfo[]): Extract<FaultTarget, { 
 }
 
 function pairsOf(replicas: readonly number[]): Extract<FaultTarget, { kind: "link" }>[] {
-  const linked = replicas.slice(0, MOST_LINKED);
+  const linked = replicas.slice(0, MAX_LINKED_REPLICAS);
   return linked.flatMap((from, index) =>
     linked.slice(index + 1).map((to) => ({ kind: "link" as const, from, to })),
   );
 }
 
 /** Number of recent messages to examine. More are scanned than listed because some arrive too soon to be changed. */
-const MOST_ENDING = 200;
+const MAX_SCANNED_MESSAGES = 200;
 
 /** Returns the newest messages in flight at the playhead that can still be dropped or delayed. */
-export function flightsNow(): readonly Flight[] {
+export function inFlightTargets(): readonly Flight[] {
   const { data } = runNow();
   const { event, timeUs } = playheadNow();
   if (data === undefined) return [];
-  return flightsAt(data, event, MOST_ENDING, ({ record }) => record >= 0)
+  return flightsAt(data, event, MAX_SCANNED_MESSAGES, ({ record }) => record >= 0)
     .newest.filter(({ arrivalUs, sentUs }) => arrivalUs > Math.max(Math.ceil(timeUs), sentUs + 1))
-    .slice(-MOST_NODES);
+    .slice(-MAX_LISTED_TARGETS);
 }

@@ -5,7 +5,7 @@ import type { RunInfo } from "../../../session/index.ts";
  *
  * @param ownSeed - The scenario's original seed. Unknown for scenarios outside the gallery.
  */
-export function changedThings(
+export function describeUserChanges(
   { params, set, seed, branch, branches }: Pick<RunInfo, "params" | "set" | "seed" | "branch" | "branches">,
   ownSeed?: string,
 ): readonly string[] {

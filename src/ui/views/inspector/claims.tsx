@@ -1,22 +1,22 @@
 import type { ReactNode } from "react";
-import type { Judgement, Verdict } from "../../../session/index.ts";
+import type { RunReport, Verdict } from "../../../session/index.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { Tries } from "./tries.tsx";
+import { VariantClaims } from "./tries.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /**
  * Shows the lesson's claims, checked against the current run. Claims written for other settings are marked as changed,
  * not false.
  */
-export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
-  const hasTries = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
+export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
+  const hasVariantClaims = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
   const seenUs = usePlayhead((state) => state.seenUs);
   // The claims give away the answer to the lesson's question, so they appear only with the explanation.
-  const isTold = useLesson((state) => isExplained(state, seenUs));
-  if (!isTold || (claims.length === 0 && !hasTries)) return null;
+  const isRevealed = useLesson((state) => isExplained(state, seenUs));
+  if (!isRevealed || (claims.length === 0 && !hasVariantClaims)) return null;
   const uniqueKey = createUniqueKeys();
   return (
     <>
@@ -29,14 +29,14 @@ export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
             {isForOtherSettings ? (
               <span className="verdict second">changed</span>
             ) : (
-              <VerdictMark verdict={verdict} word={TRUTH[verdict]} />
+              <VerdictMark verdict={verdict} word={TRUTH_LABELS[verdict]} />
             )}
             <span>
               {description}
               {isForOtherSettings && (
                 <span className="quiet">
                   {" "}
-                  Written for other settings. With yours, its condition is {CONDITION[verdict]}.
+                  Written for other settings. With yours, its condition is {CONDITION_LABELS[verdict]}.
                 </span>
               )}
               <Failed failed={failed} />
@@ -50,7 +50,7 @@ export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
             </span>
           </li>
         ))}
-        <Tries />
+        <VariantClaims />
       </ul>
     </>
   );
@@ -61,8 +61,12 @@ function Failed({ failed }: { readonly failed: string | undefined }): ReactNode 
 }
 
 /** Verdict labels for claims. A claim is a sentence, and "valid: it is not linearizable" would be ambiguous. */
-const TRUTH: Readonly<Record<Verdict, string>> = { valid: "true", invalid: "false", unknown: "unknown" };
-const CONDITION: Readonly<Record<Verdict, string>> = {
+const TRUTH_LABELS: Readonly<Record<Verdict, string>> = {
+  valid: "true",
+  invalid: "false",
+  unknown: "unknown",
+};
+const CONDITION_LABELS: Readonly<Record<Verdict, string>> = {
   valid: "met",
   invalid: "not met",
   unknown: "undecided",

@@ -1,15 +1,15 @@
 import type { ReactNode } from "react";
 import { isLeadingRole } from "../../../base/index.ts";
-import { phaseText } from "../common/role-look.ts";
+import { formatPhase } from "../common/role-look.ts";
 import { shortName } from "../../shared/components/short-name.ts";
 import { groupsOf, nameInGroup, spokenName, type NodeGroup } from "../../run/data/groups.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
-const MOST_NODES = 60;
+const MAX_NODES = 60;
 /** Longer names are truncated. The tooltip shows the full name. */
-const MOST_LETTERS = 20;
+const MAX_NAME_LENGTH = 20;
 
 /** Lists the nodes as buttons, giving keyboard access to the topology view and navigation within the inspector. */
 export function ClusterList(): ReactNode {
@@ -21,7 +21,7 @@ export function ClusterList(): ReactNode {
   if (info === undefined || data === undefined) return null;
   const { event } = playheadNow();
   const groups = groupsOf(info.nodes);
-  const isListed = (node: number): boolean => node < MOST_NODES;
+  const isListed = (node: number): boolean => node < MAX_NODES;
   const button = (node: number): ReactNode => {
     const { name } = info.nodes[node]!;
     const shown = groups.length === 0 ? name : nameInGroup(info.nodes[node]!);
@@ -29,14 +29,14 @@ export function ClusterList(): ReactNode {
     return (
       <button
         key={name}
-        title={name.length > MOST_LETTERS ? name : undefined}
+        title={name.length > MAX_NAME_LENGTH ? name : undefined}
         type="button"
         className={`small ${isLeadingRole(phase.role) && phase.status === "up" ? "leads" : ""}`}
         aria-pressed={selected === node}
-        aria-label={[spokenName(name, shown), phaseText(phase)].filter(Boolean).join(", ")}
+        aria-label={[spokenName(name, shown), formatPhase(phase)].filter(Boolean).join(", ")}
         onClick={() => select(selected === node ? { kind: "none" } : { kind: "node", node })}
       >
-        {shortName(shown, MOST_LETTERS)}
+        {shortName(shown, MAX_NAME_LENGTH)}
       </button>
     );
   };
@@ -57,8 +57,8 @@ export function ClusterList(): ReactNode {
           </div>
         ))
       )}
-      {info.nodes.length > MOST_NODES && data.samples === undefined && (
-        <span className="quiet">and {info.nodes.length - MOST_NODES} more, on the stage</span>
+      {info.nodes.length > MAX_NODES && data.samples === undefined && (
+        <span className="quiet">and {info.nodes.length - MAX_NODES} more, on the stage</span>
       )}
     </fieldset>
   );
@@ -79,7 +79,7 @@ function ServiceGroups({ groups, button }: GroupsProps): ReactNode {
   return (
     <>
       <div className="group-names">
-        {groups.slice(0, MOST_NODES).map(({ name }) => (
+        {groups.slice(0, MAX_NODES).map(({ name }) => (
           <button
             key={name}
             type="button"
@@ -87,12 +87,12 @@ function ServiceGroups({ groups, button }: GroupsProps): ReactNode {
             aria-pressed={name === chosen}
             onClick={() => select(name === chosen ? { kind: "none" } : { kind: "group", name })}
           >
-            {shortName(name, MOST_LETTERS)}
+            {shortName(name, MAX_NAME_LENGTH)}
           </button>
         ))}
-        {groups.length > MOST_NODES && <span className="quiet">and {groups.length - MOST_NODES} more</span>}
+        {groups.length > MAX_NODES && <span className="quiet">and {groups.length - MAX_NODES} more</span>}
       </div>
-      {open !== undefined && <div className="group-nodes">{open.nodes.slice(0, MOST_NODES).map(button)}</div>}
+      {open !== undefined && <div className="group-nodes">{open.nodes.slice(0, MAX_NODES).map(button)}</div>}
     </>
   );
 }

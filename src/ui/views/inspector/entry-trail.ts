@@ -1,7 +1,7 @@
 import { create } from "zustand";
 import { frameAt } from "../../run/engine/frame-at.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { whenEntry, type EntryState, type LogEntry } from "../../run/data/entry-search.ts";
+import { findEntryTransition, type EntryState, type LogEntry } from "../../run/data/entry-search.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
@@ -26,7 +26,7 @@ export async function goToEntry(
 ): Promise<void> {
   const { data } = runNow();
   if (data === undefined) return;
-  const event = await whenEntry(data, entry, state, seenAt, frameAt);
+  const event = await findEntryTransition(data, entry, state, seenAt, frameAt);
   if (data !== runNow().data) return;
   if (event < 0) {
     announce(`Entry ${entry.index} is not ${state} yet`);

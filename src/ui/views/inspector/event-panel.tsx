@@ -1,10 +1,10 @@
 import { Suspense, useEffect, useState, type ReactNode } from "react";
 import type { EventDetail } from "../../../session/index.ts";
-import { namedVector, useLogicalTimes } from "../diagram/use-logical-times.ts";
-import { coneNow } from "../diagram/scene-now.ts";
+import { formatNamedVector, useLogicalTimes } from "../diagram/use-logical-times.ts";
+import { currentLightCone } from "../diagram/scene-now.ts";
 import { eventDetail } from "../../run/engine/run-controller.ts";
-import { listed } from "../../shared/format/listed.ts";
-import { countText, secondsText } from "../../shared/format/time.ts";
+import { formatWordList } from "../../shared/format/listed.ts";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useRetry } from "../../shared/components/use-retry.ts";
@@ -24,23 +24,23 @@ const ViolationStory = onDemand(async () => (await import("./violation-story.tsx
 /** Shows an event. If the event ends a message that is still in flight at the playhead, shows the message instead. */
 export function EventPanel({ event }: { readonly event: number }): ReactNode {
   const data = useRun((state) => state.data);
-  const isOnWay = usePlayhead((state) => {
+  const isInFlight = usePlayhead((state) => {
     if (data === undefined || event >= data.columns.length || event <= state.event) return false;
     const cause = data.columns.cause[event]!;
     return isMessage(data.columns.kind[event]!) && (cause === NO_CAUSE || cause <= state.event);
   });
-  return isOnWay ? <FlightPanel record={event} /> : <Happened event={event} />;
+  return isInFlight ? <FlightPanel record={event} /> : <EventDetails event={event} />;
 }
 
 /** Shows an event with its effects, its causes, and the size of its causal cone. */
-function Happened({ event }: { readonly event: number }): ReactNode {
+function EventDetails({ event }: { readonly event: number }): ReactNode {
   const detail = useEventDetail(event);
   if (detail === undefined) return <p className="quiet">Looking…</p>;
   const uniqueKey = createUniqueKeys();
   return (
     <>
       <h2>
-        Event {countText(event)} <small>{secondsText(detail.timeUs, 6)} s</small>
+        Event {formatInteger(event)} <small>{formatSeconds(detail.timeUs, 6)} s</small>
       </h2>
       <p className="event-text">{detail.text}</p>
       {detail.notes.map((note) => (
@@ -48,11 +48,11 @@ function Happened({ event }: { readonly event: number }): ReactNode {
           {note}
         </p>
       ))}
-      <Violated event={event} />
+      <EventViolations event={event} />
       <LogicalTimes event={event} />
       <EntryTrailNote event={event} />
       <Jump event={event} />
-      <Why detail={detail} event={event} />
+      <CauseChain detail={detail} event={event} />
       <EventChange event={event} />
       <Cone event={event} />
       <NodeSteps node={detail.node} />
@@ -64,7 +64,7 @@ function Happened({ event }: { readonly event: number }): ReactNode {
  * Explains the checks that this event violates. Their witnesses are the same or similar, so only the first is
  * explained.
  */
-function Violated({ event }: { readonly event: number }): ReactNode {
+function EventViolations({ event }: { readonly event: number }): ReactNode {
   const checks = useRun((state) => state.judgement?.checks);
   const isHidden = useLesson(isWithheld);
   const broken = checks?.filter((check) => check.verdict === "invalid" && check.event === event) ?? [];
@@ -74,7 +74,7 @@ function Violated({ event }: { readonly event: number }): ReactNode {
     <section className="violated">
       <h3>
         <span>
-          Why {listed(broken.map(({ name }) => name))} {broken.length === 1 ? "is" : "are"} violated
+          Why {formatWordList(broken.map(({ name }) => name))} {broken.length === 1 ? "is" : "are"} violated
         </span>
       </h3>
       {first.witness === undefined && <p>{first.why}</p>}
@@ -91,16 +91,16 @@ function LogicalTimes({ event }: { readonly event: number }): ReactNode {
   if (times?.vector === undefined) return null;
   return (
     <p className="second xs">
-      Lamport time {countText(times.lamport)}; vector time {namedVector(times.vector)}
+      Lamport time {formatInteger(times.lamport)}; vector time {formatNamedVector(times.vector)}
     </p>
   );
 }
 
 const SHOWN_CAUSES = 7;
 
-function Why({ detail, event }: { readonly detail: EventDetail; readonly event: number }): ReactNode {
-  const [isWhole, setWhole] = useState(false);
-  const shown = isWhole ? detail.why : detail.why.slice(0, SHOWN_CAUSES);
+function CauseChain({ detail, event }: { readonly detail: EventDetail; readonly event: number }): ReactNode {
+  const [isExpanded, setExpanded] = useState(false);
+  const shown = isExpanded ? detail.why : detail.why.slice(0, SHOWN_CAUSES);
   const hidden = detail.why.length - shown.length;
   return (
     <>
@@ -111,12 +111,12 @@ function Why({ detail, event }: { readonly detail: EventDetail; readonly event: 
         {shown.map(({ index, timeUs, text, times }) => (
           <li key={index}>
             <button type="button" aria-current={index === event} onClick={() => goToEvent(index)}>
-              <span>{secondsText(timeUs)}</span>
+              <span>{formatSeconds(timeUs)}</span>
               <span>
                 {text}
                 {times > 1 && (
                   <span className="quiet">
-                    , {times === 2 ? "twice" : `${countText(times)} times`} in a row
+                    , {times === 2 ? "twice" : `${formatInteger(times)} times`} in a row
                   </span>
                 )}
               </span>
@@ -125,7 +125,7 @@ function Why({ detail, event }: { readonly detail: EventDetail; readonly event: 
         ))}
       </ol>
       {hidden > 0 && (
-        <button type="button" className="textual xs" onClick={() => setWhole(true)}>
+        <button type="button" className="textual xs" onClick={() => setExpanded(true)}>
           {hidden === 1 ? "1 earlier cause" : `${hidden} earlier causes`}
         </button>
       )}
@@ -134,8 +134,8 @@ function Why({ detail, event }: { readonly detail: EventDetail; readonly event: 
 }
 
 function Jump({ event }: { readonly event: number }): ReactNode {
-  const isHere = usePlayhead((state) => state.event === event);
-  if (isHere) return null;
+  const isAtPlayhead = usePlayhead((state) => state.event === event);
+  if (isAtPlayhead) return null;
   return (
     <button type="button" className="textual" onClick={() => goToEvent(event)}>
       Go to this moment
@@ -149,15 +149,16 @@ function Cone({ event }: { readonly event: number }): ReactNode {
   // Recount when the selection changes or playback stops, but not during playback.
   usePlayhead((state) => (state.isPlaying ? -1 : state.seenEvent));
   const { seenEvent } = playheadNow();
-  const isThere = data !== undefined && event < data.columns.length;
-  const cone = isThere ? coneNow(data, nodes, event, seenEvent) : undefined;
-  useRetry(isThere && cone === undefined);
+  const isComputed = data !== undefined && event < data.columns.length;
+  const cone = isComputed ? currentLightCone(data, nodes, event, seenEvent) : undefined;
+  useRetry(isComputed && cone === undefined);
   if (event > seenEvent) return <p className="cone-counts">not played yet</p>;
   if (data === undefined || cone === undefined) return null;
   const { past, future, concurrent } = coneCounts(cone, data, seenEvent);
   return (
     <p className="cone-counts">
-      causal past {countText(past)}, future {countText(future)}, concurrent {countText(concurrent)}
+      causal past {formatInteger(past)}, future {formatInteger(future)}, concurrent{" "}
+      {formatInteger(concurrent)}
     </p>
   );
 }

@@ -1,8 +1,8 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
-import { dropText, isDrop, NO_CAUSE } from "../../run/data/kinds.ts";
+import { formatDropReason, isDrop, NO_CAUSE } from "../../run/data/kinds.ts";
 import { flightOf } from "../../run/data/in-flight.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -13,7 +13,7 @@ export function FlightPanel({ record }: { readonly record: number }): ReactNode 
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   const text = useRun(
-    (state) => state.frame?.messages.find((message) => isOf(message, data?.columns, record))?.text,
+    (state) => state.frame?.messages.find((message) => matchesRecord(message, data?.columns, record))?.text,
   );
   if (info === undefined || data === undefined) return null;
   const { from, to, tag, sentUs, arrivalUs, endUs, endKind } = flightOf(data.columns, record);
@@ -30,10 +30,10 @@ export function FlightPanel({ record }: { readonly record: number }): ReactNode 
         facts={[
           { label: "from", value: names[from]?.name ?? "" },
           { label: "to", value: names[to]?.name ?? "" },
-          { label: "sent at", value: `${secondsText(sentUs, 6)} s`, isLong: true },
+          { label: "sent at", value: `${formatSeconds(sentUs, 6)} s`, isLong: true },
           {
             label: isLost ? "will be dropped at" : "arrives at",
-            value: `${secondsText(isLost ? endUs : arrivalUs, 6)} s${isLost ? `: ${dropText(endKind)}` : ""}`,
+            value: `${formatSeconds(isLost ? endUs : arrivalUs, 6)} s${isLost ? `: ${formatDropReason(endKind)}` : ""}`,
             isLong: true,
           },
           { label: "takes", value: formatTime(arrivalUs - sentUs), isLong: true },
@@ -63,7 +63,7 @@ export function FlightPanel({ record }: { readonly record: number }): ReactNode 
   );
 }
 
-function isOf(
+function matchesRecord(
   message: { readonly from: number; readonly to: number; readonly cause: number; readonly arrivesUs: number },
   columns: Parameters<typeof flightOf>[0] | undefined,
   record: number,

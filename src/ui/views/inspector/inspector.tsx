@@ -1,30 +1,43 @@
 import { Suspense, useEffect, useRef, type ReactNode } from "react";
 import { NodeDifference, OrBothVerdicts } from "../compare/on-demand.tsx";
-import { useMarks } from "../../run/state/marks-store.ts";
-import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { useBookmarks } from "../../run/state/marks-store.ts";
+import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { ClusterList } from "./cluster-list.tsx";
 import "./inspector.css";
 
-const looking = <p className="quiet">Looking…</p>;
+const loadingFallback = <p className="quiet">Looking…</p>;
 
 // Load the panels in the background so that the topology view renders first.
-const NodePanel = soonOnDemand(async () => (await import("./node-panel.tsx")).NodePanel, looking);
-const Verdicts = soonOnDemand(async () => (await import("./verdicts.tsx")).Verdicts);
-const EventPanel = soonOnDemand(async () => (await import("./event-panel.tsx")).EventPanel, looking);
-const LinkPanel = soonOnDemand(async () => (await import("./link-panel.tsx")).LinkPanel, looking);
-const Parameters = soonOnDemand(async () => (await import("./parameters/parameters.tsx")).Parameters);
-const OperationPanel = soonOnDemand(
-  async () => (await import("./operation-panel.tsx")).OperationPanel,
-  looking,
+const NodePanel = onDemandWithoutSuspense(
+  async () => (await import("./node-panel.tsx")).NodePanel,
+  loadingFallback,
 );
-const GroupPanel = soonOnDemand(async () => (await import("../services/group-panel.tsx")).GroupPanel);
-const ComponentPanel = soonOnDemand(
+const Verdicts = onDemandWithoutSuspense(async () => (await import("./verdicts.tsx")).Verdicts);
+const EventPanel = onDemandWithoutSuspense(
+  async () => (await import("./event-panel.tsx")).EventPanel,
+  loadingFallback,
+);
+const LinkPanel = onDemandWithoutSuspense(
+  async () => (await import("./link-panel.tsx")).LinkPanel,
+  loadingFallback,
+);
+const Parameters = onDemandWithoutSuspense(
+  async () => (await import("./parameters/parameters.tsx")).Parameters,
+);
+const OperationPanel = onDemandWithoutSuspense(
+  async () => (await import("./operation-panel.tsx")).OperationPanel,
+  loadingFallback,
+);
+const GroupPanel = onDemandWithoutSuspense(
+  async () => (await import("../services/group-panel.tsx")).GroupPanel,
+);
+const ComponentPanel = onDemandWithoutSuspense(
   async () => (await import("../build/component-panel.tsx")).ComponentPanel,
 );
-const MarksList = onDemand(async () => (await import("../bookmarks/marks-list.tsx")).MarksList);
+const MarksList = onDemand(async () => (await import("../bookmarks/marks-list.tsx")).BookmarkList);
 
 /** Side panel with the selection, verdicts, and parameters. */
 export function Inspector(): ReactNode {
@@ -42,7 +55,7 @@ export function SelectionPanel(): ReactNode {
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   // Build mode hides the node list because it shows systems, whose node counts are adjustable.
   const isBuilding = useView((state) => state.isBuilding === true);
-  const hasMarks = useMarks((state) => state.marks.length > 0);
+  const hasMarks = useBookmarks((state) => state.marks.length > 0);
   const panel = useRef<HTMLElement>(null);
   // Scroll to the top when the selection changes.
   const chosen = JSON.stringify(selection);

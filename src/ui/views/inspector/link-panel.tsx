@@ -1,9 +1,9 @@
 import { useMemo, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
-import { counted, formatTime } from "../../../base/index.ts";
+import { pluralize, formatTime } from "../../../base/index.ts";
 import type { LinkFrame } from "../../../session/index.ts";
-import { countText, secondsText } from "../../shared/format/time.ts";
-import { eventWords } from "../../run/data/event-words.ts";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
+import { formatEventLabel } from "../../run/data/event-words.ts";
 import { LinkRecords, quantile } from "../../run/data/link-records.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -13,13 +13,13 @@ import { StaleNote } from "../common/stale-frame.tsx";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
 import { MessageList } from "./message-list.tsx";
 
-interface Ends {
+interface Endpoints {
   readonly from: number;
   readonly to: number;
 }
 
 /** Shows the link between two nodes. Each direction has its own messages, delays, and faults. */
-export function LinkPanel({ from, to }: Ends): ReactNode {
+export function LinkPanel({ from, to }: Endpoints): ReactNode {
   const names = useRun(useShallow((state) => [from, to].map((id) => state.info?.nodes[id]?.name ?? "")));
   return (
     <>
@@ -53,7 +53,7 @@ function Settings(): ReactNode {
   );
 }
 
-const WORDS: Readonly<Record<LinkFrame["kind"], string>> = {
+const CONDITION_LABELS: Readonly<Record<LinkFrame["kind"], string>> = {
   partition: "partitioned: nothing passes",
   cut: "cut: nothing passes",
   "slow-link": "slow",
@@ -62,7 +62,7 @@ const WORDS: Readonly<Record<LinkFrame["kind"], string>> = {
   reorder: "reorders messages",
 };
 
-function Direction({ from, to }: Ends): ReactNode {
+function Direction({ from, to }: Endpoints): ReactNode {
   const names = useRun((state) => state.info?.nodes);
   const conditions = useRun(
     useShallow(
@@ -84,7 +84,9 @@ function Direction({ from, to }: Ends): ReactNode {
           {names?.[from]?.name} to {names?.[to]?.name}
         </span>
         <span className={conditions.length > 0 ? "look-fault" : ""}>
-          {conditions.length === 0 ? "open" : [...new Set(conditions)].map((kind) => WORDS[kind]).join("; ")}
+          {conditions.length === 0
+            ? "open"
+            : [...new Set(conditions)].map((kind) => CONDITION_LABELS[kind]).join("; ")}
         </span>
       </h3>
       <Traffic from={from} to={to} onWay={messages.length} />
@@ -94,7 +96,7 @@ function Direction({ from, to }: Ends): ReactNode {
 }
 
 /** Shows message counts and recent latency for one direction of a link, up to the playhead. */
-function Traffic({ from, to, onWay }: Ends & { readonly onWay: number }): ReactNode {
+function Traffic({ from, to, onWay }: Endpoints & { readonly onWay: number }): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
@@ -107,16 +109,16 @@ function Traffic({ from, to, onWay }: Ends & { readonly onWay: number }): ReactN
   const delays = records.link.delaysUntil(event, data.columns);
   const sent = arrived + dropped + onWay + queued;
   const facts: Fact[] = [
-    { label: "sent", value: countText(sent) },
-    { label: "arrived", value: countText(arrived) },
-    { label: "dropped", value: countText(dropped) },
-    { label: "on their way", value: countText(onWay) },
+    { label: "sent", value: formatInteger(sent) },
+    { label: "arrived", value: formatInteger(arrived) },
+    { label: "dropped", value: formatInteger(dropped) },
+    { label: "on their way", value: formatInteger(onWay) },
   ];
-  if (queued > 0) facts.push({ label: "queued at the receiver", value: countText(queued) });
+  if (queued > 0) facts.push({ label: "queued at the receiver", value: formatInteger(queued) });
   if (delays.length > 0)
     facts.push({
-      label: `delay of the last ${counted(delays.length, "arrival")}, of ${countText(sent)} sent`,
-      value: delayText(delays),
+      label: `delay of the last ${pluralize(delays.length, "arrival")}, of ${formatInteger(sent)} sent`,
+      value: formatDelays(delays),
       isLong: true,
     });
   return (
@@ -124,15 +126,15 @@ function Traffic({ from, to, onWay }: Ends & { readonly onWay: number }): ReactN
       <Facts facts={facts} />
       {last >= 0 && (
         <button type="button" className="line" onClick={() => goToEvent(last)}>
-          <span>last: {eventWords(info, data, last)}</span>
-          <span className="quiet">{secondsText(data.columns.timeUs[last]!)}</span>
+          <span>last: {formatEventLabel(info, data, last)}</span>
+          <span className="quiet">{formatSeconds(data.columns.timeUs[last]!)}</span>
         </button>
       )}
     </>
   );
 }
 
-function delayText(delays: readonly number[]): string {
+function formatDelays(delays: readonly number[]): string {
   const [median, high] = [quantile(delays, 0.5), quantile(delays, 0.99)];
   return `p50 ${formatTime(median ?? 0)}, p99 ${formatTime(high ?? 0)}`;
 }

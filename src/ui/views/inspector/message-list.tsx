@@ -7,7 +7,7 @@ import { runNow, useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-const MOST_SHOWN = 8;
+const MAX_MESSAGES = 8;
 
 interface Props {
   readonly title: string;
@@ -28,7 +28,7 @@ export function MessageList({ title, messages, names }: Props): ReactNode {
         <span>{messages.length}</span>
       </h3>
       <ul className="lines">
-        {soonest.slice(0, MOST_SHOWN).map((message) => (
+        {soonest.slice(0, MAX_MESSAGES).map((message) => (
           <li
             key={uniqueKey(
               `${message.cause} ${message.from} ${message.to} ${message.tag} ${message.arrivesUs}`,
@@ -38,7 +38,7 @@ export function MessageList({ title, messages, names }: Props): ReactNode {
           </li>
         ))}
       </ul>
-      {messages.length > MOST_SHOWN && <p className="quiet">and {messages.length - MOST_SHOWN} more</p>}
+      {messages.length > MAX_MESSAGES && <p className="quiet">and {messages.length - MAX_MESSAGES} more</p>}
     </>
   );
 }
@@ -47,7 +47,7 @@ function Line({ message, names }: { readonly message: InFlight; readonly names: 
   const tag = useRun((state) => state.info?.tags[message.tag]?.name);
   const peer = useRun((state) => state.info?.nodes[message[names]]?.name);
   // Subscribe to whole percentages to avoid rerendering on every animation frame.
-  usePlayhead((state) => shareLeft(message, state.timeUs));
+  usePlayhead((state) => percentRemaining(message, state.timeUs));
   const leftUs = Math.max(0, message.arrivesUs - playheadNow().timeUs);
   return (
     <button type="button" className="line" onClick={() => selectFlight(message)}>
@@ -63,7 +63,7 @@ function Line({ message, names }: { readonly message: InFlight; readonly names: 
   );
 }
 
-function shareLeft({ sentUs, arrivesUs }: InFlight, timeUs: number): number {
+function percentRemaining({ sentUs, arrivesUs }: InFlight, timeUs: number): number {
   return Math.round(((arrivesUs - timeUs) / Math.max(1, arrivesUs - sentUs)) * 100);
 }
 

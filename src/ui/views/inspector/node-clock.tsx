@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import type { NodeFrame } from "../../../session/index.ts";
-import { clockText, countText, secondsText } from "../../shared/format/time.ts";
+import { formatClock, formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { recordOfTimer } from "../../run/data/find-record.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
@@ -10,7 +10,7 @@ import { pause, seek } from "../../run/state/player.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-const MOST_TIMERS = 8;
+const MAX_TIMERS = 8;
 
 /** Shows a node's pending timers and its local clock. */
 export function NodeClock({ node, frame }: { readonly node: number; readonly frame: NodeFrame }): ReactNode {
@@ -24,17 +24,17 @@ export function NodeClock({ node, frame }: { readonly node: number; readonly fra
         <span>
           {driftPpm === 0
             ? "no drift"
-            : `${countText(Math.abs(driftPpm))} ppm ${driftPpm > 0 ? "fast" : "slow"}`}
+            : `${formatInteger(Math.abs(driftPpm))} ppm ${driftPpm > 0 ? "fast" : "slow"}`}
         </span>
       </h3>
       <ul className="lines">
-        {timers.slice(0, MOST_TIMERS).map(({ name, dueUs }) => (
+        {timers.slice(0, MAX_TIMERS).map(({ name, dueUs }) => (
           <li key={uniqueKey(`${name} ${dueUs}`)}>
             <Timer node={node} name={name} dueUs={dueUs} />
           </li>
         ))}
       </ul>
-      {timers.length > MOST_TIMERS && <p className="quiet">and {timers.length - MOST_TIMERS} timers more</p>}
+      {timers.length > MAX_TIMERS && <p className="quiet">and {timers.length - MAX_TIMERS} timers more</p>}
       <LocalTime clock={frame.clock} />
     </>
   );
@@ -52,7 +52,7 @@ function Timer({ node, name, dueUs }: TimerProps): ReactNode {
     <button type="button" className="line" onClick={() => goToTimer(node, name, dueUs)}>
       <span>{name}</span>
       <span>
-        {leftUs < 0 ? "was due" : "fires"} at {secondsText(dueUs)}
+        {leftUs < 0 ? "was due" : "fires"} at {formatSeconds(dueUs)}
         {leftUs > 0 && `, in ${formatTime(leftUs)}`}
       </span>
     </button>
@@ -89,14 +89,16 @@ function LocalTime({ clock }: { readonly clock: NodeFrame["clock"] }): ReactNode
   const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
   const sinceUs = useShownTimeUs() - frameUs;
   const localUs = clock.localUs + sinceUs * (1 + clock.driftPpm / 1e6);
-  const offUs = localUs - frameUs - sinceUs;
+  const offsetUs = localUs - frameUs - sinceUs;
   return (
     <dl className="facts">
       <div className="long">
         <dt>its clock</dt>
         <dd>
-          {clockText(localUs)} s
-          {Math.abs(offUs) < 1 ? "" : `, ${formatTime(Math.abs(offUs))} ${offUs > 0 ? "ahead" : "behind"}`}
+          {formatClock(localUs)} s
+          {Math.abs(offsetUs) < 1
+            ? ""
+            : `, ${formatTime(Math.abs(offsetUs))} ${offsetUs > 0 ? "ahead" : "behind"}`}
         </dd>
       </div>
     </dl>

@@ -1,4 +1,4 @@
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import type { ReactNode } from "react";
 import type { NodeFrame } from "../../../session/index.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
@@ -7,7 +7,7 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactNode {
   const rows: (readonly [string, string])[] = [
     ...disk.cells,
-    ...disk.files.map(([file, length]) => [file, counted(length, "entry", "entries")] as const),
+    ...disk.files.map(([file, length]) => [file, pluralize(length, "entry", "entries")] as const),
   ];
   if (rows.length === 0 && disk.pendingWrites === 0 && disk.pendingSyncs === 0) return null;
   const uniqueKey = createUniqueKeys();
@@ -16,7 +16,7 @@ export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactN
       <h3>
         <span>Disk: what a restart finds</span>
         <span className={disk.lying ? "look-fault" : ""}>
-          {disk.lying ? "loses what it acknowledges" : syncText(disk)}
+          {disk.lying ? "loses what it acknowledges" : formatSyncStatus(disk)}
         </span>
       </h3>
       <ul className="lines">
@@ -31,7 +31,7 @@ export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactN
   );
 }
 
-function syncText({ pendingWrites, pendingSyncs }: NodeFrame["disk"]): string {
+function formatSyncStatus({ pendingWrites, pendingSyncs }: NodeFrame["disk"]): string {
   const writes = pendingWrites === 1 ? "1 write not synced" : `${pendingWrites} writes not synced`;
   if (pendingWrites === 0) return pendingSyncs === 0 ? "all synced" : "a sync is under way";
   return pendingSyncs === 0 ? writes : `${writes}, a sync is under way`;

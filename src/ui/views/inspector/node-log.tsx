@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { NodeFrame } from "../../../session/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { termColor } from "../../shared/components/term-color.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { goToEntry } from "./entry-trail.ts";
@@ -23,7 +23,7 @@ export function NodeLog({ node, log }: { readonly node: number; readonly log: re
     <>
       <h3>
         <span>Log: {termWord} of each entry</span>
-        <span>{open === 0 ? "all committed" : `${countText(open)} not committed`}</span>
+        <span>{open === 0 ? "all committed" : `${formatInteger(open)} not committed`}</span>
       </h3>
       <ol className={isLong ? "log long" : "log"}>
         {newest.slice(isLong ? -LONG_CELLS : 0).map((cell) => (

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
-import { lookOfRole, phaseText } from "../common/role-look.ts";
+import { styleOfRole, formatPhase } from "../common/role-look.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
@@ -26,8 +26,8 @@ export function NodePanel({ node }: { readonly node: number }): ReactNode {
   const head = (
     <h2>
       {name}{" "}
-      <small className={`look-${phase.status === "up" ? lookOfRole(phase.role) : "fault"}`}>
-        {phaseText(phase) || program}
+      <small className={`look-${phase.status === "up" ? styleOfRole(phase.role) : "fault"}`}>
+        {formatPhase(phase) || program}
       </small>
     </h2>
   );
@@ -47,35 +47,37 @@ export function NodePanel({ node }: { readonly node: number }): ReactNode {
       {frame.log !== undefined && frame.log.length > 0 && <NodeLog node={node} log={frame.log} />}
       <NodeDisk disk={frame.disk} />
       <NodeClock node={node} frame={frame} />
-      <OnTheirWay node={node} />
+      <InFlightMessages node={node} />
       <NodeSteps node={node} />
       <Links node={node} />
     </>
   );
 }
 
-function OnTheirWay({ node }: { readonly node: number }): ReactNode {
-  const coming = useRun(useShallow((state) => state.frame?.messages.filter(({ to }) => to === node) ?? NONE));
-  const going = useRun(
+function InFlightMessages({ node }: { readonly node: number }): ReactNode {
+  const inbound = useRun(
+    useShallow((state) => state.frame?.messages.filter(({ to }) => to === node) ?? NONE),
+  );
+  const outbound = useRun(
     useShallow((state) => state.frame?.messages.filter(({ from }) => from === node) ?? NONE),
   );
   return (
     <>
-      <MessageList title="On their way to it" messages={coming} names="from" />
-      <MessageList title="On their way from it" messages={going} names="to" />
+      <MessageList title="On their way to it" messages={inbound} names="from" />
+      <MessageList title="On their way from it" messages={outbound} names="to" />
     </>
   );
 }
 
 const NONE: readonly never[] = [];
 /** With more peers than this, links are selected in the topology view or by the peer's name. */
-const MOST_LINKS = 24;
+const MAX_LINKS = 24;
 
 function Links({ node }: { readonly node: number }): ReactNode {
   const nodes = useRun((state) => state.info?.nodes ?? NONE);
   const name = nodes[node]?.name ?? "";
   const others = nodes.flatMap((other, id) => (id === node ? [] : [{ name: other.name, id }]));
-  if (others.length === 0 || others.length > MOST_LINKS) return null;
+  if (others.length === 0 || others.length > MAX_LINKS) return null;
   return (
     <>
       <h3>

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { stepAndSay } from "../playback/step-and-say.ts";
+import { stepAndAnnounce } from "../playback/step-and-say.ts";
 
 /** Buttons that step through one node's events, equivalent to Shift plus an arrow key. */
 export function NodeSteps({ node }: { readonly node: number }): ReactNode {
@@ -13,10 +13,10 @@ export function NodeSteps({ node }: { readonly node: number }): ReactNode {
   if (name === undefined) return null;
   return (
     <p className="panel-actions">
-      <button type="button" className="textual" disabled={!hasLast} onClick={() => stepAndSay(-1, node)}>
+      <button type="button" className="textual" disabled={!hasLast} onClick={() => stepAndAnnounce(-1, node)}>
         Previous event of {name}
       </button>
-      <button type="button" className="textual" disabled={!hasNext} onClick={() => stepAndSay(1, node)}>
+      <button type="button" className="textual" disabled={!hasNext} onClick={() => stepAndAnnounce(1, node)}>
         Next event of {name}
       </button>
     </p>

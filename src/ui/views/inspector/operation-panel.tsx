@@ -1,20 +1,22 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
-import { soonOnDemand } from "../../shared/components/on-demand.tsx";
-import { operationText, outcomeAt } from "../../run/data/operations.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { formatClientOperation, outcomeAt } from "../../run/data/operations.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
-const Journey = soonOnDemand(async () => (await import("../services/data/journey.tsx")).Journey);
-const Waterfall = soonOnDemand(async () => (await import("../services/waterfall.tsx")).Waterfall);
+const Journey = onDemandWithoutSuspense(async () => (await import("../services/data/journey.tsx")).Journey);
+const Waterfall = onDemandWithoutSuspense(async () => (await import("../services/waterfall.tsx")).Waterfall);
 
 /** Shows a client operation's request, result, and duration. */
 export function OperationPanel({ index }: { readonly index: number }): ReactNode {
   const operation = useRun((state) => state.data?.operations.all[index]);
   const names = useRun((state) => state.info?.nodes);
-  const hasSeveral = useRun((state) => operation && state.data?.operations.hasSeveral(operation.node));
+  const hasSeveral = useRun(
+    (state) => operation && state.data?.operations.hasMultipleProcesses(operation.node),
+  );
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const seenEvent = usePlayhead((state) => state.seenEvent);
   if (operation === undefined) return null;
@@ -23,7 +25,7 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
   return (
     <>
       <h2>
-        {operationText(operation, outcome)} <small>{isDone ? outcome : "waits"}</small>
+        {formatClientOperation(operation, outcome)} <small>{isDone ? outcome : "waits"}</small>
       </h2>
       <dl className="facts">
         <div className="long">
@@ -35,13 +37,13 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
         </div>
         <div className="long">
           <dt>invoked</dt>
-          <dd>{secondsText(operation.invokeUs, 6)} s</dd>
+          <dd>{formatSeconds(operation.invokeUs, 6)} s</dd>
         </div>
         {isDone && (
           <div className="long">
             <dt>{outcome}</dt>
             <dd>
-              {secondsText(operation.completeUs, 6)} s, after{" "}
+              {formatSeconds(operation.completeUs, 6)} s, after{" "}
               {formatTime(operation.completeUs - operation.invokeUs)}
             </dd>
           </div>

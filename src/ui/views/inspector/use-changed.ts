@@ -1,9 +1,9 @@
-import { openingNow } from "../../run/link/opened.ts";
+import { currentRunOrigin } from "../../run/link/opened.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { changedThings } from "./changed-things.ts";
+import { describeUserChanges } from "./changed-things.ts";
 
 /** Returns descriptions of the user's changes to the run. */
-export function useChanged(): readonly string[] {
+export function useUserChanges(): readonly string[] {
   const info = useRun((state) => state.info);
-  return info === undefined ? [] : changedThings(info, openingNow().entry?.seed);
+  return info === undefined ? [] : describeUserChanges(info, currentRunOrigin().entry?.seed);
 }

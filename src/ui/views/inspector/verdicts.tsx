@@ -1,21 +1,21 @@
 import { Suspense, type ReactNode } from "react";
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import { formatCoverage } from "../../../metrics/index.ts";
-import type { CheckView, Conclusion, Judgement } from "../../../session/index.ts";
+import type { CheckView, Conclusion, RunReport } from "../../../session/index.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
-import { listed } from "../../shared/format/listed.ts";
-import { metricText } from "../../shared/format/metric.ts";
-import { countText, secondsText } from "../../shared/format/time.ts";
-import { openFailures } from "../experiments/open-experiment.ts";
+import { formatWordList } from "../../shared/format/listed.ts";
+import { formatMetricWithUnit } from "../../shared/format/metric.ts";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
+import { openFuzzer } from "../experiments/open-experiment.ts";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { ResultMark } from "../../shared/components/result-mark.tsx";
-import { operationText, type Operation } from "../../run/data/operations.ts";
+import { formatClientOperation, type Operation } from "../../run/data/operations.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { useChanged } from "./use-changed.ts";
+import { useUserChanges } from "./use-changed.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
@@ -45,24 +45,24 @@ export function Verdicts(): ReactNode {
           </button>
         </p>
       ) : judgement !== undefined ? (
-        <Judged judgement={judgement} />
+        <ReportDetails judgement={judgement} />
       ) : (
         <p className="quiet">
-          {done ? "Checking…" : `Computed to ${secondsText(computedUs, 1)} s; judged at the end.`}
+          {done ? "Checking…" : `Computed to ${formatSeconds(computedUs, 1)} s; judged at the end.`}
         </p>
       )}
     </>
   );
 }
 
-function Operations({ operations }: { readonly operations: Judgement["operations"] }): ReactNode {
+function Operations({ operations }: { readonly operations: RunReport["operations"] }): ReactNode {
   const { invoke, ok, fail, info, inFlight } = operations;
   if (invoke === 0) return null;
   return (
     <p className="operation-counts">
-      {countText(invoke)} {invoke === 1 ? "operation" : "operations"}: {countText(ok)} ok, {countText(fail)}{" "}
-      fail, {countText(info - inFlight)} unknown
-      {inFlight > 0 && `, ${countText(inFlight)} in flight`}
+      {formatInteger(invoke)} {invoke === 1 ? "operation" : "operations"}: {formatInteger(ok)} ok,{" "}
+      {formatInteger(fail)} fail, {formatInteger(info - inFlight)} unknown
+      {inFlight > 0 && `, ${formatInteger(inFlight)} in flight`}
     </p>
   );
 }
@@ -76,7 +76,7 @@ function Finding({ conclusion }: { readonly conclusion: Conclusion }): ReactNode
   );
 }
 
-function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
+function ReportDetails({ judgement }: { readonly judgement: RunReport }): ReactNode {
   const first = useRun((state) => state.data?.violations[0]);
   const { summary } = judgement;
   const uniqueKey = createUniqueKeys();
@@ -114,10 +114,10 @@ function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
 /** A longer list of untriggered settings starts collapsed. */
 const MAX_EXPANDED_SETTINGS = 5;
 
-function Untriggered({ settings }: { readonly settings: NonNullable<Judgement["untriggered"]> }): ReactNode {
+function Untriggered({ settings }: { readonly settings: NonNullable<RunReport["untriggered"]> }): ReactNode {
   return (
     <details className="untriggered" open={settings.length <= MAX_EXPANDED_SETTINGS}>
-      <summary>Not triggered in this run: {counted(settings.length, "setting")}</summary>
+      <summary>Not triggered in this run: {pluralize(settings.length, "setting")}</summary>
       <ul>
         {settings.map(({ setting, evidence }) => (
           <li key={setting}>
@@ -134,10 +134,10 @@ function Untriggered({ settings }: { readonly settings: NonNullable<Judgement["u
  * the UI.
  */
 function SearchButton(): ReactNode {
-  const isPrepared = useView((state) => state.hide !== undefined);
-  if (isEmbedded || isPrepared) return null;
+  const isRestricted = useView((state) => state.hide !== undefined);
+  if (isEmbedded || isRestricted) return null;
   return (
-    <button type="button" className="textual" onClick={openFailures}>
+    <button type="button" className="textual" onClick={openFuzzer}>
       Search for what breaks it
     </button>
   );
@@ -163,13 +163,13 @@ function Check({ check }: { readonly check: CheckView }): ReactNode {
 
 /** Notes that a verdict differs from the expected one, and attributes the difference to the user's changes, if any. */
 function Unexpected({ check: { verdict, expected } }: { readonly check: CheckView }): ReactNode {
-  const changed = useChanged();
+  const changed = useUserChanges();
   if (expected === undefined || verdict === "unknown" || verdict === expected) return null;
   return (
     <span className="quiet">
       {changed.length === 0
         ? `Expected ${expected}.`
-        : `No longer ${expected}, since you changed ${listed(changed)}.`}
+        : `No longer ${expected}, since you changed ${formatWordList(changed)}.`}
     </span>
   );
 }
@@ -193,7 +193,7 @@ function Evidence({ check }: { readonly check: CheckView }): ReactNode {
   );
 }
 
-const MOST_WITNESSES = 6;
+const MAX_WITNESSES = 6;
 
 /** Links to the operations that are mutually inconsistent. The history view highlights all of them. */
 function Witness({ entries }: { readonly entries: readonly number[] }): ReactNode {
@@ -204,19 +204,19 @@ function Witness({ entries }: { readonly entries: readonly number[] }): ReactNod
   return (
     <>
       <span className="quiet">Witness:</span>
-      {witnesses.slice(0, MOST_WITNESSES).map((operation) => (
+      {witnesses.slice(0, MAX_WITNESSES).map((operation) => (
         <button
           key={operation.index}
           type="button"
           className="textual"
           onClick={() => showOperation(operation)}
         >
-          {names?.[operation.node]?.name} {operationText(operation, operation.outcome)}
+          {names?.[operation.node]?.name} {formatClientOperation(operation, operation.outcome)}
         </button>
       ))}
-      {witnesses.length > MOST_WITNESSES && (
+      {witnesses.length > MAX_WITNESSES && (
         <button type="button" className="textual" onClick={() => setView({ tab: "history" })}>
-          {witnesses.length - MOST_WITNESSES} more, in the history
+          {witnesses.length - MAX_WITNESSES} more, in the history
         </button>
       )}
     </>
@@ -230,7 +230,7 @@ function showOperation({ index, invokeEvent, completeEvent }: Operation): void {
   goToEvent(event, { kind: "operation", index });
 }
 
-function Metrics({ metrics, coverage, whyUnknown, metricNotes }: Judgement): ReactNode {
+function Metrics({ metrics, coverage, whyUnknown, metricNotes }: RunReport): ReactNode {
   const uniqueKey = createUniqueKeys();
   const notes = { ...metricNotes, ...whyUnknown };
   return (
@@ -243,7 +243,7 @@ function Metrics({ metrics, coverage, whyUnknown, metricNotes }: Judgement): Rea
           <div key={uniqueKey(name)} className="long">
             <dt>{name}</dt>
             <dd>
-              {metricText(value, unit)}
+              {formatMetricWithUnit(value, unit)}
               {notes[name] !== undefined && <div className="xs second">{notes[name]}</div>}
               {coverage[name] !== undefined && (
                 <div className="xs second">{formatCoverage(coverage[name])}</div>

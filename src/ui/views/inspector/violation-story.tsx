@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import type { CheckView, StoryLine } from "../../../session/index.ts";
-import { storyOf } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { explainViolation } from "../../run/engine/run-controller.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
@@ -15,7 +15,7 @@ export function ViolationStory({ check }: { readonly check: CheckView }): ReactN
       {lines.map(({ kind, event, timeUs, text }, index) => (
         <li key={uniqueKey(`${event} ${text}`)} className={kind}>
           <button type="button" aria-current={event === check.event} onClick={() => goToEvent(event)}>
-            <span>{timeUs === lines[index - 1]?.timeUs ? "" : secondsText(timeUs)}</span>
+            <span>{timeUs === lines[index - 1]?.timeUs ? "" : formatSeconds(timeUs)}</span>
             <span>{text}</span>
           </button>
         </li>
@@ -28,7 +28,7 @@ function useStory(check: CheckView): readonly StoryLine[] | undefined {
   const [story, setStory] = useState<{ readonly of: CheckView; readonly lines: readonly StoryLine[] }>();
   useEffect(() => {
     let isStale = false;
-    void storyOf(check).then((lines) => {
+    void explainViolation(check).then((lines) => {
       if (!isStale) setStory({ of: check, lines });
     });
     return () => {

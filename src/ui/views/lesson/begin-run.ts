@@ -10,10 +10,10 @@ import { askedAtUs, commitPrediction, useLesson } from "../../run/state/lesson-s
 type View = GalleryHead["view"];
 
 /** Delay before playback starts, so that the user can read the opening line. */
-const BREATH_MS = 900;
+const OPENING_DELAY_MS = 900;
 
 /** The playback speed requested by the scenario, until the user or another scenario overrides it. */
-let askedSpeed: number | undefined;
+let requestedSpeed: number | undefined;
 
 /**
  * Starts playback at `view.from` and `view.speed`.
@@ -21,33 +21,33 @@ let askedSpeed: number | undefined;
  * During a lesson's opening, only the topology view is shown and the selection is deferred. If the user prefers reduced
  * motion, the run stays paused and an opening starts at its question.
  */
-export function beginRun(view: View, isLeft: () => boolean): void {
+export function beginRun(view: View, hasNavigatedAway: () => boolean): void {
   const fromUs = timeUs(view?.from) ?? 0;
   const toUs = timeUs(view?.to) ?? 0;
   const { predict } = useLesson.getState();
   const opening = openingLine(view);
-  const isStill = prefersReducedMotion();
-  setAskedSpeed(view?.speed);
+  const reducedMotion = prefersReducedMotion();
+  setRequestedSpeed(view?.speed);
   if (toUs > fromUs) setView({ spanUs: toUs - fromUs });
   if (opening !== undefined) {
     useLesson.setState({ opening });
     select({ kind: "none" });
   }
-  const atUs = opening !== undefined && isStill ? askedAtUs(predict!) : fromUs;
+  const atUs = opening !== undefined && reducedMotion ? askedAtUs(predict!) : fromUs;
   if (atUs > 0) {
     resetPlayhead(atUs);
     settle();
   }
-  if (isStill) return;
+  if (reducedMotion) return;
   if (opening === undefined) return play();
   setTimeout(() => {
     const isUntouched = playheadNow().timeUs === atUs && useLesson.getState().opening === opening;
-    if (!isLeft() && isUntouched) play();
-  }, BREATH_MS);
+    if (!hasNavigatedAway() && isUntouched) play();
+  }, OPENING_DELAY_MS);
 }
 
 /** Shows the opening line while the run is still loading. */
-export function announceRun(view: View): void {
+export function showOpeningLine(view: View): void {
   useLesson.setState({ opening: openingLine(view) });
 }
 
@@ -64,18 +64,18 @@ export function endOpening(answer: number | "skipped", selection: Selection): vo
   commitPrediction(answer, "");
   // The opening has already requested the lesson panel, which includes this module.
   void import("./keep-answer.ts").then(
-    ({ keepAnswer }) => keepAnswer(answer, ""),
+    ({ saveLessonAnswer }) => saveLessonAnswer(answer, ""),
     () => undefined,
   );
-  setAskedSpeed(undefined);
+  setRequestedSpeed(undefined);
   select(selection);
   play();
 }
 
-function setAskedSpeed(speed: number | undefined): void {
+function setRequestedSpeed(speed: number | undefined): void {
   if (speed !== undefined) setSpeed(speed);
-  else if (askedSpeed !== undefined && playheadNow().speed === askedSpeed) setPace("auto");
-  askedSpeed = speed;
+  else if (requestedSpeed !== undefined && playheadNow().speed === requestedSpeed) setPace("auto");
+  requestedSpeed = speed;
 }
 
 function timeUs(text: string | undefined): number | undefined {

@@ -1,6 +1,6 @@
 import type { GivenAnswer } from "../../run/state/answers-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
-import { openingNow } from "../../run/link/opened.ts";
+import { currentRunOrigin } from "../../run/link/opened.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 
@@ -10,21 +10,25 @@ import { useView } from "../../run/state/view-store.ts";
  * @param choice - Zero-based index of the choice. A skipped question is not saved.
  * @param lesson - Defaults to the open lesson.
  */
-export async function keepAnswer(choice: number | "skipped", reason: string, lesson?: string): Promise<void> {
-  const asked = lesson === undefined ? openQuestion() : { lesson };
+export async function saveLessonAnswer(
+  choice: number | "skipped",
+  reason: string,
+  lesson?: string,
+): Promise<void> {
+  const asked = lesson === undefined ? currentQuestion() : { lesson };
   if (asked === undefined || choice === "skipped") return;
   const store = await import("../../run/state/answers-store.ts").catch(() => undefined);
   const { group } = useView.getState();
   if (group !== undefined) store?.setAnswers({ group });
-  store?.keepAnswer({ ...asked, choice: choice + 1, reason });
+  store?.recordAnswer({ ...asked, choice: choice + 1, reason });
 }
 
 /**
  * Identifies a gallery question by its lesson. Any other question is stored with the answer. Returns undefined if the question was
  * written for other settings, because every stored answer is graded.
  */
-function openQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
-  const { entry } = openingNow();
+function currentQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
+  const { entry } = currentRunOrigin();
   const { info } = runNow();
   if (info?.questionWrittenFor !== undefined) return undefined;
   if (entry !== undefined && info?.hasOwnQuestion !== true) return { lesson: entry.name };

@@ -1,6 +1,6 @@
 import { lazy, Suspense, type ReactNode } from "react";
 import { useExerciseName } from "../exercises/sealed.ts";
-import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { setView } from "../../run/state/view-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
@@ -8,8 +8,8 @@ import { PredictionForm } from "./prediction.tsx";
 import "./lesson.css";
 
 // Load the Markdown parser with the first lesson. A run without a lesson does not need it.
-const Reading = soonOnDemand(
-  async () => (await import("./reading.tsx")).Reading,
+const Reading = onDemandWithoutSuspense(
+  async () => (await import("./reading.tsx")).LessonBody,
   <p className="quiet">Fetching the lesson…</p>,
 );
 

@@ -1,8 +1,8 @@
 import { marked, type Token, type Tokens } from "marked";
-import { scenarioTitled } from "../../shared/catalog/scenarios.ts";
+import { findScenarioByTitle } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { findTerms, termNamed } from "../glossary/find-terms.ts";
-import { TermWord } from "../glossary/term-word.tsx";
+import { GlossaryTerm } from "../glossary/term-word.tsx";
 import type { Term } from "../glossary/terms.ts";
 import { createElement, Fragment, type ReactNode } from "react";
 
@@ -17,27 +17,27 @@ interface Props {
  * text, and links are limited to HTTP(S) URLs and fragments.
  */
 export function Markdown({ text, codeToTry }: Props): ReactNode {
-  return <div className="prose">{elementsOf(text, codeToTry)}</div>;
+  return <div className="prose">{renderMarkdown(text, codeToTry)}</div>;
 }
 
 /**
  * Glossary terms already explained in the current text. Module state is safe because each text is rendered
  * synchronously.
  */
-let known = new Set<Term>();
+let explainedTerms = new Set<Term>();
 let lesson = "";
-let toTry: Props["codeToTry"];
-let isToTry = false;
+let renderTryCode: Props["codeToTry"];
+let inTryParagraph = false;
 
-function elementsOf(text: string, codeToTry: Props["codeToTry"]): ReactNode {
-  known = new Set();
+function renderMarkdown(text: string, codeToTry: Props["codeToTry"]): ReactNode {
+  explainedTerms = new Set();
   lesson = text;
-  toTry = codeToTry;
+  renderTryCode = codeToTry;
   return blocks(marked.lexer(text));
 }
 
 function blocks(tokens: readonly Token[]): ReactNode {
-  return inOrder(tokens.map(block));
+  return toFragment(tokens.map(block));
 }
 
 function block(token: Token): ReactNode {
@@ -48,7 +48,7 @@ function block(token: Token): ReactNode {
       return depth <= 2 ? <h2>{inline(tokens)}</h2> : <h3>{inline(tokens)}</h3>;
     }
     case "paragraph":
-      isToTry = token.raw.startsWith("**Try it.**");
+      inTryParagraph = token.raw.startsWith("**Try it.**");
       return <p>{inline((token as Tokens.Paragraph).tokens)}</p>;
     case "list":
       return list(token as Tokens.List);
@@ -81,7 +81,7 @@ function table({ header, rows }: Tokens.Table): ReactNode {
   return (
     <table>
       <thead>{tableRow("th", header)}</thead>
-      <tbody>{inOrder(rows.map((row) => tableRow("td", row)))}</tbody>
+      <tbody>{toFragment(rows.map((row) => tableRow("td", row)))}</tbody>
     </table>
   );
 }
@@ -91,7 +91,7 @@ function tableRow(tag: "th" | "td", cells: readonly Tokens.TableCell[]): ReactNo
 }
 
 function inline(tokens: readonly Token[]): ReactNode {
-  return inOrder(tokens.map(span));
+  return toFragment(tokens.map(span));
 }
 
 function span(token: Token): ReactNode {
@@ -101,7 +101,7 @@ function span(token: Token): ReactNode {
     case "em":
       return emphasis(token as Tokens.Em);
     case "codespan":
-      return code(unescaped((token as Tokens.Codespan).text));
+      return code(unescapeHtml((token as Tokens.Codespan).text));
     case "br":
       return <br />;
     case "link": {
@@ -110,7 +110,7 @@ function span(token: Token): ReactNode {
     }
     case "text": {
       const { tokens, text } = token as Tokens.Text;
-      return tokens === undefined ? withTerms(unescaped(text)) : inline(tokens);
+      return tokens === undefined ? withTerms(unescapeHtml(text)) : inline(tokens);
     }
     default:
       return "raw" in token ? token.raw : null;
@@ -118,31 +118,31 @@ function span(token: Token): ReactNode {
 }
 
 function withTerms(text: string): ReactNode {
-  return inOrder(
-    findTerms(text, known, lesson).map((piece) =>
-      typeof piece === "string" ? piece : createElement(TermWord, { term: piece.term }, piece.text),
+  return toFragment(
+    findTerms(text, explainedTerms, lesson).map((piece) =>
+      typeof piece === "string" ? piece : createElement(GlossaryTerm, { term: piece.term }, piece.text),
     ),
   );
 }
 
 /** Renders inline code. Invariant names link to the glossary. */
 function code(text: string): ReactNode {
-  const tried = isToTry ? toTry?.(text) : undefined;
+  const tried = inTryParagraph ? renderTryCode?.(text) : undefined;
   if (tried !== undefined) return tried;
   const term = text.includes("/") ? termNamed(text) : undefined;
   const words = <code>{text}</code>;
-  return term === undefined ? words : <TermWord term={term}>{words}</TermWord>;
+  return term === undefined ? words : <GlossaryTerm term={term}>{words}</GlossaryTerm>;
 }
 
 /** Renders emphasis. If the text is the title of another lesson, links to that lesson. */
 function emphasis({ text, tokens }: Tokens.Em): ReactNode {
-  const other = scenarioTitled(text);
+  const other = findScenarioByTitle(text);
   const words = <em>{inline(tokens)}</em>;
   return other === undefined ? words : <a href={runHash({ name: other.name })}>{words}</a>;
 }
 
 /** Wraps nodes in a fragment. Passing them as separate arguments avoids the need for keys. */
-function inOrder(nodes: readonly ReactNode[]): ReactNode {
+function toFragment(nodes: readonly ReactNode[]): ReactNode {
   return createElement(Fragment, null, ...nodes);
 }
 
@@ -151,7 +151,7 @@ function isSafe(href: string): boolean {
 }
 
 /** Undoes the lexer's HTML escaping, because React escapes text itself. */
-function unescaped(text: string): string {
+function unescapeHtml(text: string): string {
   return text.replace(/&(lt|gt|quot|#39|amp);/g, (_, name: string) => ENTITIES[name] ?? "");
 }
 

@@ -1,8 +1,8 @@
 import type { ComponentType } from "react";
-import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 
 const load = (): Promise<typeof import("./lesson-panel.tsx")> => import("./lesson-panel.tsx");
-const before = (
+const loadingFallback = (
   <div className="lesson">
     <p className="lesson-text quiet">Fetching the lesson…</p>
   </div>
@@ -14,4 +14,7 @@ export function loadLesson(): void {
 }
 
 /** The lesson panel, loaded in the background so that the topology view renders first. */
-export const LessonPanel: ComponentType = soonOnDemand(async () => (await load()).LessonPanel, before);
+export const LessonPanel: ComponentType = onDemandWithoutSuspense(
+  async () => (await load()).LessonPanel,
+  loadingFallback,
+);

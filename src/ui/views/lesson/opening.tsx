@@ -1,5 +1,5 @@
 import { useEffect, type ReactNode } from "react";
-import { usualSelection } from "../../run/link/opened.ts";
+import { defaultSelection } from "../../run/link/opened.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import { endOpening } from "./begin-run.ts";
@@ -28,7 +28,7 @@ export function Opening(): ReactNode {
               key={uniqueKey(text)}
               type="button"
               className="outline"
-              onClick={() => endOpening(index, usualSelection())}
+              onClick={() => endOpening(index, defaultSelection())}
             >
               {text}
             </button>
@@ -38,7 +38,7 @@ export function Opening(): ReactNode {
       <button
         type="button"
         className="textual opening-skip"
-        onClick={() => endOpening("skipped", usualSelection())}
+        onClick={() => endOpening("skipped", defaultSelection())}
       >
         Skip
       </button>

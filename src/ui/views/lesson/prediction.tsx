@@ -1,14 +1,14 @@
 import { useState, type FormEvent, type ReactNode } from "react";
-import { momentText } from "../../shared/format/time.ts";
+import { formatTimestamp } from "../../shared/format/time.ts";
 import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { play } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
-import { WAITS } from "../playback/play-or-ask.ts";
-import { keepAnswer } from "./keep-answer.ts";
+import { AWAITING_PREDICTION_TEXT } from "../playback/play-or-ask.ts";
+import { saveLessonAnswer } from "./keep-answer.ts";
 import { askedAtUs, commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
-import { SoFar } from "./so-far.tsx";
+import { RecentKeyEvents } from "./so-far.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /**
@@ -21,22 +21,22 @@ export function PredictionForm(): ReactNode {
   const isAsked = usePlayhead(({ timeUs, gateUs }) => timeUs >= gateUs);
   if (predict === undefined) return null;
   if (answer !== undefined) return <Answer predict={predict} answer={answer} />;
-  return isAsked ? <Question predict={predict} /> : <Announced predict={predict} />;
+  return isAsked ? <Question predict={predict} /> : <UpcomingQuestion predict={predict} />;
 }
 
 /** Announces a question without showing it, because the user has not yet seen the events that it depends on. */
-function Announced({ predict }: { readonly predict: Prediction }): ReactNode {
+function UpcomingQuestion({ predict }: { readonly predict: Prediction }): ReactNode {
   const hasText = useLesson((state) => state.status !== "none");
   return (
     <section className="predict" aria-label="A question to come">
       <p className="read">
-        At {momentText(askedAtUs(predict))} the run stops with a question.
+        At {formatTimestamp(askedAtUs(predict))} the run stops with a question.
         {hasText && " The lesson follows your answer."}
       </p>
       <button type="button" className="textual second" onClick={() => commitPrediction("skipped", "")}>
         {hasText ? "Read the lesson now" : "Skip the question"}
       </button>
-      <SoFar />
+      <RecentKeyEvents />
     </section>
   );
 }
@@ -48,13 +48,13 @@ function Question({ predict }: { readonly predict: Prediction }): ReactNode {
     event.preventDefault();
     if (choice === undefined) return;
     commitPrediction(choice, reason);
-    void keepAnswer(choice, reason);
+    void saveLessonAnswer(choice, reason);
     play();
   };
   const uniqueKey = createUniqueKeys();
   return (
     <form className="predict" onSubmit={onSubmit} tabIndex={-1}>
-      <p className="predict-waits">{WAITS}.</p>
+      <p className="predict-waits">{AWAITING_PREDICTION_TEXT}.</p>
       <fieldset>
         <legend>{predict.question}</legend>
         {predict.choices.map((text, index) => (

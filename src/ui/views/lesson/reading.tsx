@@ -1,26 +1,26 @@
 import { useEffect, type ReactNode } from "react";
-import { findPath, following, placeIn, placeOfAddress } from "../courses/paths.ts";
-import { markRead } from "../courses/progress.ts";
+import { findCourse, findNextLesson, positionInCourse, coursePositionOfUrl } from "../courses/paths.ts";
+import { markLessonCompleted } from "../courses/progress.ts";
 import { visitNow } from "../../shared/navigation/address.ts";
-import { openingNow } from "../../run/link/opened.ts";
+import { currentRunOrigin } from "../../run/link/opened.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { TermPanel } from "../glossary/term-word.tsx";
 import { Markdown } from "./markdown.tsx";
-import { ThingsToTry, valueToTry } from "./things-to-try.tsx";
+import { ThingsToTry, renderValueButton } from "./things-to-try.tsx";
 import "../courses/paths.css";
 
 /** Shows the lesson text, followed by suggested experiments and a link to the next lesson. */
-export function Reading({ text }: { readonly text: string }): ReactNode {
-  const { entry } = openingNow();
+export function LessonBody({ text }: { readonly text: string }): ReactNode {
+  const { entry } = currentRunOrigin();
   const params = useRun((state) => state.info?.params) ?? [];
   return (
     <>
-      <Markdown text={text} codeToTry={(code) => valueToTry(params, code)} />
+      <Markdown text={text} codeToTry={(code) => renderValueButton(params, code)} />
       <TermPanel />
       <ThingsToTry />
-      <Next lesson={entry?.name ?? visitNow().hash} />
+      <NextLesson lesson={entry?.name ?? visitNow().hash} />
       {entry !== undefined && (
         <a className="textual second" href={`#/handout/${entry.name}`}>
           Hand-out
@@ -31,21 +31,21 @@ export function Reading({ text }: { readonly text: string }): ReactNode {
 }
 
 /** Links to the next lesson. `lesson` is a scenario name or the URL of an external lesson. */
-function Next({ lesson }: { readonly lesson: string }): ReactNode {
-  const path = findPath(useView((state) => state.path));
-  const place = placeIn(path, lesson) ?? placeOfAddress(lesson);
-  const next = following(lesson, place);
+function NextLesson({ lesson }: { readonly lesson: string }): ReactNode {
+  const path = findCourse(useView((state) => state.path));
+  const coursePosition = positionInCourse(path, lesson) ?? coursePositionOfUrl(lesson);
+  const next = findNextLesson(lesson, coursePosition);
   const untilUs = useRun((state) => state.info?.untilUs ?? Infinity);
   const isSeen = usePlayhead((state) => state.seenUs >= untilUs);
   useEffect(() => {
-    if (isSeen) markRead(lesson);
+    if (isSeen) markLessonCompleted(lesson);
   }, [isSeen, lesson]);
-  if (next === undefined && place === undefined) return null;
+  if (next === undefined && coursePosition === undefined) return null;
   return (
     <p className="lesson-next">
-      {place !== undefined && (
+      {coursePosition !== undefined && (
         <a className="path-place" href="#/gallery">
-          {place.path.title}, {place.step} of {place.path.steps.length}
+          {coursePosition.path.title}, {coursePosition.step} of {coursePosition.path.steps.length}
         </a>
       )}
       {next === undefined ? (
@@ -54,7 +54,7 @@ function Next({ lesson }: { readonly lesson: string }): ReactNode {
         <>
           {next.because !== undefined && <span className="because">{next.because}</span>}
           <span>Next lesson</span>
-          <a href={next.href} onClick={() => markRead(lesson)}>
+          <a href={next.href} onClick={() => markLessonCompleted(lesson)}>
             {next.title}
           </a>
         </>

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { ParamInfo } from "../../../session/index.ts";
-import { Tries, tryWith } from "../inspector/tries.tsx";
+import { VariantClaims, runWithSettings } from "../inspector/tries.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import "../inspector/inspector.css";
 
@@ -8,7 +8,7 @@ import "../inspector/inspector.css";
  * Renders a value in the lesson text as a button that runs the scenario with it. Returns undefined unless exactly one
  * parameter offers that value.
  */
-export function valueToTry(params: readonly ParamInfo[], value: string): ReactNode {
+export function renderValueButton(params: readonly ParamInfo[], value: string): ReactNode {
   const [param, ...others] = params.filter(({ choices }) => choices?.includes(value) === true);
   if (param === undefined || others.length > 0) return undefined;
   return (
@@ -17,7 +17,7 @@ export function valueToTry(params: readonly ParamInfo[], value: string): ReactNo
       className="value-to-try"
       title={`Try it: ${param.label ?? param.name} is ${value}`}
       aria-pressed={param.value === value}
-      onClick={() => void tryWith([[param.name, value]])}
+      onClick={() => void runWithSettings([[param.name, value]])}
     >
       <code>{value}</code>
     </button>
@@ -26,11 +26,11 @@ export function valueToTry(params: readonly ParamInfo[], value: string): ReactNo
 
 /** Lists the lesson's claims about other settings, below the lesson text. */
 export function ThingsToTry(): ReactNode {
-  const hasTries = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
-  if (!hasTries) return null;
+  const hasVariantClaims = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
+  if (!hasVariantClaims) return null;
   return (
     <ul className="verdicts claims things-to-try" aria-label="Things to try">
-      <Tries />
+      <VariantClaims />
     </ul>
   );
 }

@@ -1,7 +1,7 @@
 import { useState, type FormEvent, type ReactNode } from "react";
 import { edit } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/components/save-file.ts";
-import { openingNow, setOpening } from "../../run/link/opened.ts";
+import { currentRunOrigin, setRunOrigin } from "../../run/link/opened.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
@@ -37,7 +37,7 @@ export function WriteLesson(): ReactNode {
 /** Updates the lesson text and detaches it from the gallery, so links and saved files include the user's version. */
 function write(text: string): void {
   useLesson.setState({ status: "ready", text });
-  setOpening({ ...openingNow(), entry: undefined, lesson: text });
+  setRunOrigin({ ...currentRunOrigin(), entry: undefined, lesson: text });
 }
 
 function save(): void {
@@ -91,8 +91,8 @@ function Question(): ReactNode {
           onChange={(event) => change({ answer: Number(event.currentTarget.value) })}
         />
       </label>
-      <Moment words="Asked at" value={draft.at} onValue={(at) => change({ at })} />
-      <Moment words="Answer seen at" value={draft.revealAt} onValue={(revealAt) => change({ revealAt })} />
+      <TimeInput words="Asked at" value={draft.at} onValue={(at) => change({ at })} />
+      <TimeInput words="Answer seen at" value={draft.revealAt} onValue={(revealAt) => change({ revealAt })} />
       <label>
         <span>Explanation</span>
         <textarea
@@ -109,14 +109,14 @@ function Question(): ReactNode {
   );
 }
 
-interface MomentProps {
+interface TimeInputProps {
   readonly words: string;
   readonly value: string | undefined;
   readonly onValue: (value: string) => void;
 }
 
 /** Input for a virtual time, which can be typed or copied from the playhead. */
-function Moment({ words, value = "", onValue }: MomentProps): ReactNode {
+function TimeInput({ words, value = "", onValue }: TimeInputProps): ReactNode {
   return (
     <div className="write-moment">
       <label>

@@ -1,9 +1,9 @@
 import { useId, useRef, useState, type KeyboardEvent, type PointerEvent, type ReactNode } from "react";
 import { edit } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import type { FaultMark } from "./fault-mark-list.ts";
-import { readable, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
+import { roundedTimeAt, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
 import { useMovedFault, type MovedFault } from "./use-moved-fault.ts";
 import "./fault-handles.css";
 
@@ -19,7 +19,7 @@ interface Props {
 type Handle = FaultMark & { readonly entry: number };
 
 /** Minimum size of a pointer target, in pixels. */
-const TARGET = 24;
+const MIN_TARGET_PX = 24;
 /** Maximum pointer movement that still counts as a click. */
 const CLICK_PX = 4;
 const STEP_US = 1_000;
@@ -42,7 +42,7 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
     list.current?.querySelector<HTMLElement>(`[data-entry="${next?.entry}"]`)?.focus();
   };
   const onKeyDown = (event: KeyboardEvent, handle: Handle): void => {
-    const atUs = movedBy(event, atOf(handle), x.domain[1]);
+    const atUs = timeAfterKey(event, atOf(handle), x.domain[1]);
     if (atUs !== undefined) mover.nudge({ entry: handle.entry, atUs });
     else if (event.key === "ArrowUp" || event.key === "ArrowDown")
       moveFocus(handle, event.key === "ArrowUp" ? -1 : 1);
@@ -57,10 +57,10 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
         <HandleButton
           key={handle.entry}
           handle={handle}
-          near={nearTo(handle, handles, x)}
+          near={overlappingEntries(handle, handles, x)}
           x={x}
           place={{
-            ...placeOf(handle, isPhone ? handle.fromUs : handles[index + 1]?.fromUs, x),
+            ...handleExtent(handle, isPhone ? handle.fromUs : handles[index + 1]?.fromUs, x),
             top: rows.bars - 8,
           }}
           isReachable={handle.entry === reachable}
@@ -110,7 +110,7 @@ function HandleButton({ handle, near, x, place, isReachable, helpId, ...on }: Ha
     const byPx = event.clientX - now.x;
     now.isDrag ||= Math.abs(byPx) > CLICK_PX;
     if (!now.isDrag) return;
-    on.onMove(readable(x, x(now.atUs) + byPx));
+    on.onMove(roundedTimeAt(x, x(now.atUs) + byPx));
   };
   const onClick = (event: { readonly currentTarget: Element; readonly detail: number }): void => {
     const wasDrag = press.current?.isDrag === true;
@@ -123,10 +123,10 @@ function HandleButton({ handle, near, x, place, isReachable, helpId, ...on }: Ha
       type="button"
       className="fault-handle"
       data-entry={handle.entry}
-      style={{ ...place, height: TARGET }}
+      style={{ ...place, height: MIN_TARGET_PX }}
       tabIndex={isReachable ? 0 : -1}
       aria-haspopup="menu"
-      aria-label={nameOf(handle)}
+      aria-label={accessibleName(handle)}
       aria-describedby={helpId}
       onFocus={on.onFocus}
       onBlur={on.onLetGo}
@@ -149,36 +149,38 @@ function Ghost({ moved, x, rows }: { readonly moved: MovedFault } & Pick<Props, 
       className="fault-ghost"
       style={{ left: x(moved.atUs), top: rows.top - 2, height: rows.line - rows.top }}
     >
-      <output>{secondsText(moved.atUs)} s</output>
+      <output>{formatSeconds(moved.atUs)} s</output>
     </div>
   );
 }
 
 /** Returns a handle's horizontal extent. It ends where the next handle begins, so overlapping faults stay clickable. */
-function placeOf(
+function handleExtent(
   { fromUs, toUs }: Handle,
   nextUs: number | undefined,
   x: TimeScale,
 ): { readonly left: number; readonly width: number } {
   const from = x(fromUs);
-  const end = Math.min(x(toUs), nextUs === undefined ? Infinity : x(nextUs) - TARGET / 2);
+  const end = Math.min(x(toUs), nextUs === undefined ? Infinity : x(nextUs) - MIN_TARGET_PX / 2);
   const width = end - from;
-  return width > TARGET ? { left: from, width } : { left: from - TARGET / 2, width: TARGET };
+  return width > MIN_TARGET_PX
+    ? { left: from, width }
+    : { left: from - MIN_TARGET_PX / 2, width: MIN_TARGET_PX };
 }
 
-function nearTo(handle: Handle, handles: readonly Handle[], x: TimeScale): number[] {
-  const isNear = (other: Handle): boolean => Math.abs(x(other.fromUs) - x(handle.fromUs)) < TARGET;
+function overlappingEntries(handle: Handle, handles: readonly Handle[], x: TimeScale): number[] {
+  const isNear = (other: Handle): boolean => Math.abs(x(other.fromUs) - x(handle.fromUs)) < MIN_TARGET_PX;
   return handles.flatMap((other) => (other !== handle && isNear(other) ? [other.entry] : []));
 }
 
-function nameOf({ text, fromUs, isMuted, byHand, isOperation }: Handle): string {
+function accessibleName({ text, fromUs, isMuted, byHand, isOperation }: Handle): string {
   const what = isOperation ? text.replace(/^operation/, "Operation by hand:") : `Fault ${text}`;
   const notes = `${isMuted ? ", muted" : ""}${byHand && !isOperation ? ", by hand" : ""}`;
-  return `${what} at ${secondsText(fromUs)} seconds${notes}`;
+  return `${what} at ${formatSeconds(fromUs)} seconds${notes}`;
 }
 
 /** Returns the time to which a key press moves a fault, or undefined if the key does not move faults. */
-function movedBy(event: KeyboardEvent, atUs: number, untilUs: number): number | undefined {
+function timeAfterKey(event: KeyboardEvent, atUs: number, untilUs: number): number | undefined {
   const steps: Readonly<Record<string, number>> = {
     ArrowLeft: event.shiftKey ? -10 : -1,
     ArrowRight: event.shiftKey ? 10 : 1,

@@ -13,7 +13,7 @@ export interface FaultLabels {
   readonly rows: number;
 }
 
-const MOST_ROWS = 2;
+const MAX_ROWS = 2;
 /** Gap between labels, in pixels. */
 const GAP = 8;
 
@@ -29,13 +29,13 @@ export function faultLabels(
   size: number,
   right = Infinity,
 ): FaultLabels {
-  const ranked = marks.toSorted(byNeed);
+  const ranked = marks.toSorted(byPriority);
   const one = new LabelRows(1, xOf, size, right);
   if (ranked.every((mark) => one.place(mark, fullText(mark)))) return { of: one.labels, rows: 1 };
-  const two = new LabelRows(MOST_ROWS, xOf, size, right);
+  const two = new LabelRows(MAX_ROWS, xOf, size, right);
   for (const mark of ranked) two.place(mark, firstWord(mark));
   for (const mark of ranked) two.place(mark, fullText(mark));
-  return { of: two.labels, rows: MOST_ROWS };
+  return { of: two.labels, rows: MAX_ROWS };
 }
 
 class LabelRows {
@@ -75,7 +75,7 @@ class LabelRows {
   }
 }
 
-function byNeed(a: FaultMark, b: FaultMark): number {
+function byPriority(a: FaultMark, b: FaultMark): number {
   return (
     Number(isPartition(b)) - Number(isPartition(a)) ||
     lengthOf(b) - lengthOf(a) ||

@@ -1,4 +1,4 @@
-import { faultWords } from "../../../base/index.ts";
+import { formatFaultLabel } from "../../../base/index.ts";
 import type { FaultInfo } from "../../../session/index.ts";
 import { isInstant, type FaultSpan } from "../../run/data/fault-spans.ts";
 
@@ -35,16 +35,16 @@ export function faultMarks(
   const affected = new Map<string, FaultSpan[]>();
   for (const span of spans) push(affected, `${span.startUs} ${span.kind}`, span);
   const seen = new Set<number>();
-  const planned = faults.map((fault, place): FaultMark => {
+  const planned = faults.map((fault, index): FaultMark => {
     const { atUs, text, byHand, disabled, entry, yaml } = fault;
     const span = disabled ? undefined : affected.get(`${atUs} ${firstWord(text)}`)?.shift();
     const isFirst = entry !== undefined && !seen.has(entry);
     if (isFirst) seen.add(entry);
     return {
-      key: `plan ${place}`,
+      key: `plan ${index}`,
       fromUs: atUs,
       toUs: span === undefined ? atUs : (span.endUs ?? computedUs),
-      ...wordsOf(span?.text ?? text),
+      ...labelsOf(span?.text ?? text),
       isInstant: span === undefined || isInstant(span),
       byHand,
       isMuted: disabled,
@@ -52,7 +52,7 @@ export function faultMarks(
     };
   });
   const others = Array.from(affected.values()).flat();
-  return [...planned, ...others.map((span) => unplanned(span, computedUs))];
+  return [...planned, ...others.map((span) => unscheduledMark(span, computedUs))];
 }
 
 /**
@@ -71,12 +71,12 @@ export function thinMarks(marks: readonly FaultMark[], untilUs: number): readonl
   return [...kept.values()];
 }
 
-function unplanned(span: FaultSpan, computedUs: number): FaultMark {
+function unscheduledMark(span: FaultSpan, computedUs: number): FaultMark {
   return {
     key: `span ${span.event}`,
     fromUs: span.startUs,
     toUs: span.endUs ?? computedUs,
-    ...wordsOf(span.text),
+    ...labelsOf(span.text),
     isInstant: isInstant(span),
     byHand: false,
     isMuted: false,
@@ -87,9 +87,9 @@ function unplanned(span: FaultSpan, computedUs: number): FaultMark {
  * Returns a fault's long and short labels. Omits the nodes that a selector such as `leader` resolved to, which the
  * topology view shows.
  */
-function wordsOf(text: string): Pick<FaultMark, "text" | "label" | "isOperation"> {
+function labelsOf(text: string): Pick<FaultMark, "text" | "label" | "isOperation"> {
   const isOperation = firstWord(text) === "operation";
-  return { text: faultWords(text.replace(/ \[.*\]$/, "")), label: shortText(text), isOperation };
+  return { text: formatFaultLabel(text.replace(/ \[.*\]$/, "")), label: shortenFaultText(text), isOperation };
 }
 
 const MESSAGE_FAULT =
@@ -99,11 +99,11 @@ const MESSAGE_FAULT =
  * Shortens a fault description. For example, `drop-message n1 to n2 sent at 2.097331s [AppendEntries]` becomes `drop
  * AppendEntries n1→n2`.
  */
-function shortText(text: string): string {
+function shortenFaultText(text: string): string {
   const [, what, type, from, to, by = "", hit = ""] = MESSAGE_FAULT.exec(text) ?? [];
-  if (what === undefined) return faultWords(text.replace(/ \[.*\]$/, "")).replace(/^operation /, "");
+  if (what === undefined) return formatFaultLabel(text.replace(/ \[.*\]$/, "")).replace(/^operation /, "");
   const kind = type !== "" ? type : hit === "" || hit.startsWith("no such") ? "" : `${firstWord(hit)} `;
-  return faultWords(`${what} ${kind}${from}→${to}${by}`);
+  return formatFaultLabel(`${what} ${kind}${from}→${to}${by}`);
 }
 
 function firstWord(text: string): string {

@@ -11,7 +11,7 @@ interface Props {
 }
 
 const BAR = 8;
-const MOST_ROWS = 3;
+const MAX_ROWS = 3;
 
 /**
  * Draws faults as bars if their end is known, and otherwise as ticks. Future faults are included because they are
@@ -19,7 +19,7 @@ const MOST_ROWS = 3;
  */
 export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
   const rowOf = stackBars(marks);
-  const rowCount = Math.min(MOST_ROWS, 1 + Math.max(0, ...rowOf.values()));
+  const rowCount = Math.min(MAX_ROWS, 1 + Math.max(0, ...rowOf.values()));
   const height = rowCount === 1 ? BAR : BAR / rowCount + 1;
   return marks.map((mark) => {
     const at = x(mark.fromUs);

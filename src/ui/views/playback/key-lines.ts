@@ -1,11 +1,11 @@
 /** A row in the keyboard shortcut table. A `single` shortcut works only while the timeline or diagram has focus. */
-interface KeyLine {
+interface ShortcutRow {
   readonly keys: string;
   readonly does: string;
   readonly single: boolean;
 }
 
-export const KEY_LINES: readonly KeyLine[] = [
+export const SHORTCUT_ROWS: readonly ShortcutRow[] = [
   { keys: "Space", does: "Play or pause", single: false },
   { keys: "Left Right", does: "Step back, step one event", single: false },
   { keys: "Shift+Left Shift+Right", does: "Previous and next event of the selected node", single: false },

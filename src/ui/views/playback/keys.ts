@@ -7,29 +7,29 @@ import { pause, seek, toEnd, toStart } from "../../run/state/player.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { select, selectionNow } from "../../run/state/selection-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { markAndSay } from "../bookmarks/mark-here.ts";
-import { keepsKey } from "./own-keys.ts";
-import { playBack, playOn, playOrPause } from "./play-or-ask.ts";
-import { stepAndSay, stepMomentAndSay } from "./step-and-say.ts";
+import { bookmarkAndAnnounce } from "../bookmarks/mark-here.ts";
+import { controlHandlesKey } from "./own-keys.ts";
+import { toggleReversePlayback, playOrFocusQuestion, playOrPause } from "./play-or-ask.ts";
+import { stepAndAnnounce, stepKeyEventAndAnnounce } from "./step-and-say.ts";
 
 /** Global shortcuts. They apply unless the focused control handles the key itself. */
-const everywhere: Readonly<Record<string, (event: KeyboardEvent) => void>> = {
+const globalShortcuts: Readonly<Record<string, (event: KeyboardEvent) => void>> = {
   " ": playOrPause,
-  ArrowLeft: (event) => stepAndSay(-1, event.shiftKey ? selectedNode() : undefined),
-  ArrowRight: (event) => stepAndSay(1, event.shiftKey ? selectedNode() : undefined),
+  ArrowLeft: (event) => stepAndAnnounce(-1, event.shiftKey ? selectedNode() : undefined),
+  ArrowRight: (event) => stepAndAnnounce(1, event.shiftKey ? selectedNode() : undefined),
   Home: toStart,
   End: toEnd,
-  PageUp: () => stepMomentAndSay(-1),
-  PageDown: () => stepMomentAndSay(1),
+  PageUp: () => stepKeyEventAndAnnounce(-1),
+  PageDown: () => stepKeyEventAndAnnounce(1),
   Escape: () => select({ kind: "none" }),
 };
 
 /** Single-character shortcuts. They apply only while the timeline or diagram has focus (WCAG 2.1.4). */
-const singles: Readonly<Record<string, (isPhone: boolean) => void>> = {
-  j: playBack,
+const characterShortcuts: Readonly<Record<string, (isPhone: boolean) => void>> = {
+  j: toggleReversePlayback,
   k: pause,
-  l: playOn,
-  m: markAndSay,
+  l: playOrFocusQuestion,
+  m: bookmarkAndAnnounce,
   w: (isPhone) => zoomBy(1.5, isPhone),
   "+": (isPhone) => zoomBy(1.5, isPhone),
   "=": (isPhone) => zoomBy(1.5, isPhone),
@@ -61,14 +61,14 @@ export function useKeys(isPhone: boolean): void {
       const isTimeline = target.closest("[data-keys]") !== null;
       // Let the browser close the open popover.
       if (event.key === "Escape" && document.querySelector(":popover-open") !== null) return;
-      if (!isTimeline && keepsKey(target, event.key)) return;
+      if (!isTimeline && controlHandlesKey(target, event.key)) return;
       const single =
-        isTimeline && useView.getState().singleKeys ? singles[event.key.toLowerCase()] : undefined;
-      const action = everywhere[event.key] ?? single;
+        isTimeline && useView.getState().singleKeys ? characterShortcuts[event.key.toLowerCase()] : undefined;
+      const action = globalShortcuts[event.key] ?? single;
       if (action === undefined) return;
       event.preventDefault();
       if (single === action) single(isPhone);
-      else everywhere[event.key]?.(event);
+      else globalShortcuts[event.key]?.(event);
     };
     addEventListener("keydown", onKeyDown);
     return () => removeEventListener("keydown", onKeyDown);
@@ -83,8 +83,8 @@ function isPaletteKey(event: KeyboardEvent): boolean {
 /** Handles the undo and redo shortcuts and returns whether it did. Text fields keep their native undo. */
 function undoOrRedo(event: KeyboardEvent): boolean {
   const key = event.key.toLowerCase();
-  const isOurs = event.ctrlKey || event.metaKey;
-  if (!isOurs || event.altKey || (key !== "z" && key !== "y")) return false;
+  const hasModifier = event.ctrlKey || event.metaKey;
+  if (!hasModifier || event.altKey || (key !== "z" && key !== "y")) return false;
   const fields = "input[type=text], input[type=search], textarea, [contenteditable]";
   if (event.target instanceof Element && event.target.closest(fields) !== null) return false;
   const isRedo = key === "y" || event.shiftKey;
@@ -105,6 +105,6 @@ function selectedNode(): number | undefined {
 function nudge(direction: 1 | -1): void {
   pause();
   const { spanUs } = useView.getState();
-  const usual = (runNow().data?.usualFlightUs ?? 5_000) * 5;
-  seek(playheadNow().timeUs + direction * (spanUs > 0 ? spanUs / 10 : usual));
+  const defaultStepUs = (runNow().data?.usualFlightUs ?? 5_000) * 5;
+  seek(playheadNow().timeUs + direction * (spanUs > 0 ? spanUs / 10 : defaultStepUs));
 }

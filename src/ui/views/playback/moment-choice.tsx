@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
-import { MOMENT_KINDS, type MomentKind } from "../../run/data/moments.ts";
+import { KEY_EVENT_KINDS, type KeyEventKind } from "../../run/data/moments.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { setPace } from "../../run/state/player.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 
-const TITLES: Readonly<Record<MomentKind, string>> = {
+const TITLES: Readonly<Record<KeyEventKind, string>> = {
   leader: "somebody leads",
   role: "another change of role",
   told: "a protocol does what it is known for",
@@ -15,23 +15,23 @@ const TITLES: Readonly<Record<MomentKind, string>> = {
 };
 
 /** Options for which key events stepping stops at, and how playback treats them. */
-export function MomentChoice(): ReactNode {
+export function KeyEventOptions(): ReactNode {
   return (
     <>
       <Kinds />
-      <Behaviour />
+      <PlaybackBehavior />
     </>
   );
 }
 
 function Kinds(): ReactNode {
   const chosen = useView((state) => state.momentKinds);
-  const toggle = (kind: MomentKind, isOn: boolean): void =>
-    setView({ momentKinds: MOMENT_KINDS.filter((one) => (one === kind ? isOn : chosen.includes(one))) });
+  const toggle = (kind: KeyEventKind, isOn: boolean): void =>
+    setView({ momentKinds: KEY_EVENT_KINDS.filter((one) => (one === kind ? isOn : chosen.includes(one))) });
   return (
     <fieldset>
       <legend>A moment is when</legend>
-      {MOMENT_KINDS.map((kind) => (
+      {KEY_EVENT_KINDS.map((kind) => (
         <label key={kind}>
           <input
             type="checkbox"
@@ -45,7 +45,7 @@ function Kinds(): ReactNode {
   );
 }
 
-function Behaviour(): ReactNode {
+function PlaybackBehavior(): ReactNode {
   const stops = useView((state) => state.stopsAtMoments);
   const isAuto = usePlayhead((state) => state.pace === "auto");
   return (

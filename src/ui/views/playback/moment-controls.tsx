@@ -1,37 +1,39 @@
 import type { ReactNode } from "react";
-import { LastMomentIcon, NextMomentIcon } from "../../shared/components/icons.tsx";
-import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { PreviousKeyEventIcon, NextKeyEventIcon } from "../../shared/components/icons.tsx";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
-import { stepMomentAndSay } from "./step-and-say.ts";
+import { stepKeyEventAndAnnounce } from "./step-and-say.ts";
 
-const MomentChoice = soonOnDemand(async () => (await import("./moment-choice.tsx")).MomentChoice);
+const MomentChoice = onDemandWithoutSuspense(
+  async () => (await import("./moment-choice.tsx")).KeyEventOptions,
+);
 
 /** Buttons for stepping between key events, and a filter for their kinds. */
-export function MomentControls(): ReactNode {
+export function KeyEventControls(): ReactNode {
   return (
     <div className="moment-controls">
       <button
         type="button"
         className="icon"
         aria-label="To the previous moment"
-        onClick={() => stepMomentAndSay(-1)}
+        onClick={() => stepKeyEventAndAnnounce(-1)}
       >
-        <LastMomentIcon />
+        <PreviousKeyEventIcon />
       </button>
-      <MomentFilter />
+      <KeyEventFilter />
       <button
         type="button"
         className="icon"
         aria-label="To the next moment"
-        onClick={() => stepMomentAndSay(1)}
+        onClick={() => stepKeyEventAndAnnounce(1)}
       >
-        <NextMomentIcon />
+        <NextKeyEventIcon />
       </button>
     </div>
   );
 }
 
-function MomentFilter(): ReactNode {
+function KeyEventFilter(): ReactNode {
   return (
     <Popover id="moment-filter" className="moments-word wide" panelClass="moment-filter" words="Moments">
       <MomentChoice />

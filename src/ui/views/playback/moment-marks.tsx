@@ -1,15 +1,17 @@
 import { memo, type ReactNode } from "react";
-import { MarkFlags } from "../bookmarks/mark-flags.tsx";
-import { useMarks } from "../../run/state/marks-store.ts";
-import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { BookmarkFlags } from "../bookmarks/mark-flags.tsx";
+import { useBookmarks } from "../../run/state/marks-store.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { groupMoments, type MomentGroup } from "../timeline/moment-groups.ts";
+import { groupKeyEvents, type KeyEventGroup } from "../timeline/moment-groups.ts";
 import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
 
-const AlertMarks = soonOnDemand(async () => (await import("../services/alert-marks.tsx")).AlertMarks);
+const AlertMarks = onDemandWithoutSuspense(
+  async () => (await import("../services/alert-marks.tsx")).AlertMarks,
+);
 
 interface Props {
   readonly x: TimeScale;
@@ -20,27 +22,27 @@ interface Props {
 }
 
 /** Width reserved for each bookmark so that labels do not cover it, in pixels. */
-const PENNANT = 10;
+const BOOKMARK_WIDTH = 10;
 
 /**
  * Marks leader changes and violations on the timeline, with the user's bookmarks on top. Events not yet played are
  * hidden to avoid spoiling the prediction.
  */
-export function MomentMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
+export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
   const moments = useRun((state) => state.data?.moments);
   useRun((state) => state.version);
   const leaders = usePlayhead((state) => moments?.rankFrom("leader", state.seenEvent + 1) ?? 0);
   const violations = usePlayhead((state) => moments?.rankFrom("violation", state.seenEvent + 1) ?? 0);
-  const marks = useMarks((state) => state.marks);
+  const marks = useBookmarks((state) => state.marks);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const size = useTheme((state) => state.isProjector) ? 20 : 12;
   if (moments === undefined) return null;
   const groups = [
-    ...groupMoments(moments, "leader", leaders, x),
-    ...groupMoments(moments, "violation", violations, x),
+    ...groupKeyEvents(moments, "leader", leaders, x),
+    ...groupKeyEvents(moments, "violation", violations, x),
   ].sort((a, b) => a.first.event - b.first.event);
-  const taken = marks.map(({ timeUs }) => [x(timeUs), x(timeUs) + PENNANT] as const);
-  const widthOf = (group: MomentGroup): number => textWidth(labelOf(group), size);
+  const taken = marks.map(({ timeUs }) => [x(timeUs), x(timeUs) + BOOKMARK_WIDTH] as const);
+  const widthOf = (group: KeyEventGroup): number => textWidth(labelOf(group), size);
   const labels = placeLabels(groups, (group) => x(group.first.timeUs), widthOf, taken);
   return (
     <>
@@ -63,7 +65,7 @@ export function MomentMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
           taken={[...taken, ...labels.map(({ item, x: at }) => [at, at + widthOf(item)] as const)]}
         />
       )}
-      <MarkFlags x={x} rows={rows} onPress={onPress} />
+      <BookmarkFlags x={x} rows={rows} onPress={onPress} />
     </>
   );
 }
@@ -112,7 +114,7 @@ const Mark = memo(function Mark({
   );
 });
 
-function labelOf({ first, count }: MomentGroup): string {
+function labelOf({ first, count }: KeyEventGroup): string {
   if (first.kind === "violation") return count > 1 ? `${count} violations` : "violated";
   if (count === 1) return first.text;
   return first.text.endsWith(" leads") ? `${count} elections` : `${count} ballots`;

@@ -5,7 +5,7 @@ const STEPS = ["ArrowLeft", "ArrowRight", "Home", "End"];
  * Playback keys that controls handle themselves, by selector. All other keys control playback even right after a button
  * click, because a presentation remote sends PageUp and PageDown regardless of focus.
  */
-const OWN_KEYS: readonly (readonly [
+const RESERVED_KEYS: readonly (readonly [
   selector: string,
   keys: readonly string[] | "all" | "all but a remote's",
 ])[] = [
@@ -19,8 +19,8 @@ const OWN_KEYS: readonly (readonly [
 ];
 
 /** Returns whether the focused control handles this key itself. */
-export function keepsKey(focused: Pick<Element, "closest">, key: string): boolean {
-  return OWN_KEYS.some(([selector, keys]) => {
+export function controlHandlesKey(focused: Pick<Element, "closest">, key: string): boolean {
+  return RESERVED_KEYS.some(([selector, keys]) => {
     const isOwn = typeof keys === "string" ? keys === "all" || !REMOTE.includes(key) : keys.includes(key);
     return isOwn && focused.closest(selector) !== null;
   });

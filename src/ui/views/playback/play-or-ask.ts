@@ -3,27 +3,27 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { isAtGate, isPlayingTo, pause, play } from "../../run/state/player.ts";
 import { setView } from "../../run/state/view-store.ts";
 
-export const WAITS = "The run waits for your prediction";
+export const AWAITING_PREDICTION_TEXT = "The run waits for your prediction";
 
 /** Pauses playback in either direction, or starts playing forward if paused. */
 export function playOrPause(): void {
   if (playheadNow().isPlaying) pause();
-  else playOn();
+  else playOrFocusQuestion();
 }
 
 /** Starts playback. If a question is blocking the run, focuses the question instead. */
-export function playOn(): void {
+export function playOrFocusQuestion(): void {
   if (!isAtGate()) {
     play();
     return;
   }
   setView({ isLessonOpen: true, tab: "lesson" });
-  announce(WAITS);
+  announce(AWAITING_PREDICTION_TEXT);
   requestAnimationFrame(() => document.querySelector<HTMLElement>(".predict, .opening")?.focus());
 }
 
 /** Plays backward, or pauses if already playing backward. */
-export function playBack(): void {
+export function toggleReversePlayback(): void {
   if (isPlayingTo(-1)) pause();
   else play(-1);
 }

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { sliderToSpeed, speedText, speedToSlider } from "../../shared/format/speed.ts";
+import { sliderToSpeed, formatSpeed, speedToSlider } from "../../shared/format/speed.ts";
 import { Popover } from "../../shared/components/popover.tsx";
 import { useIsPhone } from "../../shared/components/use-media.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -10,7 +10,7 @@ export function SpeedControl(): ReactNode {
   const speed = usePlayhead((state) => roundSpeed(state.speed));
   const isAuto = usePlayhead((state) => state.pace === "auto");
   const isPhone = useIsPhone();
-  const words = speedText(speed);
+  const words = formatSpeed(speed);
   if (!isPhone)
     return (
       <div className="speed">
@@ -41,7 +41,7 @@ function Slider({ speed, isAuto }: SliderProps): ReactNode {
       <input
         type="range"
         aria-label="Speed"
-        aria-valuetext={`${speedText(speed)}${isAuto ? ", by itself" : ""}`}
+        aria-valuetext={`${formatSpeed(speed)}${isAuto ? ", by itself" : ""}`}
         min={-3}
         max={3}
         step="any"

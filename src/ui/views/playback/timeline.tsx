@@ -2,7 +2,7 @@ import { Suspense, useMemo, useRef, useState, type ReactNode } from "react";
 import { BranchNames } from "../branches/branch-names.tsx";
 import { BranchLines } from "../branches/on-demand.ts";
 import { useBranchRows } from "../branches/use-branch-rows.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { clampedScale } from "../../shared/components/linear-scale.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/components/use-media.ts";
@@ -13,7 +13,7 @@ import { useTheme } from "../../shared/theme/theme-store.ts";
 import { faultLabels, type FaultLabels } from "./fault-labels.ts";
 import { faultMarks, thinMarks, type FaultMark } from "./fault-mark-list.ts";
 import { FaultMarks } from "./fault-marks.tsx";
-import { MomentMarks } from "./moment-marks.tsx";
+import { KeyEventMarks } from "./moment-marks.tsx";
 import {
   textWidth,
   timelineEnds,
@@ -57,12 +57,12 @@ export function Timeline(): ReactNode {
           <>
             <Axis x={x} rows={rows} isPhone={isPhone} />
             <FaultMarks marks={marks} labels={labels.of} x={x} rows={rows} />
-            <Computed x={x} rows={rows} untilUs={untilUs} isPhone={isPhone} />
+            <SimulationProgress x={x} rows={rows} untilUs={untilUs} isPhone={isPhone} />
             {!isPhone && branches.rows.length > 0 && (
               <BranchLines rows={branches.rows} x={x} heights={rows} />
             )}
-            <MomentMarks x={x} rows={rows} isPhone={isPhone} onPress={scrub.offer} />
-            <Head x={x} rows={rows} />
+            <KeyEventMarks x={x} rows={rows} isPhone={isPhone} onPress={scrub.offer} />
+            <PlayheadMarker x={x} rows={rows} />
           </>
         )}
       </Scrubber>
@@ -111,7 +111,7 @@ function Scrubber({ untilUs, scrub, children }: ScrubberProps): ReactNode {
       aria-valuemin={0}
       aria-valuemax={untilUs}
       aria-valuenow={timeUs}
-      aria-valuetext={`${secondsText(timeUs)} of ${secondsText(untilUs, 0)} seconds`}
+      aria-valuetext={`${formatSeconds(timeUs)} of ${formatSeconds(untilUs, 0)} seconds`}
       onKeyDown={() => setByPointer(false)}
       onBlur={() => setByPointer(false)}
       onPointerDown={(event) => {
@@ -147,20 +147,25 @@ function Axis({ x, rows, isPhone }: PartProps): ReactNode {
 }
 
 /** Draws the simulated part of the run as a solid line and the rest as a dotted line. */
-function Computed({ x, rows, untilUs, isPhone }: PartProps & { readonly untilUs: number }): ReactNode {
+function SimulationProgress({
+  x,
+  rows,
+  untilUs,
+  isPhone,
+}: PartProps & { readonly untilUs: number }): ReactNode {
   const computedUs = useRun((state) => state.computedUs);
   const done = useRun((state) => state.done);
   const y = rows.line;
-  const words = `computed to ${secondsText(computedUs, 1)}`;
+  const words = `computed to ${formatSeconds(computedUs, 1)}`;
   // Keep the label inside the right edge.
-  const wordsX = Math.min(x(computedUs) + 8, x(untilUs) + 24 - textWidth(words, rows.wordPitch));
+  const labelX = Math.min(x(computedUs) + 8, x(untilUs) + 24 - textWidth(words, rows.wordPitch));
   return (
     <>
       <line className="to-compute" x1={x(computedUs)} x2={x(untilUs)} y1={y} y2={y} />
       <line className="computed" x1={x(0)} x2={x(computedUs)} y1={y} y2={y} />
       {!done && <path className="computed" d={`M${x(computedUs)} ${y - 5}v10`} />}
       {!done && !isPhone && (
-        <text className="t3" x={wordsX} y={rows.words}>
+        <text className="t3" x={labelX} y={rows.words}>
           {words}
         </text>
       )}
@@ -168,7 +173,7 @@ function Computed({ x, rows, untilUs, isPhone }: PartProps & { readonly untilUs:
   );
 }
 
-function Head({ x, rows }: Pick<PartProps, "x" | "rows">): ReactNode {
+function PlayheadMarker({ x, rows }: Pick<PartProps, "x" | "rows">): ReactNode {
   const at = usePlayhead((state) => Math.round(x(state.timeUs) * 2) / 2);
   // When seeking ahead of the simulation, draw the played segment only as far as has been simulated.
   const computedUs = useRun((state) => state.computedUs);

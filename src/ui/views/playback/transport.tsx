@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import {
   PauseIcon,
   PlayBackIcon,
@@ -14,15 +14,15 @@ import { pause, toEnd, toStart } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { MomentControls } from "./moment-controls.tsx";
-import { playBack, playOn } from "./play-or-ask.ts";
-import { stepAndSay } from "./step-and-say.ts";
+import { KeyEventControls } from "./moment-controls.tsx";
+import { toggleReversePlayback, playOrFocusQuestion } from "./play-or-ask.ts";
+import { stepAndAnnounce } from "./step-and-say.ts";
 import { SpeedControl } from "./speed-control.tsx";
 import { Timeline } from "./timeline.tsx";
 import "./transport.css";
 
 /** The playback bar: play, step, and speed controls, and the timeline. */
-export function Transport(): ReactNode {
+export function PlaybackBar(): ReactNode {
   return (
     <footer className="transport" aria-label="Transport">
       <div className="transport-bar">
@@ -33,13 +33,13 @@ export function Transport(): ReactNode {
           type="button"
           className="icon"
           aria-label="Step back one event"
-          onClick={() => stepAndSay(-1)}
+          onClick={() => stepAndAnnounce(-1)}
         >
           <StepBackIcon />
         </button>
         <PlayBackButton />
         <PlayButton />
-        <button type="button" className="icon" aria-label="Step one event" onClick={() => stepAndSay(1)}>
+        <button type="button" className="icon" aria-label="Step one event" onClick={() => stepAndAnnounce(1)}>
           <StepIcon />
         </button>
         <button
@@ -51,10 +51,10 @@ export function Transport(): ReactNode {
           <ToEndIcon />
         </button>
         <SpeedControl />
-        <MomentControls />
+        <KeyEventControls />
         <ProjectedKeys />
         <div className="transport-words">
-          <Count />
+          <EventCounter />
           <button
             type="button"
             className="textual"
@@ -109,7 +109,7 @@ function PlayBackButton(): ReactNode {
       className="icon"
       aria-label={isPlaying ? "Pause playing backwards" : "Play backwards"}
       disabled={isAtStart}
-      onClick={playBack}
+      onClick={toggleReversePlayback}
     >
       {isPlaying ? <PauseIcon /> : <PlayBackIcon />}
     </button>
@@ -123,7 +123,7 @@ function PlayButton(): ReactNode {
       type="button"
       className="play"
       aria-label={isPlaying ? "Pause" : "Play"}
-      onClick={isPlaying ? pause : playOn}
+      onClick={isPlaying ? pause : playOrFocusQuestion}
     >
       {isPlaying ? <PauseIcon /> : <PlayIcon />}
     </button>
@@ -134,7 +134,7 @@ function PlayButton(): ReactNode {
  * Shows the playhead's event number, the number of simulated events, and the simulation's progress. Metrics-only runs
  * count key events instead.
  */
-function Count(): ReactNode {
+function EventCounter(): ReactNode {
   const event = usePlayhead((state) => state.event);
   const computed = useRun((state) => (state.version > 0 ? (state.data?.columns.length ?? 0) : 0));
   const percent = useRun(({ done, computedUs, info }) =>
@@ -145,7 +145,7 @@ function Count(): ReactNode {
   if (info === undefined) return null;
   return (
     <span data-testid="count">
-      {info.isCounted ? "moment" : "event"} {countText(event + 1)} of {countText(computed)}{" "}
+      {info.isCounted ? "moment" : "event"} {formatInteger(event + 1)} of {formatInteger(computed)}{" "}
       {budget === undefined ? "computed" : `and no more: budget of ${budget}`}
       {budget === undefined && percent < 100 && `, ${percent}%`}
     </span>

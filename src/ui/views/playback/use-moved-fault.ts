@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useRef, useState } from "react";
 import { edit } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 
 /** A fault being moved, and its new time. */
@@ -21,7 +21,7 @@ interface Mover {
 }
 
 /** Debounce delay for key repeat. The simulation reruns once the key presses pause. */
-const PAUSE_MS = 600;
+const DEBOUNCE_MS = 600;
 
 /** Tracks a fault while it is being moved. The schedule is edited once, on release. */
 export function useMovedFault(): Mover {
@@ -39,14 +39,14 @@ export function useMovedFault(): Mover {
     latest.current = undefined;
     if (done === undefined) return;
     void edit({ do: "fault-time", fault: done.entry, atUs: done.atUs }).then((errors) => {
-      announce(errors[0]?.problem ?? `Moved to ${secondsText(done.atUs, 6)} seconds`);
+      announce(errors[0]?.problem ?? `Moved to ${formatSeconds(done.atUs, 6)} seconds`);
       setMoved((now) => (now === done ? undefined : now));
     });
   }, []);
   const nudge = useCallback(
     (next: MovedFault) => {
       move(next);
-      timer.current = window.setTimeout(settle, PAUSE_MS);
+      timer.current = window.setTimeout(settle, DEBOUNCE_MS);
     },
     [move, settle],
   );

@@ -1,7 +1,7 @@
 import { useCallback, useRef, type PointerEvent } from "react";
 import { pause, seek } from "../../run/state/player.ts";
 import { Scrub } from "./scrub.ts";
-import { readable, type TimeScale } from "../timeline/timeline-scale.ts";
+import { roundedTimeAt, type TimeScale } from "../timeline/timeline-scale.ts";
 
 export interface ScrubHandlers extends Readonly<
   Record<"onPointerDown" | "onPointerMove" | "onPointerUp" | "onPointerCancel", (event: PointerEvent) => void>
@@ -20,7 +20,7 @@ export function useScrub(x: TimeScale): ScrubHandlers {
     onPointerDown: (event) => {
       event.currentTarget.setPointerCapture(event.pointerId);
       pause();
-      scrub.current = new Scrub(pxOf(event), (px) => seek(readable(x, px)), offered.current);
+      scrub.current = new Scrub(pxOf(event), (px) => seek(roundedTimeAt(x, px)), offered.current);
       offered.current = undefined;
     },
     onPointerMove: (event) => scrub.current?.move(pxOf(event)),

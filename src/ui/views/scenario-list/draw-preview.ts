@@ -6,7 +6,7 @@ import { drawMessages } from "../diagram/drawing/draw-messages.ts";
 import { drawOperations } from "../diagram/drawing/draw-operations.ts";
 import { layoutLanes } from "../diagram/lanes.ts";
 import { paletteFor } from "../diagram/drawing/palette.ts";
-import { nameRoom } from "../diagram/name-room.ts";
+import { nameColumnWidth } from "../diagram/name-room.ts";
 import type { Scene } from "../diagram/scene.ts";
 import { linearScale } from "../../shared/components/linear-scale.ts";
 import { groupsOf } from "../../run/data/groups.ts";
@@ -33,7 +33,7 @@ export function drawPreview(context: CanvasRenderingContext2D, run: PreviewRun, 
   // With several systems, leave space for system names next to the node names.
   const left =
     groupsOf(info.nodes).length > 0 || textSize > 12
-      ? nameRoom(info.nodes, textSize, isNarrow, width)
+      ? nameColumnWidth(info.nodes, textSize, isNarrow, width)
       : isNarrow
         ? 34
         : 44;

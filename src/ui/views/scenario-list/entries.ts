@@ -1,7 +1,7 @@
 import { details, type GalleryDetails } from "virtual:gallery-details";
 import { gallery } from "virtual:gallery";
 import { shownScenarios, type GalleryHead } from "../../shared/catalog/scenarios.ts";
-import { hasWords } from "./search.ts";
+import { matchesSearch } from "./search.ts";
 import { compareScenarios, compareTopics } from "./topics.ts";
 
 /** A scenario's gallery entry. */
@@ -21,7 +21,7 @@ export function entryOf(head: GalleryHead): GalleryEntry {
 }
 
 /** Groups entries by topic, in gallery order. */
-export function byTopic(entries: readonly GalleryEntry[]): [topic: string, entries: GalleryEntry[]][] {
+export function groupByTopic(entries: readonly GalleryEntry[]): [topic: string, entries: GalleryEntry[]][] {
   const topics = new Map<string, GalleryEntry[]>();
   for (const entry of entries) {
     const topic = entry.name.includes("/") ? entry.name.slice(0, entry.name.indexOf("/")) : "";
@@ -35,5 +35,5 @@ export function byTopic(entries: readonly GalleryEntry[]): [topic: string, entri
 /** Returns whether every search word occurs in the scenario's name, title, keywords, concept, summary, or program. */
 export function matches(entry: GalleryEntry, search: string): boolean {
   const { name, title, keywords = [], concept, summary, program } = entry;
-  return hasWords([name, title, ...keywords, concept, summary, program], search);
+  return matchesSearch([name, title, ...keywords, concept, summary, program], search);
 }

@@ -17,19 +17,19 @@ export interface PreviewRun {
 const BEFORE = 8;
 const AFTER = 56;
 /** Wall-clock limit for computing one preview. */
-const LONGEST_MS = 1_500;
+const TIME_LIMIT_MS = 1_500;
 const ADVANCE_MS = 25;
 
 let engine: Engine | undefined;
 let users = 0;
 let queue: Promise<unknown> = Promise.resolve();
-const made = new Map<string, PreviewRun | undefined>();
+const previewCache = new Map<string, PreviewRun | undefined>();
 
 /**
  * Acquires the shared preview worker and returns a release function. The worker computes previews sequentially and
  * stops when its last user releases it.
  */
-export function holdPreviewEngine(): () => void {
+export function acquirePreviewEngine(): () => void {
   users++;
   return () => {
     users--;
@@ -51,17 +51,17 @@ export function previewOf(
   beforeQuestion: boolean,
   isWanted: () => boolean,
 ): Promise<PreviewRun | undefined> {
-  const askedUs = beforeQuestion ? usOf(entry.predict?.at) : undefined;
-  const key = `${entry.name} ${askedUs}`;
-  if (made.has(key)) return Promise.resolve(made.get(key));
-  const answer = queue.then(async () => {
+  const questionUs = beforeQuestion ? parsePositiveUs(entry.predict?.at) : undefined;
+  const key = `${entry.name} ${questionUs}`;
+  if (previewCache.has(key)) return Promise.resolve(previewCache.get(key));
+  const result = queue.then(async () => {
     if (!isWanted()) return undefined;
-    const run = await compute(entry, askedUs, isWanted).catch(() => undefined);
-    if (isWanted()) made.set(key, run);
+    const run = await compute(entry, questionUs, isWanted).catch(() => undefined);
+    if (isWanted()) previewCache.set(key, run);
     return run;
   });
-  queue = answer;
-  return answer;
+  queue = result;
+  return result;
 }
 
 /** Runs a scenario to completion and returns its summary, or undefined if it fails to run or is no longer wanted. */
@@ -77,9 +77,9 @@ export function summaryOf(entry: GalleryEntry, isWanted: () => boolean): Promise
     }
     return undefined;
   };
-  const answer = queue.then(run).catch(() => undefined);
-  queue = answer;
-  return answer;
+  const result = queue.then(run).catch(() => undefined);
+  queue = result;
+  return result;
 }
 
 async function open(
@@ -97,17 +97,17 @@ async function open(
 
 async function compute(
   entry: GalleryEntry,
-  askedUs: number | undefined,
+  questionUs: number | undefined,
   isWanted: () => boolean,
 ): Promise<PreviewRun | undefined> {
   const opened = await open(entry, isWanted);
   if (opened === undefined) return undefined;
   const { mine, info } = opened;
   const data = new RunData(info);
-  const faultUs = usOf(entry.firstFault);
+  const faultUs = parsePositiveUs(entry.firstFault);
   const window = (): { fromUs: number; toUs: number } =>
-    askedUs === undefined ? windowOf(data, faultUs) : windowBefore(data, askedUs);
-  const endMs = performance.now() + LONGEST_MS;
+    questionUs === undefined ? windowOf(data, faultUs) : windowBefore(data, questionUs);
+  const endMs = performance.now() + TIME_LIMIT_MS;
   for (let isDone = false; !isDone && performance.now() < endMs;) {
     const progress = await mine.ask((api) => api.advance(ADVANCE_MS));
     if (progress === undefined) return undefined;
@@ -123,17 +123,17 @@ async function compute(
 function windowOf(data: RunData, focusUs: number | undefined): { fromUs: number; toUs: number } {
   const leader = data.moments.at("leader", 0);
   const at = focusUs ?? leader?.timeUs ?? 0;
-  const usual = data.usualFlightUs;
+  const typicalLatencyUs = data.usualFlightUs;
   const isElection = focusUs === undefined && leader !== undefined;
-  const fromUs = Math.max(0, at - usual * (isElection ? AFTER * 0.6 : BEFORE));
-  return { fromUs, toUs: fromUs + usual * (BEFORE + AFTER) };
+  const fromUs = Math.max(0, at - typicalLatencyUs * (isElection ? AFTER * 0.6 : BEFORE));
+  return { fromUs, toUs: fromUs + typicalLatencyUs * (BEFORE + AFTER) };
 }
 
 function windowBefore({ usualFlightUs }: RunData, toUs: number): { fromUs: number; toUs: number } {
   return { fromUs: Math.max(0, toUs - usualFlightUs * (BEFORE + AFTER)), toUs };
 }
 
-function usOf(text: string | undefined): number | undefined {
+function parsePositiveUs(text: string | undefined): number | undefined {
   const duration = text === undefined ? undefined : parseDuration(text);
   return duration?.ok === true && duration.value > 0 ? duration.value : undefined;
 }

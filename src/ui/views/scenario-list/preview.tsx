@@ -3,7 +3,7 @@ import { fitCanvas } from "../../shared/components/fit-canvas.ts";
 import { useSize } from "../../shared/components/use-size.ts";
 import { themeKey, useTheme } from "../../shared/theme/theme-store.ts";
 import { drawPreview } from "./draw-preview.ts";
-import { previewOf, holdPreviewEngine, type PreviewRun } from "./preview-engine.ts";
+import { previewOf, acquirePreviewEngine, type PreviewRun } from "./preview-engine.ts";
 import type { GalleryEntry } from "./entries.ts";
 import "./preview.css";
 
@@ -52,7 +52,7 @@ function usePreview(
     const element = canvas.current;
     if (element === null) return;
     let isMounted = true;
-    const release = holdPreviewEngine();
+    const release = acquirePreviewEngine();
     const make = async (): Promise<void> => {
       const made = await previewOf(entry, beforeQuestion, () => isMounted);
       if (!isMounted) return;

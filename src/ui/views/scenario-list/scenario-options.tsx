@@ -1,11 +1,11 @@
 import type { ReactNode } from "react";
-import { byTopic, shownEntries } from "./entries.ts";
-import { topicText } from "./topics.ts";
+import { groupByTopic, shownEntries } from "./entries.ts";
+import { describeTopic } from "./topics.ts";
 
 /** Renders the gallery's scenarios as options grouped by topic, excluding `without`. */
 export function ScenarioOptions({ without }: { readonly without?: string | undefined }): ReactNode {
-  return byTopic(shownEntries.filter(({ name }) => name !== without)).map(([topic, entries]) => (
-    <optgroup key={topic} label={topicText(topic).title}>
+  return groupByTopic(shownEntries.filter(({ name }) => name !== without)).map(([topic, entries]) => (
+    <optgroup key={topic} label={describeTopic(topic).title}>
       {entries.map(({ name, title }) => (
         <option key={name} value={name}>
           {title}

@@ -1,5 +1,5 @@
 /** Maps common search terms to the terms that the lessons use. Product names map to their underlying design. */
-const SAME: Readonly<Record<string, string>> = {
+const SYNONYMS: Readonly<Record<string, string>> = {
   pacelc: "cap",
   dynamodb: "dynamo",
   cassandra: "dynamo",
@@ -20,18 +20,18 @@ const SAME: Readonly<Record<string, string>> = {
   "rate limit": "ratelimit",
 };
 
-const anySame = new RegExp(`\\b(?:${Object.keys(SAME).join("|")})\\b`, "g");
+const synonymPattern = new RegExp(`\\b(?:${Object.keys(SYNONYMS).join("|")})\\b`, "g");
 
 /** Returns whether every search word, or its synonym, is a substring of one of the texts. */
-export function hasWords(texts: readonly (string | undefined)[], search: string): boolean {
-  const text = plain(texts.join(" "));
+export function matchesSearch(texts: readonly (string | undefined)[], search: string): boolean {
+  const text = normalize(texts.join(" "));
   const has = (words: string): boolean => words.split(/\s+/).every((word) => text.includes(stemOf(word)));
-  const asked = plain(search);
-  return has(asked) || has(asked.replace(anySame, (name) => SAME[name]!));
+  const query = normalize(search);
+  return has(query) || has(query.replace(synonymPattern, (name) => SYNONYMS[name]!));
 }
 
 /** Normalizes case and hyphens, so `Split-brain` matches `split brain`. */
-function plain(text: string): string {
+function normalize(text: string): string {
   return text.toLowerCase().replaceAll("-", " ");
 }
 

@@ -1,4 +1,4 @@
-import { findPath } from "../courses/paths.ts";
+import { findCourse } from "../courses/paths.ts";
 
 /**
  * Folders of `scenarios/`, in gallery order. `courses/` defines each topic's title and lesson order. An unlisted folder
@@ -15,16 +15,16 @@ const TOPICS = [
   "messages",
 ];
 
-const ORDER = TOPICS.flatMap((topic) => findPath(topic)?.steps.map(({ lesson }) => lesson) ?? []);
+const ORDER = TOPICS.flatMap((topic) => findCourse(topic)?.steps.map(({ lesson }) => lesson) ?? []);
 
 /** Compares two scenario names by gallery order. */
 export function compareScenarios(a: string, b: string): number {
   return rankIn(ORDER, a) - rankIn(ORDER, b);
 }
 
-export function topicText(topic: string): { readonly title: string; readonly says?: string } {
+export function describeTopic(topic: string): { readonly title: string; readonly says?: string } {
   const ownName = (topic[0] ?? "").toUpperCase() + topic.slice(1).replaceAll("-", " ");
-  return findPath(topic) ?? { title: topic === "" ? "Scenarios" : ownName };
+  return findCourse(topic) ?? { title: topic === "" ? "Scenarios" : ownName };
 }
 
 /** Compares two topics by gallery order. */

@@ -6,7 +6,7 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
-import { alertText } from "./data/alerts.ts";
+import { formatAlertLabel } from "./data/alerts.ts";
 import { loadOf } from "./data/run-load.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
@@ -30,7 +30,7 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
     countLeading(firings.length, (index) => firings[index]!.fromUs <= seenUs),
   );
   const size = useTheme((state) => state.isProjector) ? 20 : 12;
-  const widthOf = (firing: Firing): number => textWidth(alertText(firing), size);
+  const widthOf = (firing: Firing): number => textWidth(formatAlertLabel(firing), size);
   const labels = placeLabels(
     firings.slice(0, count),
     (firing) => Math.min(x(firing.fromUs), x.range[1] - widthOf(firing)),
@@ -49,12 +49,12 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
         })
       }
     >
-      <title>{alertText(item)}</title>
+      <title>{formatAlertLabel(item)}</title>
       <circle cx={x(item.fromUs)} cy={rows.line} r="9" fill="transparent" />
       <path className="alert-mark" d={`M${x(item.fromUs)} ${rows.line - 6}l6 10h-12z`} />
       {isShown && !isPhone && (
         <text className="tf" x={at - 4} y={rows.words}>
-          {alertText(item)}
+          {formatAlertLabel(item)}
         </text>
       )}
     </g>

@@ -6,7 +6,7 @@ import { openExperiment } from "../experiments/open-experiment.ts";
  * Opens the search for the highest load at which the system recovers. Hidden when embedded, where there are no other
  * pages.
  */
-export function BreakingPointButton(): ReactNode {
+export function RecoveryThresholdButton(): ReactNode {
   if (isEmbedded) return null;
   return (
     <button
@@ -14,7 +14,7 @@ export function BreakingPointButton(): ReactNode {
       className="textual"
       title="Up to which load does it come back by itself?"
       onClick={() =>
-        openExperiment(async () => (await import("../experiments/open-boundary.ts")).openBoundary())
+        openExperiment(async () => (await import("../experiments/open-boundary.ts")).openThresholdSearch())
       }
     >
       Breaking point

@@ -1,6 +1,6 @@
-import { countText, formatMean } from "../../shared/format/time.ts";
+import { formatInteger, formatMean } from "../../shared/format/time.ts";
 import type { CallGroup } from "./data/call-graph.ts";
-import { MEAN_US, type RunLoad } from "./data/run-load.ts";
+import { RATE_WINDOW_US, type RunLoad } from "./data/run-load.ts";
 
 /** Traffic between a client group and the system that it calls, per second. */
 export interface Exchange {
@@ -27,7 +27,7 @@ export interface Exchange {
 type Attempts = Pick<Exchange, "sent" | "again">;
 
 /** Formats the rate of successful requests. */
-export function formatAnswered({ inTime, hasTimeout }: Exchange, isWide = true): string {
+export function formatGoodput({ inTime, hasTimeout }: Exchange, isWide = true): string {
   return `${formatMean(inTime)} answered${isWide && hasTimeout ? " in time" : ""}`;
 }
 
@@ -65,15 +65,15 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
     return `${formatMean(forwarded)} forwarded`;
   const { again, heldBack, sent } = roundAttempts(exchange);
   if (again <= 0 && heldBack <= 0) return undefined;
-  const shown = countText(sent);
+  const shown = formatInteger(sent);
   if (heldBack === 0) return `${shown} sent`;
   if (heldBack < 0) {
     const noun = heldBack === -1 ? "other attempt" : "other attempts";
-    return `${shown} sent (${countText(-heldBack)} ${isWide ? noun : "other"})`;
+    return `${shown} sent (${formatInteger(-heldBack)} ${isWide ? noun : "other"})`;
   }
   return isWide
-    ? `${shown} sent, ${countText(heldBack)} held back`
-    : `${shown} of ${countText(sent + heldBack)} sent`;
+    ? `${shown} sent, ${formatInteger(heldBack)} held back`
+    : `${shown} of ${formatInteger(sent + heldBack)} sent`;
 }
 
 /**
@@ -105,13 +105,13 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
       overflowed: 0,
     };
   const { offered, repeated, refused, overflowed } = load.service(target, row);
-  const begun = load.begunByCallers(target, row);
-  const share = begun === 0 ? 1 / callers.length : own.begun / begun;
+  const begun = load.callerRequestRate(target, row);
+  const fraction = begun === 0 ? 1 / callers.length : own.begun / begun;
   return {
     ...known,
-    forwarded: balancer === undefined ? undefined : { sent: offered * share, again: repeated * share },
-    refused: refused * share,
-    overflowed: overflowed * share,
+    forwarded: balancer === undefined ? undefined : { sent: offered * fraction, again: repeated * fraction },
+    refused: refused * fraction,
+    overflowed: overflowed * fraction,
   };
 }
 
@@ -129,7 +129,7 @@ function estimateForwarded(
   const offered = rate("offered");
   if (offered === 0) return { sent: 0, again: 0 };
   const series = load.series(balancer);
-  const from = load.rowAt(load.timeAt(row) - MEAN_US);
+  const from = load.rowAt(load.timeAt(row) - RATE_WINDOW_US);
   let admitted = 0;
   for (let at = from + 1; at <= row; at++)
     if (load.serversInUse(balancer, at) > 0)

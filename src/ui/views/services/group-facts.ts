@@ -1,5 +1,5 @@
-import { counted, formatTime } from "../../../base/index.ts";
-import { countText, formatMean } from "../../shared/format/time.ts";
+import { pluralize, formatTime } from "../../../base/index.ts";
+import { formatInteger, formatMean } from "../../shared/format/time.ts";
 import type { Fact } from "../../shared/components/facts.tsx";
 import { cacheFacts, cacheLoad } from "./data/cache-load.ts";
 import type { CallGroup } from "./data/call-graph.ts";
@@ -28,7 +28,7 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
     "calls waiting in bulkheads": level("waiting for pool"),
   };
   return Object.entries(counts).flatMap(([label, count = 0]) =>
-    count > 0 ? [{ label, value: countText(count), isLong: true }] : [],
+    count > 0 ? [{ label, value: formatInteger(count), isLong: true }] : [],
   );
 }
 
@@ -56,35 +56,40 @@ function clientFacts(load: RunLoad, name: string, row: number): readonly Sampled
 
 function balancerFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
   const growth = (measure: string): string => rate(load.rate(name, measure, row) ?? 0);
-  const level = (measure: string): string => countText(load.series(name).at(measure, row) ?? 0);
+  const level = (measure: string): string => formatInteger(load.series(name).at(measure, row) ?? 0);
   return [
     { label: "offered", value: growth("offered") },
     { label: "answered", value: growth("answered") },
     { label: "no answer", value: growth("failed") },
     { label: "retried", value: growth("retried") },
     { label: "under way", isLevel: true, value: level("in flight") },
-    { label: "spread over", isLevel: true, value: countText(load.serversInUse(name, row)) },
+    { label: "spread over", isLevel: true, value: formatInteger(load.serversInUse(name, row)) },
   ];
 }
 
 function serviceFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
   const { offered, repeated, refused, inside, staysUs, isSteady, busy, slots, waiting, room, capacity } =
     load.service(name, row);
-  const law =
+  const littlesLaw =
     staysUs === undefined || !isSteady ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
   // Requests waiting for the CPU or for a pause to end do not count toward the concurrency limit.
-  const most = room > 0 && waiting <= room - slots ? ` of ${countText(room - slots)}` : "";
+  const capacitySuffix = room > 0 && waiting <= room - slots ? ` of ${formatInteger(room - slots)}` : "";
   return [
     {
       label: "busy now",
       isLevel: true,
-      value: `${countText(busy)} of ${counted(slots, "slot")}`,
+      value: `${formatInteger(busy)} of ${pluralize(slots, "slot")}`,
       isLong: true,
     },
-    { label: "waiting now", isLevel: true, value: `${countText(waiting)}${most}`, isLong: true },
+    {
+      label: "waiting now",
+      isLevel: true,
+      value: `${formatInteger(waiting)}${capacitySuffix}`,
+      isLong: true,
+    },
     {
       label: `inside, ${load.windowUs(row) / 1e6} s mean`,
-      value: `${formatMean(inside)}${law}`,
+      value: `${formatMean(inside)}${littlesLaw}`,
       isLong: true,
     },
     { label: "offered", value: rate(offered) },

@@ -1,6 +1,6 @@
 import { useMemo, type ReactNode } from "react";
-import { counted } from "../../../base/index.ts";
-import { countText } from "../../shared/format/time.ts";
+import { pluralize } from "../../../base/index.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
@@ -9,13 +9,13 @@ import { cacheLoad } from "./data/cache-load.ts";
 import { isMeasured, MAX_SHOWN_GROUPS, type CallGroup } from "./data/call-graph.ts";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
-import { LoadStory } from "./load-story-list.tsx";
+import { IncidentList } from "./load-story-list.tsx";
 import { Partitions } from "./data/partitions.tsx";
-import { ReadShares } from "./data/read-shares.tsx";
+import { CacheReadBreakdown } from "./data/read-shares.tsx";
 import type { RunLoad } from "./data/run-load.ts";
 import { systemAt } from "./data/phase-at.ts";
 import { clientsOf } from "./data/service-point.ts";
-import { TimeSharesBar } from "./time-shares-bar.tsx";
+import { LatencyBreakdownBar } from "./time-shares-bar.tsx";
 import { useLoad, type LoadNow } from "./data/use-load.ts";
 import "./group-panel.css";
 
@@ -44,9 +44,11 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
       {group.kind === "store" ? <StoreFacts group={group} measured={facts} /> : <Facts facts={facts} />}
       {group.kind === "service" && group.nodes.length > 1 && <Replicas {...now} group={group} />}
       {group.kind === "stream" && <Partitions group={group} />}
-      {group.kind === "cache" && <ReadShares now={cacheLoad(load, group, row)} />}
-      {["service", "cache", "clients"].includes(group.kind) && <TimeSharesBar {...{ load, group, row }} />}
-      {isMeasured(group) && <LoadStory {...now} service={group.name} />}
+      {group.kind === "cache" && <CacheReadBreakdown now={cacheLoad(load, group, row)} />}
+      {["service", "cache", "clients"].includes(group.kind) && (
+        <LatencyBreakdownBar {...{ load, group, row }} />
+      )}
+      {isMeasured(group) && <IncidentList {...now} service={group.name} />}
       {tools === undefined && dials}
     </>
   );
@@ -90,7 +92,7 @@ function LoadDials({ load, group, row }: GroupProps): ReactNode {
       ))}
       {all.length > MAX_DIALS && (
         <p className="second">
-          and {countText(all.length - MAX_DIALS)} more; select a client group to see its load
+          and {formatInteger(all.length - MAX_DIALS)} more; select a client group to see its load
         </p>
       )}
     </>
@@ -98,12 +100,12 @@ function LoadDials({ load, group, row }: GroupProps): ReactNode {
 }
 
 function sizeOf(load: RunLoad, { kind, nodes }: CallGroup, row: number): string {
-  const count = countText(nodes.length);
+  const count = formatInteger(nodes.length);
   if (kind === "clients") return nodes.length === 1 ? "one client" : `${count} clients`;
   if (kind !== "service") return nodes.length === 1 ? "one node" : `${count} nodes`;
   // A replica that is down has no slots.
   const sizes = [...new Set(load.levels("slots", nodes, Math.max(0, row)))].filter((slots) => slots > 0);
-  const each = sizes.length === 1 ? counted(sizes[0]!, "slot") : "";
+  const each = sizes.length === 1 ? pluralize(sizes[0]!, "slot") : "";
   return nodes.length === 1 ? each : `${count} replicas${each === "" ? "" : `, ${each} each`}`;
 }
 
@@ -136,7 +138,7 @@ interface GroupProps extends LoadNow {
 }
 
 /** Limit that keeps the table readable. */
-const MOST_REPLICAS = 12;
+const MAX_REPLICAS = 12;
 
 /** Shows the load per replica, where a slow replica stands out by its queue length. */
 function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): ReactNode {
@@ -153,7 +155,7 @@ function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): Re
         </tr>
       </thead>
       <tbody>
-        {nodes.slice(0, MOST_REPLICAS).map((node, index) => (
+        {nodes.slice(0, MAX_REPLICAS).map((node, index) => (
           <tr key={node}>
             <th scope="row">
               <button type="button" className="textual" onClick={() => select({ kind: "node", node })}>
@@ -162,15 +164,15 @@ function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): Re
               {load.statusOf(node, timeUs) !== "up" && (
                 <small className="look-fault"> {load.statusOf(node, timeUs)}</small>
               )}
-              {load.isOut(node, row) && <small className="second"> taken out</small>}
+              {load.isEjected(node, row) && <small className="second"> taken out</small>}
             </th>
-            <td>{load.isStale([node], timeUs) ? "–" : countText(busy[index] ?? 0)}</td>
-            <td>{load.isStale([node], timeUs) ? "–" : countText(waiting[index] ?? 0)}</td>
+            <td>{load.isStale([node], timeUs) ? "–" : formatInteger(busy[index] ?? 0)}</td>
+            <td>{load.isStale([node], timeUs) ? "–" : formatInteger(waiting[index] ?? 0)}</td>
           </tr>
         ))}
-        {nodes.length > MOST_REPLICAS && (
+        {nodes.length > MAX_REPLICAS && (
           <tr>
-            <td colSpan={3}>and {countText(nodes.length - MOST_REPLICAS)} more</td>
+            <td colSpan={3}>and {formatInteger(nodes.length - MAX_REPLICAS)} more</td>
           </tr>
         )}
       </tbody>

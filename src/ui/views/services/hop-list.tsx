@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import type { HopInfo } from "../../../session/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -34,10 +34,11 @@ export function HopList({ label, hops, hasAsks, selection }: Props): ReactNode {
             aria-current={hop.event === now}
             onClick={() => goToEvent(hop.event, selection)}
           >
-            <span>{secondsText(hop.sentUs)}</span>
+            <span>{formatSeconds(hop.sentUs)}</span>
             <span>
               {names?.[hop.from]?.name} → {names?.[hop.to]?.name}
-              {hasAsks && ` ${hop.asks}`} <span className="second">{endOf(hop, seenUs, hasAsks)}</span>
+              {hasAsks && ` ${hop.asks}`}{" "}
+              <span className="second">{formatHopOutcome(hop, seenUs, hasAsks)}</span>
             </span>
           </button>
         </li>
@@ -46,7 +47,7 @@ export function HopList({ label, hops, hasAsks, selection }: Props): ReactNode {
   );
 }
 
-function endOf(
+function formatHopOutcome(
   { isLost, sentUs, answer = "", answeredUs = Infinity }: HopInfo,
   seenUs: number,
   isShort: boolean,

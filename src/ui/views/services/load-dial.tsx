@@ -1,15 +1,15 @@
 import { useMemo, useRef, useState, type ReactNode } from "react";
 import type { FaultInfo } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
-import { countText, formatMean, secondsText } from "../../shared/format/time.ts";
+import { formatInteger, formatMean, formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
-import { BreakingPointButton } from "./breaking-point-button.tsx";
+import { RecoveryThresholdButton } from "./breaking-point-button.tsx";
 import type { CallGroup } from "./data/call-graph.ts";
-import { limitApplies, limitOf, type Limit } from "./data/bottleneck.ts";
+import { limitApplies, estimateThroughputLimit, type ThroughputLimit } from "./data/bottleneck.ts";
 import { scaleTop } from "./charts/scale-top.ts";
 import type { RunLoad } from "./data/run-load.ts";
 
@@ -23,11 +23,11 @@ const STEPS = 75;
 /**
  * A limit more than this many times the load is left off the scale, because the load would be squeezed against zero.
  */
-const FAR = 10;
+const MAX_LIMIT_RATIO = 10;
 /** Factor by which the scale extends beyond the limit. */
-const BEYOND = 1.25;
+const SCALE_HEADROOM = 1.25;
 /** Debounce delay for keyboard changes to the slider. */
-const QUIET_MS = 600;
+const DEBOUNCE_MS = 600;
 
 /**
  * Slider for a client group's load, adjustable during playback. Each change injects a `load` fault at the playhead and
@@ -36,34 +36,38 @@ const QUIET_MS = 600;
 export function LoadDial({ load, clients, row }: Props): ReactNode {
   const { isPage } = useSide();
   const isReadOnly = useIsHidden("changes");
-  const now = justTurned(clients.name, load.timeAt(row)) ?? load.clients(clients.name, row).load;
-  const [turned, setTurned] = useState<number>();
-  const quiet = useRef(0);
+  const now = unsampledLoad(clients.name, load.timeAt(row)) ?? load.clients(clients.name, row).load;
+  const [draftRate, setDraftRate] = useState<number>();
+  const debounceTimer = useRef(0);
   const { sampledUs } = load;
   const limits = useMemo(
-    () => ({ of: [load, clients, sampledUs], known: new Map<string, Limit | undefined>() }),
+    () => ({ of: [load, clients, sampledUs], known: new Map<string, ThroughputLimit | undefined>() }),
     [load, clients, sampledUs],
   ).known;
-  const limitAt = (at: number): Limit | undefined => {
+  const limitAt = (at: number): ThroughputLimit | undefined => {
     const key = `${load.periodAt(load.timeAt(at))[0]} ${load.configurationAt(at)}`;
     if (!limits.has(key) && clients.calls[0] !== undefined)
-      limits.set(key, limitOf(load, clients.calls[0], at));
+      limits.set(key, estimateThroughputLimit(load, clients.calls[0], at));
     return limits.get(key);
   };
   const hasRate = runNow().info?.nodes[clients.nodes[0]!]?.hasRate === true;
   if (!hasRate || !isPage) return null;
-  const most = load.mostLoad(clients.name);
+  const peakLoad = load.maxLoad(clients.name);
   // Base the scale on the initial limit so that it does not change during a drag.
   const initial = limitAt(-1)?.perSecond ?? 0;
-  const top = scaleTop(Math.max(2 * most, initial <= FAR * most ? BEYOND * initial : 0));
+  const top = scaleTop(
+    Math.max(2 * peakLoad, initial <= MAX_LIMIT_RATIO * peakLoad ? SCALE_HEADROOM * initial : 0),
+  );
   const limit = limitAt(row);
   const mark = limit !== undefined && limit.perSecond <= top ? limit : undefined;
   const markAt = `${((mark?.perSecond ?? 0) / top) * 100}%`;
-  const shown = turned ?? now;
-  const letGo = (): void => {
-    clearTimeout(quiet.current);
-    if (turned === undefined) return;
-    void turn(clients.name, turned).then(() => setTurned((value) => (value === turned ? undefined : value)));
+  const shown = draftRate ?? now;
+  const commit = (): void => {
+    clearTimeout(debounceTimer.current);
+    if (draftRate === undefined) return;
+    void applyLoadChange(clients.name, draftRate).then(() =>
+      setDraftRate((value) => (value === draftRate ? undefined : value)),
+    );
   };
   return (
     <div className="load-dial">
@@ -81,13 +85,13 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
         max={top}
         step={stepOf(top)}
         value={shown}
-        onChange={(event) => setTurned(event.currentTarget.valueAsNumber)}
-        onPointerUp={letGo}
+        onChange={(event) => setDraftRate(event.currentTarget.valueAsNumber)}
+        onPointerUp={commit}
         onKeyUp={() => {
-          clearTimeout(quiet.current);
-          quiet.current = window.setTimeout(letGo, QUIET_MS);
+          clearTimeout(debounceTimer.current);
+          debounceTimer.current = window.setTimeout(commit, DEBOUNCE_MS);
         }}
-        onBlur={letGo}
+        onBlur={commit}
       />
       <p className="load-scale" aria-hidden="true">
         <span>0</span>
@@ -99,46 +103,47 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
             </span>
           </>
         )}
-        <span>{countText(top)}</span>
+        <span>{formatInteger(top)}</span>
       </p>
-      <BreakingPointButton />
+      <RecoveryThresholdButton />
     </div>
   );
 }
 
 /** Returns a slider step of 1, 2, or 5 times a power of ten. */
 function stepOf(top: number): number {
-  const least = top / STEPS;
-  const decade = 10 ** Math.floor(Math.log10(least));
-  return decade * [1, 2, 5, 10].find((step) => step * decade >= least)!;
+  const minStep = top / STEPS;
+  const decade = 10 ** Math.floor(Math.log10(minStep));
+  return decade * [1, 2, 5, 10].find((step) => step * decade >= minStep)!;
 }
 
 /** Formats the fault entry that sets a client group's load. */
 const entryOf = (name: string, rate: string): string => `{ load: ${name}, to: ${rate} }`;
 const RATE = /to: ([\d.]+)\/s/;
 
-const isTurnOf = (name: string, { yaml = "" }: FaultInfo): boolean =>
+const isLoadChangeFor = (name: string, { yaml = "" }: FaultInfo): boolean =>
   yaml.includes(`load: ${name},`) && RATE.test(yaml);
 
 /** Returns the load set since the last sample, if any. Samples do not reflect it yet. */
-function justTurned(name: string, sampledUs: number): number | undefined {
+function unsampledLoad(name: string, sampledUs: number): number | undefined {
   const { timeUs } = playheadNow();
   const last = runNow().info?.faults.findLast(
-    (fault) => fault.atUs >= sampledUs && fault.atUs <= timeUs && !fault.disabled && isTurnOf(name, fault),
+    (fault) =>
+      fault.atUs >= sampledUs && fault.atUs <= timeUs && !fault.disabled && isLoadChangeFor(name, fault),
   );
   return last && Number(RATE.exec(last.yaml!)![1]);
 }
 
 /** Sets a client group's load at the playhead. A second change at the same time replaces the first. */
-async function turn(name: string, perSecond: number): Promise<void> {
+async function applyLoadChange(name: string, perSecond: number): Promise<void> {
   const atUs = Math.ceil(playheadNow().timeUs);
   const yaml = entryOf(name, `${Number(perSecond.toPrecision(6))}/s`);
   const same = runNow().info?.faults.find(
-    (fault) => fault.byHand && fault.atUs === atUs && isTurnOf(name, fault),
+    (fault) => fault.byHand && fault.atUs === atUs && isLoadChangeFor(name, fault),
   );
   const errors = await edit(
     same?.entry === undefined ? { do: "inject", atUs, yaml } : { do: "fault-text", fault: same.entry, yaml },
   );
   if (errors.length === 0)
-    announce(`From ${secondsText(atUs)} seconds on ${name} ask ${formatMean(perSecond)} times a second`);
+    announce(`From ${formatSeconds(atUs)} seconds on ${name} ask ${formatMean(perSecond)} times a second`);
 }

@@ -1,11 +1,11 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { pause, seek } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { answerTimes, loadStory } from "./load-story.ts";
+import { formatMedianLatencies, incidentTimeline } from "./load-story.ts";
 import { outcomeAt } from "./data/outcome-at.ts";
 import { clientsOf } from "./data/service-point.ts";
 import type { LoadNow } from "./data/use-load.ts";
@@ -18,19 +18,21 @@ interface Props extends LoadNow {
 /**
  * Explains a service's state by listing recent faults and their effects, newest first. Clicking an entry seeks to it.
  */
-export function LoadStory({ load, service, row, timeUs: nowUs }: Props): ReactNode {
+export function IncidentList({ load, service, row, timeUs: nowUs }: Props): ReactNode {
   const data = useRun((state) => state.data);
   const judgement = useRun((state) => state.judgement);
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
-  const isAsked = useLesson(isWithheld);
-  const outcome = usePlayhead(({ timeUs }) => judgement && !isAsked && outcomeAt(judgement, timeUs, untilUs));
+  const isVerdictWithheld = useLesson(isWithheld);
+  const outcome = usePlayhead(
+    ({ timeUs }) => judgement && !isVerdictWithheld && outcomeAt(judgement, timeUs, untilUs),
+  );
   if (data === undefined) return null;
-  const turns = loadStory(load, data, service, nowUs, judgement?.missedFaultIds);
-  if (turns.length === 0) return null;
+  const incidentEvents = incidentTimeline(load, data, service, nowUs, judgement?.missedFaultIds);
+  if (incidentEvents.length === 0) return null;
   const clients = clientsOf(load, service);
-  const times = answerTimes(load, data, service, row, judgement);
+  const times = formatMedianLatencies(load, data, service, row, judgement);
   const { staysUs } = load.service(service, row);
-  const isForNobody = clients.length > 0 && clients.every(({ name }) => load.clients(name, row).ok === 0);
+  const hasNoGoodput = clients.length > 0 && clients.every(({ name }) => load.clients(name, row).ok === 0);
   const title =
     outcome === "invalid"
       ? "Why does it not come back?"
@@ -51,11 +53,11 @@ export function LoadStory({ load, service, row, timeUs: nowUs }: Props): ReactNo
       {times === undefined && staysUs !== undefined && (
         <p>
           mean time inside {formatTime(staysUs)}
-          {isForNobody && "; no request succeeds"}
+          {hasNoGoodput && "; no request succeeds"}
         </p>
       )}
       <ol className="why story" aria-label={title}>
-        {turns.toReversed().map(({ kind, timeUs, text }) => (
+        {incidentEvents.toReversed().map(({ kind, timeUs, text }) => (
           <li key={uniqueKey(`${timeUs} ${text}`)} className={kind}>
             <button
               type="button"
@@ -64,7 +66,7 @@ export function LoadStory({ load, service, row, timeUs: nowUs }: Props): ReactNo
                 seek(timeUs);
               }}
             >
-              <span>{secondsText(timeUs, 1)}</span>
+              <span>{formatSeconds(timeUs, 1)}</span>
               <span>{text}</span>
             </button>
           </li>

@@ -1,26 +1,26 @@
-import { faultWords, formatTime } from "../../../base/index.ts";
-import type { Judgement } from "../../../session/index.ts";
-import { countText, secondsText } from "../../shared/format/time.ts";
+import { formatFaultLabel, formatTime } from "../../../base/index.ts";
+import type { RunReport } from "../../../session/index.ts";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { isInstant, type FaultSpan } from "../../run/data/fault-spans.ts";
 import type { RunData } from "../../run/data/run-data.ts";
-import { alertText } from "./data/alerts.ts";
+import { formatAlertLabel } from "./data/alerts.ts";
 import { formatCovered } from "./data/latencies.ts";
-import { MEAN_US, type RunLoad } from "./data/run-load.ts";
+import { RATE_WINDOW_US, type RunLoad } from "./data/run-load.ts";
 import { servicePoint } from "./data/service-point.ts";
 
 /** A notable change in a service's health. */
-export interface Turn {
+export interface IncidentEvent {
   readonly kind: "fault" | "leader" | "load" | "alert";
   readonly timeUs: number;
   readonly text: string;
 }
 
 /** Faults separated by less than this are treated as one incident. */
-const TOGETHER_US = 5_000_000;
+const INCIDENT_GAP_US = 5_000_000;
 /** Conditions that last fewer samples than this are treated as noise. */
-const LASTING = 5;
+const MIN_SUSTAINED_SAMPLES = 5;
 /** Minimum fraction of retries worth reporting. */
-const REPEATED = 0.05;
+const MIN_RETRY_FRACTION = 0.05;
 
 /**
  * Returns the chronology of a service's latest incident up to a time: faults, leader changes, alerts, and the onset of
@@ -28,25 +28,25 @@ const REPEATED = 0.05;
  *
  * @param missedIds - Faults that had no effect, which are omitted.
  */
-export function loadStory(
+export function incidentTimeline(
   load: RunLoad,
   data: RunData,
   service: string,
   untilUs: number,
   missedIds?: readonly number[],
-): readonly Turn[] {
+): readonly IncidentEvent[] {
   const row = load.rowAt(untilUs);
   const faults = lastFaults(load, data, service, untilUs, missedIds);
   const [first] = faults;
-  if (first === undefined) return alertTurns(load, 0, untilUs);
+  if (first === undefined) return alertEvents(load, 0, untilUs);
   const from = load.rowAt(first.startUs);
-  const turns = [
-    ...faults.flatMap((fault) => faultTurns(fault, untilUs)),
-    ...leaderTurns(data, first.startUs, untilUs),
-    ...loadTurns(load, service, from, row),
-    ...alertTurns(load, first.startUs, untilUs),
+  const events = [
+    ...faults.flatMap((fault) => faultEvents(fault, untilUs)),
+    ...leaderEvents(data, first.startUs, untilUs),
+    ...overloadEvents(load, service, from, row),
+    ...alertEvents(load, first.startUs, untilUs),
   ];
-  return turns.sort((a, b) => a.timeUs - b.timeUs);
+  return events.sort((a, b) => a.timeUs - b.timeUs);
 }
 
 /** Returns the faults of the latest incident, back to one that began while the service was healthy. */
@@ -60,73 +60,73 @@ function lastFaults(
   const missed = new Set(missedIds);
   const begun = data.faults.spans.filter(({ id, startUs }) => startUs <= untilUs && !missed.has(id));
   let first = begun.length - 1;
-  const isLater = (): boolean => {
+  const continuesIncident = (): boolean => {
     const { startUs } = begun[first]!;
     const isBusy = (load.series(service).at("queued", load.rowAt(startUs)) ?? 0) > 0;
-    return isBusy || startUs - (begun[first - 1]!.endUs ?? Infinity) < TOGETHER_US;
+    return isBusy || startUs - (begun[first - 1]!.endUs ?? Infinity) < INCIDENT_GAP_US;
   };
-  while (first > 0 && isLater()) first--;
+  while (first > 0 && continuesIncident()) first--;
   return begun.slice(Math.max(0, first));
 }
 
-function faultTurns(fault: FaultSpan, untilUs: number): readonly Turn[] {
+function faultEvents(fault: FaultSpan, untilUs: number): readonly IncidentEvent[] {
   const { startUs, endUs = Infinity, text } = fault;
-  const words = faultWords(text).replace(/ \[.*\]$/, "");
-  const begins: Turn = { kind: "fault", timeUs: startUs, text: words };
+  const words = formatFaultLabel(text).replace(/ \[.*\]$/, "");
+  const begins: IncidentEvent = { kind: "fault", timeUs: startUs, text: words };
   const isOver = !isInstant(fault) && endUs <= untilUs;
   return isOver ? [begins, { kind: "fault", timeUs: endUs, text: `${words}: over` }] : [begins];
 }
 
-function leaderTurns({ moments }: RunData, fromUs: number, untilUs: number): readonly Turn[] {
-  const turns: Turn[] = [];
+function leaderEvents({ moments }: RunData, fromUs: number, untilUs: number): readonly IncidentEvent[] {
+  const events: IncidentEvent[] = [];
   const end = moments.rankAfter("leader", untilUs);
   for (let rank = moments.rankAfter("leader", fromUs); rank < end; rank++) {
     const { timeUs, text } = moments.at("leader", rank)!;
-    turns.push({ kind: "leader", timeUs, text });
+    events.push({ kind: "leader", timeUs, text });
   }
-  return turns;
+  return events;
 }
 
-function alertTurns(load: RunLoad, fromUs: number, untilUs: number): readonly Turn[] {
+function alertEvents(load: RunLoad, fromUs: number, untilUs: number): readonly IncidentEvent[] {
   return load.alerts.firings
-    .flatMap((firing): readonly Turn[] => [
-      { kind: "alert", timeUs: firing.fromUs, text: alertText(firing) },
-      { kind: "alert", timeUs: firing.toUs, text: `${alertText(firing)}: over` },
+    .flatMap((firing): readonly IncidentEvent[] => [
+      { kind: "alert", timeUs: firing.fromUs, text: formatAlertLabel(firing) },
+      { kind: "alert", timeUs: firing.toUs, text: `${formatAlertLabel(firing)}: over` },
     ])
     .filter(({ timeUs }) => timeUs >= fromUs && timeUs <= untilUs);
 }
 
-function loadTurns(load: RunLoad, service: string, from: number, to: number): readonly Turn[] {
+function overloadEvents(load: RunLoad, service: string, from: number, to: number): readonly IncidentEvent[] {
   const series = load.series(service);
   const hasSlots = load.groups.some(({ name, kind }) => name === service && kind === "service");
   const level = (name: string, at: number): number => series.at(name, at) ?? 0;
-  const growth = (name: string, at: number): number => series.between(name, at - LASTING, at);
+  const growth = (name: string, at: number): number => series.between(name, at - MIN_SUSTAINED_SAMPLES, at);
   /** Returns the first row from which a condition holds persistently, unless it already held before the faults. */
   const since = (holds: (at: number) => boolean): number | undefined => {
     if (holds(from)) return undefined;
     for (let at = from + 1, lasts = 0; at <= to; at++) {
       lasts = holds(at) ? lasts + 1 : 0;
-      if (lasts === LASTING) return at - LASTING + 1;
+      if (lasts === MIN_SUSTAINED_SAMPLES) return at - MIN_SUSTAINED_SAMPLES + 1;
     }
     return undefined;
   };
-  const turn = (at: number | undefined, text: (row: number) => string): readonly Turn[] =>
+  const eventAt = (at: number | undefined, text: (row: number) => string): readonly IncidentEvent[] =>
     at === undefined ? [] : [{ kind: "load", timeUs: load.timeAt(at), text: text(at) }];
   return [
-    ...turn(
+    ...eventAt(
       since((at) => hasSlots && level("slots", at) > 0 && level("active", at) >= level("slots", at)),
       (at) => {
         const slots = level("slots", at);
-        return slots === 1 ? "the only slot is taken" : `all ${countText(slots)} slots are taken`;
+        return slots === 1 ? "the only slot is taken" : `all ${formatInteger(slots)} slots are taken`;
       },
     ),
-    ...turn(
-      since((at) => growth("offered retries", at) > REPEATED * growth("offered", at)),
+    ...eventAt(
+      since((at) => growth("offered retries", at) > MIN_RETRY_FRACTION * growth("offered", at)),
       () => "callers ask again",
     ),
-    ...turn(
+    ...eventAt(
       since((at) => growth("refused", at) > 0),
-      (at) => `${countText(level("queue-length", at))} wait: a full queue rejects requests`,
+      (at) => `${formatInteger(level("queue-length", at))} wait: a full queue rejects requests`,
     ),
   ];
 }
@@ -135,20 +135,20 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
  * Formats the median latency of a service's clients, with its time span and coverage, both at a row and before the
  * first fault. Returns undefined if no request succeeded.
  */
-export function answerTimes(
+export function formatMedianLatencies(
   load: RunLoad,
   data: RunData,
   service: string,
   row: number,
-  { missedFaultIds, baselineEndUs }: Pick<Judgement, "missedFaultIds" | "baselineEndUs"> = {},
+  { missedFaultIds, baselineEndUs }: Pick<RunReport, "missedFaultIds" | "baselineEndUs"> = {},
 ): { readonly now: string; readonly before: string | undefined } | undefined {
   // Use the first fault, because the time before a later one may fall within an earlier outage.
   const firstUs =
     baselineEndUs ?? data.faults.spans.find(({ id }) => !missedFaultIds?.includes(id))?.startUs ?? Infinity;
   const medianAt = (at: number): string | undefined => {
-    const { p50, coverage } = servicePoint(load, service, at, MEAN_US);
+    const { p50, coverage } = servicePoint(load, service, at, RATE_WINDOW_US);
     const endUs = load.timeAt(at);
-    const span = `from ${secondsText(load.timeAt(load.rowAt(endUs - MEAN_US)), 1)} s to ${secondsText(endUs, 1)} s`;
+    const span = `from ${formatSeconds(load.timeAt(load.rowAt(endUs - RATE_WINDOW_US)), 1)} s to ${formatSeconds(endUs, 1)} s`;
     return p50 === undefined || coverage === undefined
       ? undefined
       : `${formatTime(p50)} ${span} (covers ${formatCovered(coverage)} requests)`;

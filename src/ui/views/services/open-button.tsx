@@ -4,7 +4,7 @@ import type { CallGroup } from "./data/call-graph.ts";
 import { openGroup } from "./opened-store.ts";
 
 /** Width of the "open" button and the space before it, in characters. */
-export const OPEN = 5;
+export const OPEN_BUTTON_CHARS = 5;
 
 interface Props {
   readonly group: CallGroup;

@@ -7,7 +7,7 @@ interface Part {
 }
 
 /** Draws a stacked bar with a legend. */
-export function PartsBar({ parts }: { readonly parts: readonly Part[] }): ReactNode {
+export function StackedBar({ parts }: { readonly parts: readonly Part[] }): ReactNode {
   return (
     <>
       <p className="time-bar" aria-hidden="true">

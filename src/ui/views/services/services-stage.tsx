@@ -2,30 +2,36 @@ import { useEffect, useMemo, type ReactNode } from "react";
 import { usePartitioning } from "../inject/partition-store.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import type { RunData } from "../../run/data/run-data.ts";
-import { useStageEdit } from "../topology/editing/edit-store.ts";
+import { useTopologyEdit } from "../topology/editing/edit-store.ts";
 import { ClusterDrawing } from "../topology/stage.tsx";
 import { useSide } from "../../run/state/sides.ts";
 import { callGraphOf } from "./data/call-graph.ts";
-import { CallStage } from "./graph/call-stage.tsx";
+import { CallGraphView } from "./graph/call-stage.tsx";
 import { openGroup, useOpened } from "./opened-store.ts";
 import { Outcome } from "./outcome.tsx";
 import "./services.css";
 
 /** Topology view for a run with services. Shows the call graph, or the nodes of the opened system. */
-export function ServicesStage({ info, data }: { readonly info: RunInfo; readonly data: RunData }): ReactNode {
+export function ServicesTopology({
+  info,
+  data,
+}: {
+  readonly info: RunInfo;
+  readonly data: RunData;
+}): ReactNode {
   const { isPage } = useSide();
   // Editing and partitioning operate on nodes, so they need the node view.
-  const isEditing = useStageEdit((state) => state.isEditing) && isPage;
-  const isParting = usePartitioning((state) => state.by === "line") && isPage;
+  const isEditing = useTopologyEdit((state) => state.isEditing) && isPage;
+  const isPartitioning = usePartitioning((state) => state.by === "line") && isPage;
   const name = useOpened((state) => state.name);
   const opened = useMemo(() => callGraphOf(info), [info]).find((group) => group.name === name);
   useEffect(() => () => openGroup(""), []);
-  if (isEditing || isParting) return <ClusterDrawing info={info} data={data} />;
+  if (isEditing || isPartitioning) return <ClusterDrawing info={info} data={data} />;
   if (opened === undefined)
     return (
       <>
         <Outcome />
-        <CallStage />
+        <CallGraphView />
       </>
     );
   return (

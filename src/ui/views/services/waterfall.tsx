@@ -17,7 +17,7 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
   const { invokeUs } = operation;
   const overUs = isOver ? operation.completeUs : seenUs;
   const endUs = Math.max(overUs, ...attempts.map(({ answeredUs = 0 }) => Math.min(answeredUs, seenUs)));
-  const share = (us: number): string => `${(100 * (us - invokeUs)) / Math.max(1, endUs - invokeUs)}%`;
+  const offsetPercent = (us: number): string => `${(100 * (us - invokeUs)) / Math.max(1, endUs - invokeUs)}%`;
   return (
     <>
       <h3>
@@ -29,24 +29,29 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
           const { number, event, sentUs, to } = attempt;
           const answeredUs = (attempt.answeredUs ?? Infinity) <= seenUs ? attempt.answeredUs : undefined;
           // A retry means that the previous attempt was abandoned, unless the two run concurrently.
-          const givenUpUs = Math.min(attempts[index + 1]?.sentUs ?? Infinity, overUs);
-          const heardUs = Math.min(answeredUs ?? Infinity, givenUpUs);
+          const abandonedUs = Math.min(attempts[index + 1]?.sentUs ?? Infinity, overUs);
+          const waitEndUs = Math.min(answeredUs ?? Infinity, abandonedUs);
           return (
             <li key={number}>
               <button type="button" onClick={() => goToEvent(event)}>
                 <span>
                   <b>{number}</b> {to}{" "}
-                  <span className="second">{endOf(attempt, answeredUs, givenUpUs, isOver)}</span>
+                  <span className="second">
+                    {formatAttemptOutcome(attempt, answeredUs, abandonedUs, isOver)}
+                  </span>
                 </span>
                 <span className="waterfall-lane" aria-hidden="true">
                   <i
                     className={number > 1 ? "again" : ""}
-                    style={{ left: share(sentUs), right: `calc(100% - ${share(heardUs)})` }}
+                    style={{ left: offsetPercent(sentUs), right: `calc(100% - ${offsetPercent(waitEndUs)})` }}
                   />
-                  {answeredUs !== undefined && answeredUs > givenUpUs && (
+                  {answeredUs !== undefined && answeredUs > abandonedUs && (
                     <i
                       className="late"
-                      style={{ left: share(givenUpUs), right: `calc(100% - ${share(answeredUs)})` }}
+                      style={{
+                        left: offsetPercent(abandonedUs),
+                        right: `calc(100% - ${offsetPercent(answeredUs)})`,
+                      }}
                     />
                   )}
                 </span>
@@ -59,16 +64,16 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
   );
 }
 
-function endOf(
+function formatAttemptOutcome(
   { sentUs, isLost, answer = "" }: AttemptInfo,
   answeredUs: number | undefined,
-  givenUpUs: number,
+  abandonedUs: number,
   isOver: boolean,
 ): string {
   if (isLost) return "is lost";
   if (answeredUs === undefined) return isOver ? "never answers" : "works on it, or has it in its queue";
   const words = answer === "ok" ? "answers" : answer === "fail" || answer === "info" ? "fails" : answer;
-  const late = answeredUs > givenUpUs ? `, ${formatTime(answeredUs - givenUpUs)} too late` : "";
+  const late = answeredUs > abandonedUs ? `, ${formatTime(answeredUs - abandonedUs)} too late` : "";
   return `${words} after ${formatTime(answeredUs - sentUs)}${late}`;
 }
 

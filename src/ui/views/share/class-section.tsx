@@ -1,20 +1,20 @@
 import { useEffect, useMemo, useState, type ReactNode } from "react";
-import { secondsText } from "../../shared/format/time.ts";
-import { linkWithoutPlace } from "../../run/link/without-place.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
+import { resetLinkPosition } from "../../run/link/without-place.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { addressOf } from "../../run/link/state-now.ts";
-import { LONGEST_LINK } from "../../run/link/write-link.ts";
+import { shortestHashFor } from "../../run/link/state-now.ts";
+import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile } from "../../shared/navigation/is-file.ts";
-import { openingNow } from "../../run/link/opened.ts";
+import { currentRunOrigin } from "../../run/link/opened.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { DownloadRun } from "./download-run.tsx";
 import { onlyShownBranch } from "./shown-branch.ts";
-import { absolute } from "./use-shared.ts";
+import { toAbsoluteUrl } from "./use-shared.ts";
 
 /** Student permissions, as pairs of URL keyword and label. */
-const PARTS = [
+const PERMISSIONS = [
   ["changes", "change the run"],
   ["lesson", "read the lesson and answer its question"],
   ["details", "look into nodes and verdicts"],
@@ -25,12 +25,12 @@ const PARTS = [
 export function ClassSection({ state }: { readonly state: LinkState }): ReactNode {
   const [hidden, setHidden] = useState<readonly string[]>(["changes"]);
   const [group, setGroup] = useState("");
-  const [isHere, setHere] = useState(false);
+  const [startsAtPlayhead, setStartsAtPlayhead] = useState(false);
   const [hasBranches, setHasBranches] = useState(state.place.compared !== undefined);
   const prepared = useMemo(() => {
     const shared = hasBranches ? state : withoutOtherBranches(state);
-    return prepare(isHere ? shared : linkWithoutPlace(shared), hidden.join(" "), group.trim());
-  }, [state, isHere, hasBranches, hidden, group]);
+    return prepare(startsAtPlayhead ? shared : resetLinkPosition(shared), hidden.join(" "), group.trim());
+  }, [state, startsAtPlayhead, hasBranches, hidden, group]);
   const { predict, questionWrittenFor } = runNow().info ?? {};
   const isUngraded = predict !== undefined && questionWrittenFor !== undefined && !hidden.includes("lesson");
   return (
@@ -44,14 +44,14 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
       )}
       <fieldset>
         <legend>Students may</legend>
-        {PARTS.map(([part, words]) => (
+        {PERMISSIONS.map(([part, words]) => (
           <label key={part}>
             <input
               type="checkbox"
               checked={!hidden.includes(part)}
               onChange={({ currentTarget }) =>
                 setHidden(
-                  PARTS.map(([one]) => one).filter((one) =>
+                  PERMISSIONS.map(([one]) => one).filter((one) =>
                     one === part ? !currentTarget.checked : hidden.includes(one),
                   ),
                 )
@@ -62,8 +62,12 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
         ))}
       </fieldset>
       <label>
-        <input type="checkbox" checked={isHere} onChange={() => setHere(!isHere)} />
-        Begin at this moment, {secondsText(state.place.timeUs)} s
+        <input
+          type="checkbox"
+          checked={startsAtPlayhead}
+          onChange={() => setStartsAtPlayhead(!startsAtPlayhead)}
+        />
+        Begin at this moment, {formatSeconds(state.place.timeUs)} s
       </label>
       {state.run.branches.length > 0 && (
         <label>
@@ -82,7 +86,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
         />
       </label>
       <p className="share-ways">
-        <GiveOn state={prepared} />
+        <ClassLinkButton state={prepared} />
         <a className="textual second" href="#/class">
           Collect answers
         </a>
@@ -96,7 +100,7 @@ function withoutOtherBranches(state: LinkState): LinkState {
   return {
     ...state,
     place,
-    run: onlyShownBranch(state.run, runNow().info!, openingNow().entry !== undefined),
+    run: onlyShownBranch(state.run, runNow().info!, currentRunOrigin().entry !== undefined),
   };
 }
 
@@ -107,18 +111,18 @@ function prepare(start: LinkState, hide: string, group: string): LinkState {
 }
 
 /** Offers a link, or a file download if the link would not work elsewhere or is long enough to be truncated. */
-function GiveOn({ state }: { readonly state: LinkState }): ReactNode {
+function ClassLinkButton({ state }: { readonly state: LinkState }): ReactNode {
   const [link, setLink] = useState("");
   useEffect(() => {
     let isCurrent = true;
-    void addressOf(state).then((hash) => {
-      if (isCurrent) setLink(absolute(hash));
+    void shortestHashFor(state).then((hash) => {
+      if (isCurrent) setLink(toAbsoluteUrl(hash));
     });
     return () => {
       isCurrent = false;
     };
   }, [state]);
-  if (isFile() || link.length > LONGEST_LINK)
+  if (isFile() || link.length > MAX_LINK_LENGTH)
     return (
       <DownloadRun className="outline" state={state}>
         Download run for a class

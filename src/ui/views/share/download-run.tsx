@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { runFileName, runFileText } from "../../run/link/run-file.ts";
+import { runFileName, serializeRunFile } from "../../run/link/run-file.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 
@@ -15,7 +15,7 @@ export function DownloadRun({ state, children, className = "primary" }: Props): 
   const info = useRun((run) => run.info);
   const fileName = info === undefined ? "run.json" : runFileName(info);
   return (
-    <DownloadButton className={className} text={runFileText(state)} fileName={fileName}>
+    <DownloadButton className={className} text={serializeRunFile(state)} fileName={fileName}>
       {children}
     </DownloadButton>
   );

@@ -1,10 +1,10 @@
 import { useState, type ReactNode } from "react";
 import type { ExportFormat } from "../../../session/index.ts";
 import { exportRun } from "../../run/engine/run-controller.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { saveFile } from "../../shared/components/save-file.ts";
 import { useIsPhone } from "../../shared/components/use-media.ts";
-import { pictureOf, type PictureFormat, type PictureOf } from "../image-export/picture.ts";
+import { exportImage, type ImageFormat, type ImageSubject } from "../image-export/picture.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import "./export-menu.css";
@@ -18,28 +18,28 @@ const TRACES: readonly (readonly [format: ExportFormat, name: string, opensIn: s
   ["csv", "CSV", "spreadsheets, pandas, R: a row for each event"],
 ];
 
-const PICTURES: readonly (readonly [what: PictureOf, name: string])[] = [
+const PICTURES: readonly (readonly [what: ImageSubject, name: string])[] = [
   ["stage", "Stage"],
   ["diagram", "Space-time diagram"],
 ];
-const PICTURE_FORMATS: readonly PictureFormat[] = ["svg", "png"];
+const PICTURE_FORMATS: readonly ImageFormat[] = ["svg", "png"];
 
 /** Exports the run for other tools or as images. All files are generated locally. */
 export function ExportMenu(): ReactNode {
-  const [told, setTold] = useState("");
+  const [statusText, setStatusText] = useState("");
   const [isBusy, setBusy] = useState(false);
   const side = useSide();
   const isPhone = useIsPhone();
 
   /** Runs one export at a time and shows any error next to the buttons. */
-  const make = async (what: string, write: () => Promise<string>): Promise<void> => {
+  const runExport = async (what: string, write: () => Promise<string>): Promise<void> => {
     setBusy(true);
-    setTold(`Writing ${what}…`);
-    setTold(await write().catch((error: unknown) => `${what} could not be written: ${String(error)}.`));
+    setStatusText(`Writing ${what}…`);
+    setStatusText(await write().catch((error: unknown) => `${what} could not be written: ${String(error)}.`));
     setBusy(false);
   };
-  const picture = async (what: PictureOf, format: PictureFormat, name: string): Promise<string> => {
-    const file = await pictureOf(what, format, { side, isPhone });
+  const picture = async (what: ImageSubject, format: ImageFormat, name: string): Promise<string> => {
+    const file = await exportImage(what, format, { side, isPhone });
     if (file === undefined) return `${name} is not on the page just now: show it, then export it.`;
     saveFile(file.name, file.content);
     return `Saved ${file.name}.`;
@@ -55,7 +55,7 @@ export function ExportMenu(): ReactNode {
               type="button"
               className="textual"
               disabled={isBusy}
-              onClick={() => void make(name, () => trace(format))}
+              onClick={() => void runExport(name, () => exportTraceFile(format))}
             >
               {name}
             </button>
@@ -63,7 +63,7 @@ export function ExportMenu(): ReactNode {
           </li>
         ))}
       </ul>
-      <HowMuch />
+      <PartialRunNote />
       <h3>Pictures</h3>
       <ul>
         {PICTURES.map(([what, name]) => (
@@ -76,7 +76,7 @@ export function ExportMenu(): ReactNode {
                 className="textual"
                 disabled={isBusy}
                 aria-label={`${name} as ${format.toUpperCase()}`}
-                onClick={() => void make(name, () => picture(what, format, name))}
+                onClick={() => void runExport(name, () => picture(what, format, name))}
               >
                 {format.toUpperCase()}
               </button>
@@ -84,12 +84,12 @@ export function ExportMenu(): ReactNode {
           </li>
         ))}
       </ul>
-      <output className="quiet">{told}</output>
+      <output className="quiet">{statusText}</output>
     </section>
   );
 }
 
-async function trace(format: ExportFormat): Promise<string> {
+async function exportTraceFile(format: ExportFormat): Promise<string> {
   const file = await exportRun(format);
   if (file === undefined) return "The engine has stopped: nothing was written.";
   saveFile(file.name, file.content);
@@ -97,8 +97,8 @@ async function trace(format: ExportFormat): Promise<string> {
 }
 
 /** Warns that exports are partial while the simulation is still running. */
-function HowMuch(): ReactNode {
+function PartialRunNote(): ReactNode {
   const done = useRun((state) => state.done);
-  const text = useRun(({ computedUs }) => secondsText(computedUs, 1));
+  const text = useRun(({ computedUs }) => formatSeconds(computedUs, 1));
   return done ? null : <p className="quiet">The run is computed up to {text} s: files hold this part.</p>;
 }

@@ -1,27 +1,27 @@
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
-import { freeName, keepAs, listKept } from "../../run/saved-runs/library.ts";
+import { unusedRunName, storeNamedRun, listStoredRuns } from "../../run/saved-runs/library.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { entryNote } from "../../shared/navigation/address.ts";
+import { historyEntryState } from "../../shared/navigation/address.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
 /** Form that saves the run in this browser under a name. */
-export function KeepForm({ state }: { readonly state: LinkState }): ReactNode {
+export function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
   const title = useRun((run) => run.info?.title ?? "");
   const [names, setNames] = useState<readonly (string | undefined)[]>([]);
   const [typed, setTyped] = useState<string>();
   const [outcome, setOutcome] = useState<{ readonly kept?: string; readonly trouble?: string }>({});
   useEffect(() => {
-    void listKept().then((kept) => {
+    void listStoredRuns().then((kept) => {
       if (kept.ok) setNames(kept.value.map((run) => run.name));
       else setOutcome({ trouble: kept.error });
     });
   }, []);
-  const name = typed ?? freeName(title, names);
+  const name = typed ?? unusedRunName(title, names);
   const isTaken = names.includes(name.trim());
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault();
     const wanted = name.trim();
-    void keepAs(wanted, state, entryNote().unsaved).then((kept) => {
+    void storeNamedRun(wanted, state, historyEntryState().unsaved).then((kept) => {
       setOutcome(kept.ok ? { kept: wanted } : { trouble: kept.error });
       if (kept.ok) setNames([...names, wanted]);
       // Otherwise the field would switch to the next unused name.

@@ -1,6 +1,6 @@
 import { useState, type ReactNode } from "react";
-import { countText, secondsText } from "../../shared/format/time.ts";
-import { LONGEST_LINK } from "../../run/link/write-link.ts";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
+import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile } from "../../shared/navigation/is-file.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -9,9 +9,9 @@ import type { Shared } from "./use-shared.ts";
 
 /** Offers the run's link and embed code. If the link would not work elsewhere, offers a file instead. */
 export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
-  const [isHere, setHere] = useState(true);
+  const [startsAtPlayhead, setStartsAtPlayhead] = useState(true);
   const title = useRun((state) => state.info?.title ?? "");
-  const link = isHere ? shared.here : shared.start;
+  const link = startsAtPlayhead ? shared.here : shared.start;
   const { run, place } = shared.state;
   const why = whyNoLink(link);
   return (
@@ -42,15 +42,15 @@ export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode 
             <label>
               <input
                 type="checkbox"
-                checked={isHere}
-                onChange={(event) => setHere(event.currentTarget.checked)}
+                checked={startsAtPlayhead}
+                onChange={(event) => setStartsAtPlayhead(event.currentTarget.checked)}
               />
-              Open at this moment, {secondsText(place.timeUs)} s
+              Open at this moment, {formatSeconds(place.timeUs)} s
             </label>
             <span className="quiet">
-              {countText(link.length)} characters{branchWords(run.branches.length)}
+              {formatInteger(link.length)} characters{formatBranchCount(run.branches.length)}
             </span>
-            <CopyButton className="textual push" text={frameFor(link, title)} what="HTML for a frame">
+            <CopyButton className="textual push" text={embedHtml(link, title)} what="HTML for a frame">
               Copy HTML for a frame
             </CopyButton>
           </p>
@@ -63,21 +63,21 @@ export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode 
 function whyNoLink(link: string): string | undefined {
   if (isFile())
     return "This page is a file on your device, so a link to it opens nothing for others. Send them the run as a file: it opens in every Lightcone.";
-  if (link.length <= LONGEST_LINK) return undefined;
-  return `A link to this run would have ${countText(link.length)} characters; many programs cut links over ${countText(LONGEST_LINK)}. The file holds the same, whatever its size.`;
+  if (link.length <= MAX_LINK_LENGTH) return undefined;
+  return `A link to this run would have ${formatInteger(link.length)} characters; many programs cut links over ${formatInteger(MAX_LINK_LENGTH)}. The file holds the same, whatever its size.`;
 }
 
-function branchWords(branches: number): string {
+function formatBranchCount(branches: number): string {
   return branches === 0 ? "" : `, ${branches + 1} branches`;
 }
 
 /** Returns an iframe that embeds the run. It is sandboxed, with no access to the host page or to storage. */
-function frameFor(link: string, title: string): string {
+function embedHtml(link: string, title: string): string {
   const source = new URL(link);
   source.searchParams.set("embed", "1");
-  return `<iframe src="${escaped(source.href)}" title="${escaped(title)}" width="960" height="600" sandbox="allow-scripts allow-popups" style="border: 0"></iframe>`;
+  return `<iframe src="${escapeAttribute(source.href)}" title="${escapeAttribute(title)}" width="960" height="600" sandbox="allow-scripts allow-popups" style="border: 0"></iframe>`;
 }
 
-function escaped(text: string): string {
+function escapeAttribute(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll('"', "&quot;").replaceAll("<", "&lt;");
 }

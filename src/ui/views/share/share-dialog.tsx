@@ -1,13 +1,13 @@
 import type { ReactNode } from "react";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { Dialog } from "../../shared/components/dialog.tsx";
-import { secondsText } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { ClassSection } from "./class-section.tsx";
 import { DownloadRun } from "./download-run.tsx";
 import { DownloadScenario } from "./download-scenario.tsx";
 import { ExportMenu } from "./export-menu.tsx";
-import { KeepForm } from "./keep-form.tsx";
+import { SaveRunForm } from "./keep-form.tsx";
 import { LinkSection } from "./link-section.tsx";
 import { setShareOpen } from "./share-store.ts";
 import { useShared, type Shared } from "./use-shared.ts";
@@ -28,9 +28,9 @@ export function ShareDialog(): ReactNode {
             <LinkSection shared={shared} />
             <section>
               <h3>On this device</h3>
-              <KeepForm state={shared.state} />
+              <SaveRunForm state={shared.state} />
             </section>
-            <SameRun shared={shared} />
+            <ReproductionInfo shared={shared} />
           </div>
           <div>
             <ClassSection state={shared.state} />
@@ -70,7 +70,7 @@ function Files({ shared: { state } }: { readonly shared: Shared }): ReactNode {
 }
 
 /** Shows the command, seed, fingerprint, and state hash, which identify the run on any machine. */
-function SameRun({ shared: { state } }: { readonly shared: Shared }): ReactNode {
+function ReproductionInfo({ shared: { state } }: { readonly shared: Shared }): ReactNode {
   const info = useRun((run) => run.info);
   const fingerprint = useRun((run) => run.fingerprint);
   if (info === undefined) return null;
@@ -89,7 +89,7 @@ function SameRun({ shared: { state } }: { readonly shared: Shared }): ReactNode 
         ) : (
           <Fact term="fingerprint" text={fingerprint} />
         )}
-        {stateHash !== undefined && <Fact term={`state at ${secondsText(timeUs)} s`} text={stateHash} />}
+        {stateHash !== undefined && <Fact term={`state at ${formatSeconds(timeUs)} s`} text={stateHash} />}
       </dl>
     </section>
   );

@@ -19,7 +19,7 @@ export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: 
   );
   const after = pathTo(run, run.shown).slice(before.length);
   if (hasGalleryLesson && info.isLessonDetached !== true)
-    return withPath(run, [...merged(before), ...merged(after)]);
+    return withPath(run, [...squashBranches(before), ...squashBranches(after)]);
   // A gallery file name would reload that file's lesson.
   const file = scenarioName(run.file) === undefined ? run.file : "scenario.yaml";
   const source = before.length === 0 ? {} : { text: base.text, seed: base.seed, set: [] };
@@ -29,12 +29,12 @@ export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: 
 }
 
 /** Returns the path of branches from `main` (exclusive) to the branch with the given index. */
-function pathTo(run: SavedRun, place: number): Branches {
-  const branch = run.branches[place - 1];
+function pathTo(run: SavedRun, branchIndex: number): Branches {
+  const branch = run.branches[branchIndex - 1];
   return branch === undefined ? [] : [...pathTo(run, branch.parent), branch];
 }
 
-function merged(path: Branches): Branches {
+function squashBranches(path: Branches): Branches {
   return path.slice(-1).map((last) => ({ ...last, changes: path.flatMap(({ changes }) => changes) }));
 }
 

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { addressOf, stateNow } from "../../run/link/state-now.ts";
-import { linkWithoutPlace } from "../../run/link/without-place.ts";
+import { shortestHashFor, captureLinkState } from "../../run/link/state-now.ts";
+import { resetLinkPosition } from "../../run/link/without-place.ts";
 import { pause } from "../../run/state/player.ts";
 
 /** A snapshot of the paused run, taken when the dialog opens. */
@@ -14,8 +14,8 @@ export interface Shared {
 }
 
 /** Time to wait for the engine to reach the playhead before the dialog reports a delay. */
-const PATIENCE_MS = 10_000;
-const AGAIN_MS = 100;
+const SLOW_NOTICE_DELAY_MS = 10_000;
+const POLL_INTERVAL_MS = 100;
 
 /**
  * Pauses playback and returns the data to share. Returns undefined while waiting for the engine, or `late` once the
@@ -26,19 +26,22 @@ export function useShared(): Shared | "late" | undefined {
   useEffect(() => {
     let isClosed = false;
     pause();
-    const endMs = performance.now() + PATIENCE_MS;
-    const take = async (): Promise<void> => {
-      const state = await stateNow();
+    const endMs = performance.now() + SLOW_NOTICE_DELAY_MS;
+    const takeSnapshot = async (): Promise<void> => {
+      const state = await captureLinkState();
       if (isClosed) return;
       if (state !== undefined) {
-        const [here, start] = await Promise.all([addressOf(state), addressOf(linkWithoutPlace(state))]);
-        if (!isClosed) setShared({ state, here: absolute(here), start: absolute(start) });
+        const [here, start] = await Promise.all([
+          shortestHashFor(state),
+          shortestHashFor(resetLinkPosition(state)),
+        ]);
+        if (!isClosed) setShared({ state, here: toAbsoluteUrl(here), start: toAbsoluteUrl(start) });
         return;
       }
       if (performance.now() > endMs) setShared("late");
-      setTimeout(() => void take(), AGAIN_MS);
+      setTimeout(() => void takeSnapshot(), POLL_INTERVAL_MS);
     };
-    void take();
+    void takeSnapshot();
     return () => {
       isClosed = true;
     };
@@ -46,6 +49,6 @@ export function useShared(): Shared | "late" | undefined {
   return shared;
 }
 
-export function absolute(hash: string): string {
+export function toAbsoluteUrl(hash: string): string {
   return location.href.replace(/#.*$/, "") + hash;
 }

@@ -1,8 +1,8 @@
-import { faultWords } from "../../../base/index.ts";
+import { formatFaultLabel } from "../../../base/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import type { Columns } from "../../run/data/columns.ts";
 import { EventKind } from "../../run/data/kinds.ts";
-import { kindWord } from "../../run/data/event-words.ts";
+import { eventKindLabel } from "../../run/data/event-words.ts";
 import { hasWord, searchWords, tokensOf } from "./search-words.ts";
 
 /**
@@ -11,7 +11,7 @@ import { hasWord, searchWords, tokensOf } from "./search-words.ts";
  */
 export type EventFilter = (columns: Columns, record: number) => boolean;
 
-const NOTHING_TOLD: ReadonlyMap<number, string> = new Map();
+const NO_TEXTS: ReadonlyMap<number, string> = new Map();
 
 /**
  * Builds a filter, or returns undefined for an empty search. Each word is precomputed into small tables, so it costs
@@ -23,7 +23,7 @@ const NOTHING_TOLD: ReadonlyMap<number, string> = new Map();
 export function eventFilter(
   info: RunInfo,
   search: string,
-  texts: ReadonlyMap<number, string> = NOTHING_TOLD,
+  texts: ReadonlyMap<number, string> = NO_TEXTS,
 ): EventFilter | undefined {
   const words = searchWords(search);
   if (words.length === 0) return undefined;
@@ -31,19 +31,19 @@ export function eventFilter(
     word,
     nodes: info.nodes.map(({ name }) => name.toLowerCase() === word),
     tags: info.tags.map(({ name }) => name.toLowerCase().includes(word)),
-    kinds: Object.values(EventKind).map((kind) => kindWord(kind).includes(word)),
+    kinds: Object.values(EventKind).map((kind) => eventKindLabel(kind).includes(word)),
   }));
   return (columns, record) => {
     const kind = columns.kind[record]!;
     const hasTag = kind !== EventKind.start && kind !== EventKind.disk && kind !== EventKind.fault;
     const text = texts.get(record);
-    const tokens = text === undefined ? [] : tokensOf(`${text} ${faultWords(text)}`);
+    const tokens = text === undefined ? [] : tokensOf(`${text} ${formatFaultLabel(text)}`);
     return tables.every(
       ({ word, nodes, tags, kinds }) =>
         nodes[columns.node[record]!] === true ||
         nodes[columns.peer[record]!] === true ||
         (hasTag && tags[columns.tag[record]!] === true) ||
-        (text === undefined ? kinds[kind - 1] === true : kindWord(kind, text).includes(word)) ||
+        (text === undefined ? kinds[kind - 1] === true : eventKindLabel(kind, text).includes(word)) ||
         hasWord(tokens, word),
     );
   };

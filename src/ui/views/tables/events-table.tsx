@@ -1,8 +1,8 @@
 import { countLeading } from "../../../base/index.ts";
 import { useEffect, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import type { RunInfo } from "../../../session/index.ts";
-import { countText, secondsText } from "../../shared/format/time.ts";
-import { eventWords, kindWord } from "../../run/data/event-words.ts";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
+import { formatEventLabel, eventKindLabel } from "../../run/data/event-words.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -14,7 +14,7 @@ import { useMatches } from "./use-matches.ts";
 import { revealRow, useVirtualRows } from "./use-virtual-rows.ts";
 import "./tables.css";
 
-const ROW = 28;
+const ROW_HEIGHT = 28;
 
 /** Lists the events played so far. It is a searchable, keyboard-accessible alternative to the diagram. */
 export function EventsTable(): ReactNode {
@@ -39,7 +39,7 @@ export function EventsTable(): ReactNode {
           onChange={(event) => setSearch(event.currentTarget.value)}
         />
         <output className="quiet">
-          {countText(found.count)} events played{found.isComplete ? "" : ", looking on…"}
+          {formatInteger(found.count)} events played{found.isComplete ? "" : ", looking on…"}
         </output>
       </div>
       {info !== undefined && data !== undefined && (
@@ -65,14 +65,14 @@ interface RowsProps {
 
 function Rows({ info, data, count, eventAt, isFiltered }: RowsProps): ReactNode {
   const scroller = useRef<HTMLDivElement>(null);
-  const { first, last, above, below } = useVirtualRows(scroller, count, ROW);
+  const { first, last, above, below } = useVirtualRows(scroller, count, ROW_HEIGHT);
   const selected = useSelection(({ selection }) => (selection.kind === "event" ? selection.event : -1));
   const event = usePlayhead((state) => state.event);
   const isPlaying = usePlayhead((state) => state.isPlaying);
   const shown = isPlaying || selected < 0 ? event : selected;
   useEffect(() => {
     if (!isFiltered && scroller.current !== null && shown >= 0)
-      revealRow(scroller.current, Math.min(shown, count - 1), count, ROW, ROW);
+      revealRow(scroller.current, Math.min(shown, count - 1), count, ROW_HEIGHT, ROW_HEIGHT);
   }, [shown, isFiltered, count]);
   const choose = (row: number): void => {
     const chosen = eventAt(Math.min(Math.max(0, row), count - 1));
@@ -85,7 +85,8 @@ function Rows({ info, data, count, eventAt, isFiltered }: RowsProps): ReactNode 
     key.preventDefault();
     const at = rowOf(selected, count, eventAt);
     choose(at + by);
-    if (isFiltered && scroller.current !== null) revealRow(scroller.current, at + by, count, ROW, ROW);
+    if (isFiltered && scroller.current !== null)
+      revealRow(scroller.current, at + by, count, ROW_HEIGHT, ROW_HEIGHT);
   };
   return (
     // The scroll container handles the arrow keys, which move the selection.
@@ -138,7 +139,7 @@ interface RowProps {
 
 function EventRow({ info, data, event, row, isSelected, isNow, onChoose }: RowProps): ReactNode {
   const { columns } = data;
-  const kind = kindWord(columns.kind[event]!, data.faults.texts.get(event));
+  const kind = eventKindLabel(columns.kind[event]!, data.faults.texts.get(event));
   return (
     <tr
       className={`${isSelected ? "selected" : ""} ${isNow ? "now" : ""}`}
@@ -146,13 +147,13 @@ function EventRow({ info, data, event, row, isSelected, isNow, onChoose }: RowPr
       aria-selected={isSelected}
       onClick={() => onChoose(row)}
     >
-      <td className="number">{countText(event)}</td>
-      <td className="number">{secondsText(columns.timeUs[event]!, 6)}</td>
+      <td className="number">{formatInteger(event)}</td>
+      <td className="number">{formatSeconds(columns.timeUs[event]!, 6)}</td>
       <td>{info.nodes[columns.node[event]!]?.name ?? "–"}</td>
       <td className={kind === "dropped" || kind === "fault" ? "wide fault-word" : "wide second"}>{kind}</td>
       <td>
         <button type="button" className="row-button" aria-pressed={isSelected} onClick={() => onChoose(row)}>
-          {eventWords(info, data, event)}
+          {formatEventLabel(info, data, event)}
         </button>
       </td>
     </tr>

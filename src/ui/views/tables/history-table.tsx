@@ -1,11 +1,11 @@
 import { useEffect, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
-import { counted, formatTime } from "../../../base/index.ts";
-import { secondsText } from "../../shared/format/time.ts";
+import { pluralize, formatTime } from "../../../base/index.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import {
-  operationText,
+  formatClientOperation,
   Operations,
   outcomeAt,
   type Operation,
@@ -19,11 +19,11 @@ import { useSelection } from "../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../run/state/use-seen-event.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { operationFilter } from "./operation-filter.ts";
-import { useMatches, type Found } from "./use-matches.ts";
+import { useMatches, type MatchResults } from "./use-matches.ts";
 import { revealRow, useVirtualRows } from "./use-virtual-rows.ts";
 import "./tables.css";
 
-const ROW = 28;
+const ROW_HEIGHT = 28;
 
 /** Lists the client operations invoked so far with their outcomes, and highlights the witness of a violation. */
 export function HistoryTable(): ReactNode {
@@ -60,7 +60,7 @@ export function HistoryTable(): ReactNode {
           onChange={(event) => setSearch(event.currentTarget.value)}
         />
         <output className="quiet">
-          {counted(found.count, "operation")} played{found.isComplete ? "" : ", looking on…"}
+          {pluralize(found.count, "operation")} played{found.isComplete ? "" : ", looking on…"}
         </output>
         <Summary />
       </div>
@@ -91,14 +91,14 @@ function Summary(): ReactNode {
 
 interface RowsProps {
   readonly list: readonly Operation[];
-  readonly found: Found;
+  readonly found: MatchResults;
   readonly isFiltered: boolean;
 }
 
 function Rows({ list, found, isFiltered }: RowsProps): ReactNode {
   const scroller = useRef<HTMLDivElement>(null);
   const { count, at } = found;
-  const { first, last, above, below } = useVirtualRows(scroller, count, ROW);
+  const { first, last, above, below } = useVirtualRows(scroller, count, ROW_HEIGHT);
   const selected = useSelection(({ selection }) => (selection.kind === "operation" ? selection.index : -1));
   const current = usePlayhead((state) => Operations.countUntil(list, state.event) - 1);
   const seenEvent = useSeenEvent();
@@ -106,7 +106,7 @@ function Rows({ list, found, isFiltered }: RowsProps): ReactNode {
   const shown = selected >= 0 ? selected : current;
   useEffect(() => {
     if (!isFiltered && scroller.current !== null && shown >= 0)
-      revealRow(scroller.current, Math.min(shown, count - 1), count, ROW, ROW);
+      revealRow(scroller.current, Math.min(shown, count - 1), count, ROW_HEIGHT, ROW_HEIGHT);
   }, [shown, count, isFiltered]);
   return (
     <div ref={scroller} className="table-scroll">
@@ -155,7 +155,7 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
   const outcome = outcomeAt(operation, event);
   const { index, invokeEvent, completeEvent } = operation;
   const choose = (): void => goToEvent(invokeEvent, { kind: "operation", index });
-  const chooseAnswer = (click: MouseEvent): void => {
+  const goToCompletion = (click: MouseEvent): void => {
     click.stopPropagation();
     goToEvent(completeEvent, { kind: "operation", index });
   };
@@ -167,19 +167,19 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
       onClick={choose}
     >
       <td>{name}</td>
-      <td className="number">{secondsText(operation.invokeUs)}</td>
+      <td className="number">{formatSeconds(operation.invokeUs)}</td>
       <td>
         <button type="button" className="row-button" aria-pressed={isSelected} onClick={choose}>
-          {operationText(operation, outcome)}
+          {formatClientOperation(operation, outcome)}
         </button>
         {isWitness && <span className="witness-word">witness</span>}
       </td>
       <td className={`outcome-${outcome}`}>
-        <span className="outcome-sign">{SIGNS[outcome]}</span>{" "}
+        <span className="outcome-sign">{OUTCOME_ICONS[outcome]}</span>{" "}
         {outcome === "open" ? (
           "waits"
         ) : (
-          <button type="button" className="row-button" title="To its completion" onClick={chooseAnswer}>
+          <button type="button" className="row-button" title="To its completion" onClick={goToCompletion}>
             {outcome}
             {operation.error !== undefined && <span className="quiet"> {operation.error}</span>}
           </button>
@@ -193,7 +193,7 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
 }
 
 /** Uses icons because the bundled font has no check mark or cross. The adjacent text conveys the same information. */
-const SIGNS: Readonly<Record<Outcome, ReactNode>> = {
+const OUTCOME_ICONS: Readonly<Record<Outcome, ReactNode>> = {
   ok: <DoneIcon />,
   fail: <CloseIcon />,
   info: <span aria-hidden="true">?</span>,

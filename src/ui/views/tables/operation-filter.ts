@@ -1,5 +1,5 @@
 import type { RunInfo } from "../../../session/index.ts";
-import { operationText, outcomeAt, type Operation } from "../../run/data/operations.ts";
+import { formatClientOperation, outcomeAt, type Operation } from "../../run/data/operations.ts";
 
 /** Maps the outcome names in the table to outcomes. */
 const OUTCOMES: ReadonlyMap<string, ReturnType<typeof outcomeAt>> = new Map([
@@ -27,7 +27,7 @@ export function operationFilter(info: RunInfo, search: string): OperationFilter 
   const others = words.filter((word) => !OUTCOMES.has(word));
   const clients = info.nodes.map(({ name }) => name.toLowerCase());
   const isMatch = (operation: Operation): boolean => {
-    const text = operationText(operation, "open").toLowerCase();
+    const text = formatClientOperation(operation, "open").toLowerCase();
     return others.every((word) => clients[operation.node] === word || text.includes(word));
   };
   return { outcomes, isMatch };

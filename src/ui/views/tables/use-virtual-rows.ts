@@ -11,7 +11,7 @@ export interface VirtualRows {
 
 const OVERSCAN = 6;
 /** Browsers lose precision in elements taller than this. A longer list scrolls by less than one row height per row. */
-export const TALLEST = 12_000_000;
+export const MAX_SCROLL_HEIGHT = 12_000_000;
 
 /** Returns the visible range of a scrolling list with `count` rows of equal height. */
 export function useVirtualRows(
@@ -28,16 +28,16 @@ export function useVirtualRows(
     element.addEventListener("scroll", onScroll, { passive: true });
     return () => element.removeEventListener("scroll", onScroll);
   }, [ref]);
-  return rowsInSight(scrollTop, height, count, rowHeight);
+  return visibleRowRange(scrollTop, height, count, rowHeight);
 }
 
-export function rowsInSight(
+export function visibleRowRange(
   scrollTop: number,
   height: number,
   count: number,
   rowHeight: number,
 ): VirtualRows {
-  const total = Math.min(TALLEST, count * rowHeight);
+  const total = Math.min(MAX_SCROLL_HEIGHT, count * rowHeight);
   const top = scrollTop / pxPerRow(count, height, rowHeight);
   // When scrolling is compressed, fewer overscan rows fit near the ends of the list.
   const highest = Math.ceil(top - scrollTop / rowHeight - ROUNDING);
@@ -63,9 +63,9 @@ export function scrollTopFor(
 ): number | undefined {
   const px = pxPerRow(count, clientHeight, rowHeight);
   const top = scrollTop / px;
-  const inSight = (clientHeight - topPx) / rowHeight;
+  const visibleCount = (clientHeight - topPx) / rowHeight;
   if (row < top) return row * px;
-  return row + 1 > top + inSight ? (row + 1 - inSight) * px : undefined;
+  return row + 1 > top + visibleCount ? (row + 1 - visibleCount) * px : undefined;
 }
 
 /** Scrolls a row into view if needed. */
@@ -82,6 +82,6 @@ export function revealRow(
 
 /** Returns the scroll distance per row: the row height, or less if the list would exceed the maximum height. */
 function pxPerRow(count: number, height: number, rowHeight: number): number {
-  if (count * rowHeight <= TALLEST) return rowHeight;
-  return (TALLEST - height) / (count - height / rowHeight);
+  if (count * rowHeight <= MAX_SCROLL_HEIGHT) return rowHeight;
+  return (MAX_SCROLL_HEIGHT - height) / (count - height / rowHeight);
 }

@@ -22,21 +22,21 @@ export interface TimelineRows {
 }
 
 /** Width of the focus ring, in pixels. Labels stay clear of it. */
-const RING = 3;
+const FOCUS_RING_PX = 3;
 
 /** Returns the row positions. The phone layout has no labels, and branches are shown in a separate list. */
 export function timelineRows(
   branchRows: number,
   isPhone: boolean,
   textSize: number,
-  wordRows: number,
+  labelRows: number,
 ): TimelineRows {
   if (isPhone) {
     const line = { top: 2, faultWords: 0, wordPitch: 0, bars: 10, line: 28, words: 0 };
     return { ...line, height: 56, branches: 0, pitch: 0, axis: 51 };
   }
   const wordPitch = textSize + 2;
-  const faultWords = RING + textSize - 1 + (wordRows - 1) * wordPitch;
+  const faultWords = FOCUS_RING_PX + textSize - 1 + (labelRows - 1) * wordPitch;
   const bars = faultWords + 6;
   const line = bars + 18;
   const words = line + textSize + 4;
@@ -66,7 +66,7 @@ export function timelineEnds(width: number, isPhone: boolean, textSize: number):
  * Returns the time at a pixel, rounded to the coarsest power of ten that still distinguishes adjacent pixels. This
  * keeps injected fault times readable.
  */
-export function readable(x: TimeScale, px: number): number {
+export function roundedTimeAt(x: TimeScale, px: number): number {
   const perPx = x.invert(x.range[0] + 1) - x.invert(x.range[0]);
   let unit = 1;
   while (unit * 10 <= perPx) unit *= 10;

@@ -1,4 +1,4 @@
-import { LETTER } from "../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../shared/components/short-name.ts";
 import type { GroupPart } from "./group-zones.ts";
 import type { Point } from "./layout/stage-layout.ts";
 
@@ -17,37 +17,37 @@ export interface ClientStrip {
 }
 
 /** Width and height of the label under a square, as multiples of the font size. */
-const WORDS = 8;
-const WORD_LINES = 3.2;
+const LABEL_WIDTH = 8;
+const LABEL_HEIGHT = 3.2;
 const TITLE = 1.5;
 /** Gap between unlabeled squares, in pixels. */
-const APART = 6;
+const GAP_PX = 6;
 /** Longer names are truncated. */
-const MOST_LETTERS = 12;
+const MAX_NAME_LENGTH = 12;
 
 /** Lays out client groups in a strip. Returns undefined if they do not fit the height, unless `must` is set. */
-export function stripOf(
+export function layoutClientStrip(
   groups: readonly GroupPart[],
   height: number,
   side: number,
-  hasWords: boolean,
+  hasLabels: boolean,
   textSize: number,
   must: boolean,
 ): ClientStrip | undefined {
   if (groups.length === 0) return { width: 0, groups: [], side, pitch: { x: 0, y: 0 }, title: 0 };
   const title = textSize * TITLE;
-  const pitch = hasWords
-    ? { x: textSize * WORDS, y: side + textSize * WORD_LINES }
-    : { x: side + APART, y: side + APART };
-  const most = Math.max(...groups.map(({ nodes }) => nodes.length));
+  const pitch = hasLabels
+    ? { x: textSize * LABEL_WIDTH, y: side + textSize * LABEL_HEIGHT }
+    : { x: side + GAP_PX, y: side + GAP_PX };
+  const maxColumns = Math.max(...groups.map(({ nodes }) => nodes.length));
   const heightWith = (columns: number): number =>
     groups.reduce((sum, { nodes }) => sum + title + Math.ceil(nodes.length / columns) * pitch.y, 0);
   let columns = 1;
-  while (columns < most && heightWith(columns) > height) columns++;
+  while (columns < maxColumns && heightWith(columns) > height) columns++;
   if (heightWith(columns) > height && !must) return undefined;
-  const letters = Math.min(MOST_LETTERS, Math.max(...groups.map(({ group }) => group.name.length)));
+  const letters = Math.min(MAX_NAME_LENGTH, Math.max(...groups.map(({ group }) => group.name.length)));
   return {
-    width: Math.max(columns * pitch.x, letters * textSize * LETTER) + APART * 2,
+    width: Math.max(columns * pitch.x, letters * textSize * CHAR_WIDTH_EM) + GAP_PX * 2,
     groups: groups.map(({ nodes }) => ({ nodes, columns: Math.min(columns, nodes.length) })),
     side,
     pitch,

@@ -5,7 +5,7 @@ import { wrapWords } from "../../shared/components/fit-words.ts";
 import { shortName } from "../../shared/components/short-name.ts";
 import { spokenName } from "../../run/data/groups.ts";
 import {
-  operationText,
+  formatClientOperation,
   Operations,
   outcomeAt,
   type Operation,
@@ -40,11 +40,11 @@ interface Props {
 }
 
 /** On a phone, labels are hidden above this many clients because they would cover the nodes. */
-const MOST_ON_PHONE = 4;
+const MAX_LABELED_ON_PHONE = 4;
 
 /** Number of characters that fit between the edge of the view and the nodes. */
-const LETTERS = 15;
-const LETTERS_ON_PHONE = 10;
+const LABEL_CHARS = 15;
+const LABEL_CHARS_ON_PHONE = 10;
 /** Line height, as a multiple of the font size. */
 const LINE = 1.2;
 
@@ -55,11 +55,11 @@ export function Clients(props: Props): ReactNode {
   const sizeFor = (letters: number): number | undefined => nameSizeIn(side * 0.9, letters, side * 0.46);
   const common = sizeFor(Math.max(0, ...clients.map((id) => marks[id]!.length)));
   // Small squares are too dense for labels. The inspector shows the details.
-  const isCrowd = side < textSize * 1.5;
-  const letters = isPhone ? LETTERS_ON_PHONE : LETTERS;
+  const isDense = side < textSize * 1.5;
+  const letters = isPhone ? LABEL_CHARS_ON_PHONE : LABEL_CHARS;
   const line = textSize * LINE;
   const lines =
-    isGrouped || isCrowd
+    isGrouped || isDense
       ? clients.map(() => 2)
       : countLabelLines(
           clients.map((client) => points[client]),
@@ -81,18 +81,18 @@ export function Clients(props: Props): ReactNode {
           isSelected={selected === client}
           onOpen={onOpen === undefined ? undefined : (target) => onOpen(client, target)}
         />
-        {nameSize === undefined && !isCrowd && (
-          <Words
+        {nameSize === undefined && !isDense && (
+          <LabelLines
             lines={[
-              shortName(marks[client]!, Math.max(letters, lettersBeside(point, points, textSize, width))),
+              shortName(marks[client]!, Math.max(letters, availableChars(point, points, textSize, width))),
             ]}
             y={-side / 2 - textSize * 0.5}
             {...{ textSize, edge, isPhone }}
             classOf={() => "tb"}
           />
         )}
-        {!isCrowd && lines[index]! > 0 && (!isPhone || clients.length <= MOST_ON_PHONE) && (
-          <ClientWords
+        {!isDense && lines[index]! > 0 && (!isPhone || clients.length <= MAX_LABELED_ON_PHONE) && (
+          <ClientLabel
             client={client}
             y={side / 2 + textSize * LINE}
             textSize={textSize}
@@ -108,15 +108,15 @@ export function Clients(props: Props): ReactNode {
 }
 
 /** Space taken by a node and its label, in pixels. */
-const NODE_ROOM = 110;
+const NODE_EXTENT_PX = 110;
 
 /** Returns the number of characters that fit between the edge of the view and the nearest node at this height. */
-function lettersBeside({ x, y }: Point, points: readonly Point[], textSize: number, width: number): number {
+function availableChars({ x, y }: Point, points: readonly Point[], textSize: number, width: number): number {
   const isLeft = x < width / 2;
-  const room = points
-    .filter((other) => Math.abs(other.y - y) < NODE_ROOM && (isLeft ? other.x > x : other.x < x))
+  const space = points
+    .filter((other) => Math.abs(other.y - y) < NODE_EXTENT_PX && (isLeft ? other.x > x : other.x < x))
     .reduce((least, other) => Math.min(least, isLeft ? other.x : width - other.x), width / 2);
-  return (room - NODE_ROOM) / ((textSize - 1) * GLYPH);
+  return (space - NODE_EXTENT_PX) / ((textSize - 1) * GLYPH);
 }
 
 interface SquareProps {
@@ -175,7 +175,7 @@ function Square({ name, mark, side, nameSize, isSelected, onOpen }: SquareProps)
   );
 }
 
-interface WordsProps {
+interface ClientLabelProps {
   readonly client: number;
   readonly y: number;
   readonly textSize: number;
@@ -189,7 +189,7 @@ interface WordsProps {
   readonly most: number;
 }
 
-function ClientWords({ client, y, textSize, edge, isPhone, letters, most }: WordsProps): ReactNode {
+function ClientLabel({ client, y, textSize, edge, isPhone, letters, most }: ClientLabelProps): ReactNode {
   const data = useRun((state) => state.data);
   const event = usePlayhead((state) => state.event);
   // Subscribe to whole milliseconds, the resolution of the label, to avoid needless renders.
@@ -198,33 +198,35 @@ function ClientWords({ client, y, textSize, edge, isPhone, letters, most }: Word
   const operation = list[Operations.countUntil(list, event) - 1];
   if (operation === undefined) return null;
   const outcome = outcomeAt(operation, event);
-  const answer =
+  const resultLines =
     most === 1
       ? []
-      : wrapWords(answerText(operation, event, timeMs, isPhone || most === 2), letters, most > 2 ? 2 : 1);
+      : wrapWords(formatResult(operation, event, timeMs, isPhone || most === 2), letters, most > 2 ? 2 : 1);
   // The inspector and the history show any text that is truncated here.
-  const asked = wrapWords(askedText(operation, outcome), letters, most - answer.length);
-  const classOf = (line: number): string => (line < asked.length ? "t2" : "t3");
-  return <Words lines={[...asked, ...answer]} {...{ y, textSize, edge, isPhone, classOf }} />;
+  const requestLines = wrapWords(formatRequest(operation, outcome), letters, most - resultLines.length);
+  const classOf = (line: number): string => (line < requestLines.length ? "t2" : "t3");
+  return (
+    <LabelLines lines={[...requestLines, ...resultLines]} {...{ y, textSize, edge, isPhone, classOf }} />
+  );
 }
 
-interface LinesProps extends Pick<WordsProps, "y" | "textSize" | "edge" | "isPhone"> {
+interface LinesProps extends Pick<ClientLabelProps, "y" | "textSize" | "edge" | "isPhone"> {
   readonly lines: readonly string[];
   readonly classOf: (line: number) => string;
 }
 
 /** Draws lines centered on a client's square, or aligned to the edge of the view if they would overflow. */
-function Words({ lines, y, textSize, edge, isPhone, classOf }: LinesProps): ReactNode {
+function LabelLines({ lines, y, textSize, edge, isPhone, classOf }: LinesProps): ReactNode {
   const longest = Math.max(...lines.map(({ length }) => length));
-  const isCentred = !isPhone && longest * (textSize - 1) * GLYPH <= Math.abs(edge) * 2;
-  const anchor = isCentred ? "mid" : edge < 0 ? "" : "end";
+  const isCentered = !isPhone && longest * (textSize - 1) * GLYPH <= Math.abs(edge) * 2;
+  const anchor = isCentered ? "mid" : edge < 0 ? "" : "end";
   return lines.map((line, index) => (
     <text
       // A line is identified by its index.
       // oxlint-disable-next-line react/no-array-index-key
       key={index}
       className={`${anchor} ${classOf(index)} halo`}
-      x={isCentred ? 0 : edge}
+      x={isCentered ? 0 : edge}
       y={y + index * textSize * LINE}
       style={{ fontSize: textSize - 1 }}
     >
@@ -237,21 +239,21 @@ function Words({ lines, y, textSize, edge, isPhone, classOf }: LinesProps): Reac
 const GLYPH = 0.54;
 
 /** Formats a request. A transaction wraps only between its steps. */
-function askedText(operation: Operation, outcome: Outcome): string {
-  const text = operationText(operation, outcome);
+function formatRequest(operation: Operation, outcome: Outcome): string {
+  const text = formatClientOperation(operation, outcome);
   return operation.f === TRANSACTION ? text.replaceAll(/(?<!,) /g, "\u00A0") : text;
 }
 
 /** Formats a duration with a nonbreaking space before the unit. */
-const amountText = (us: number): string => formatTime(us).replaceAll(" ", "\u00A0");
+const formatNonbreakingTime = (us: number): string => formatTime(us).replaceAll(" ", "\u00A0");
 
-function answerText(operation: Operation, event: number, timeMs: number, isShort: boolean): string {
+function formatResult(operation: Operation, event: number, timeMs: number, isShort: boolean): string {
   const outcome = outcomeAt(operation, event);
   if (outcome === "open") {
     const waitsMs = timeMs - Math.floor(operation.invokeUs / 1_000);
-    return waitsMs > 0 ? `waits ${amountText(waitsMs * 1_000)}` : "waits";
+    return waitsMs > 0 ? `waits ${formatNonbreakingTime(waitsMs * 1_000)}` : "waits";
   }
-  if (outcome === "ok") return `ok, ${amountText(operation.completeUs - operation.invokeUs)}`;
+  if (outcome === "ok") return `ok, ${formatNonbreakingTime(operation.completeUs - operation.invokeUs)}`;
   if (outcome === "info") return isShort ? "unknown" : "gave up: unknown";
   return operation.error === undefined ? "fail" : `fail: ${operation.error}`;
 }

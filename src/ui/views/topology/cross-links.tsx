@@ -3,7 +3,7 @@ import { addToGroup } from "../../../base/index.ts";
 import type { LinkFrame } from "../../../session/index.ts";
 import { isSystem, type NodeGroup } from "../../run/data/groups.ts";
 import { LinkFault } from "./links.tsx";
-import { between } from "./on-the-way.ts";
+import { pointAlongLink } from "./on-the-way.ts";
 import type { Point } from "./layout/stage-layout.ts";
 
 interface Props {
@@ -37,23 +37,26 @@ export function CrossLinks({ groups, points, radius, conditions, sideOf }: Props
         key={`${from.join()}-${to.join()}-${kind}`}
         kind={kind}
         {...ends}
-        share={freeShare(ends.from, ends.to, others(from, to))}
+        share={findFreeLabelPosition(ends.from, ends.to, others(from, to))}
       />
     );
   });
 }
 
 /** Candidate label positions as fractions of the link's length, best first. */
-const SHARES = [0.62, 0.5, 0.74, 0.38, 0.86, 0.26, 0.14];
+const LABEL_POSITIONS = [0.62, 0.5, 0.74, 0.38, 0.86, 0.26, 0.14];
 /** Extent of a client and its label from its center, in pixels. */
-const CLIENT = { aside: 62, above: 36, below: 60 };
+const CLIENT_EXTENT = { aside: 62, above: 36, below: 60 };
 
 /** Returns the first label position that covers no unrelated client, or undefined to use the default. */
-export function freeShare(from: Point, to: Point, clients: readonly Point[]): number | undefined {
-  return SHARES.find((share) => {
-    const { x, y } = between(from, to, share, 0, 0);
+export function findFreeLabelPosition(from: Point, to: Point, clients: readonly Point[]): number | undefined {
+  return LABEL_POSITIONS.find((share) => {
+    const { x, y } = pointAlongLink(from, to, share, 0, 0);
     return clients.every(
-      (one) => Math.abs(x - one.x) > CLIENT.aside || y < one.y - CLIENT.above || y > one.y + CLIENT.below,
+      (one) =>
+        Math.abs(x - one.x) > CLIENT_EXTENT.aside ||
+        y < one.y - CLIENT_EXTENT.above ||
+        y > one.y + CLIENT_EXTENT.below,
     );
   });
 }

@@ -1,6 +1,6 @@
 import { useRef, type ReactNode } from "react";
-import { faultWords } from "../../../base/index.ts";
-import { momentText } from "../../shared/format/time.ts";
+import { formatFaultLabel } from "../../../base/index.ts";
+import { formatTimestamp } from "../../shared/format/time.ts";
 import { fitNames } from "../../shared/components/fit-words.ts";
 import { Popover } from "../../shared/components/popover.tsx";
 import { useSize } from "../../shared/components/use-size.ts";
@@ -11,7 +11,7 @@ import { useSide } from "../../run/state/sides.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 
 /** Lists the faults active at the playhead, newest first. Those that do not fit in two lines go in a popover. */
-export function FaultsInForce(): ReactNode {
+export function ActiveFaults(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
   const line = useRef<HTMLDivElement>(null);
@@ -27,7 +27,9 @@ export function FaultsInForce(): ReactNode {
           .join(),
   );
   const spans = data === undefined ? [] : faultsAt(data.faults, playhead.getState().event).toReversed();
-  const names = spans.map(({ text, groups }) => (groups === undefined ? faultWords(text) : "partition"));
+  const names = spans.map(({ text, groups }) =>
+    groups === undefined ? formatFaultLabel(text) : "partition",
+  );
   const shown = fitNames(names, width / letterWidth, 2);
   const hidden = spans.length - shown;
   return (
@@ -47,7 +49,7 @@ export function FaultsInForce(): ReactNode {
           <ul className="stage-all-faults">
             {spans.map(({ id, text, startUs }) => (
               <li key={id}>
-                {faultWords(text)} <span className="quiet">since {momentText(startUs)}</span>
+                {formatFaultLabel(text)} <span className="quiet">since {formatTimestamp(startUs)}</span>
               </li>
             ))}
           </ul>

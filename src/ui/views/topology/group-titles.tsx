@@ -1,13 +1,13 @@
 import type { KeyboardEvent, MouseEvent, ReactNode } from "react";
-import { LETTER, shortName } from "../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../shared/components/short-name.ts";
 import { isLeadingRole } from "../../../base/index.ts";
 import type { NodeFrame, NodeInfo } from "../../../session/index.ts";
-import { listed } from "../../shared/format/listed.ts";
+import { formatWordList } from "../../shared/format/listed.ts";
 import { isSystem } from "../../run/data/groups.ts";
 import type { NodePhase } from "../../run/data/node-history.ts";
 import type { GroupLayout } from "./layout/group-layout.ts";
 import type { GroupPart } from "./group-zones.ts";
-import { NO_MAJORITY, sideWords } from "./side-words.ts";
+import { NO_MAJORITY, formatSideCaption } from "./side-words.ts";
 import type { Point } from "./layout/stage-layout.ts";
 
 interface Props {
@@ -27,7 +27,7 @@ interface Props {
 }
 
 /** Gap between a title and the nodes below it, in pixels. It leaves space for the selection ring. */
-const OVER = 10;
+const TITLE_GAP_PX = 10;
 /** Size of a title's pointer target, in pixels. */
 const HIT = { width: 56, height: 24 };
 
@@ -40,11 +40,11 @@ export function GroupTitles(props: Props): ReactNode {
   const titles = layout.parts.map((part) => {
     const { group, nodes, width } = part;
     const { x, y } = titlePoint(part, points, layout, textSize);
-    const name = shortName(group.name, width / (textSize * LETTER));
+    const name = shortName(group.name, width / (textSize * CHAR_WIDTH_EM));
     const isSplit = nodes.length < group.nodes.length;
     const isUp = (node: number): boolean => phases[node]?.status === "up";
     const leaders = nodes.filter((node) => isUp(node) && isLeadingRole(phases[node]!.role));
-    const { count, verdict } = sideWords({
+    const { count, verdict } = formatSideCaption({
       own: nodes.length,
       ownUp: nodes.filter(isUp).length,
       bridges: [],
@@ -58,13 +58,15 @@ export function GroupTitles(props: Props): ReactNode {
           ? [count]
           : [`${count}, ${verdict}`, ...(verdict === NO_MAJORITY ? [verdict] : []), count]
         : leaders.length > 1
-          ? [`${listed(leaders.map((node) => marks[node]!))} lead`, `${leaders.length} leaders`]
+          ? [`${formatWordList(leaders.map((node) => marks[node]!))} lead`, `${leaders.length} leaders`]
           : layout.hasLabels || (group.nodes.length === 1 && leaders.length === 1)
             ? []
             : leaders.length === 1
               ? [`${marks[leaders[0]!]} leads`]
               : [briefOf(nodes.filter(isUp), frames)];
-    const detail = details.find((text) => (name.length + 1 + text.length) * textSize * LETTER <= width);
+    const detail = details.find(
+      (text) => (name.length + 1 + text.length) * textSize * CHAR_WIDTH_EM <= width,
+    );
     const text = (
       <text className="mid halo" style={{ fontSize: textSize }}>
         <tspan className={isSystem(group) ? "tb" : "t2"}>{name}</tspan>
@@ -134,6 +136,6 @@ function titlePoint(
   });
   return {
     x: (Math.min(...xs) + Math.max(...xs)) / 2,
-    y: Math.min(...tops) - (isSystem(group) ? OVER : OVER * 0.7),
+    y: Math.min(...tops) - (isSystem(group) ? TITLE_GAP_PX : TITLE_GAP_PX * 0.7),
   };
 }

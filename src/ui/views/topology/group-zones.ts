@@ -37,11 +37,11 @@ export interface Sides {
 }
 
 /** Gap for the wall between two sides, in pixels. */
-const WALL_ROOM = 32;
+const WALL_GAP_PX = 32;
 /** Added to each side's node count when dividing the width, so that a small side still has space for its names. */
-const LEAST_NODES = 8;
+const BASE_WEIGHT = 8;
 /** Minimum fraction of the height for unpartitioned systems, which are drawn below the walls. */
-const LEAST_UNDER = 0.4;
+const MIN_BRIDGE_FRACTION = 0.4;
 
 /**
  * Returns a zone per side, from left to right, with widths weighted by node count. Bridge nodes get a zone below the
@@ -53,16 +53,19 @@ export function zonesOf(
   { left, right, height }: { readonly left: number; readonly right: number; readonly height: number },
 ): { readonly sides: readonly Zone[]; readonly under: Zone | undefined } {
   const { sides, bridges } = withClients(groups, partitioned);
-  const weights = sides.map((side) => side.length + LEAST_NODES);
+  const weights = sides.map((side) => side.length + BASE_WEIGHT);
   const total = weights.reduce((sum, weight) => sum + weight, 0);
-  const room = right - left - WALL_ROOM * (sides.length - 1);
-  const share = Math.max(LEAST_UNDER, Math.min(0.5, bridges.length / (bridges.length + total)));
-  const y1 = bridges.length === 0 ? height : height * (1 - share);
+  const availableWidth = right - left - WALL_GAP_PX * (sides.length - 1);
+  const bridgeFraction = Math.max(
+    MIN_BRIDGE_FRACTION,
+    Math.min(0.5, bridges.length / (bridges.length + total)),
+  );
+  const y1 = bridges.length === 0 ? height : height * (1 - bridgeFraction);
   let x = left;
   const zones = sides.map((side, index): Zone => {
     const x0 = x;
-    const x1 = x0 + (room * weights[index]!) / total;
-    x = x1 + WALL_ROOM;
+    const x1 = x0 + (availableWidth * weights[index]!) / total;
+    x = x1 + WALL_GAP_PX;
     const edges = { isFirst: index === 0, isLast: index === sides.length - 1 };
     return { cells: cellsOf(groups, side), x0, x1, y0: 0, y1, ...edges };
   });

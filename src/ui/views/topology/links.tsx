@@ -1,7 +1,7 @@
 import { memo, type MouseEvent, type ReactNode } from "react";
 import type { LinkFrame } from "../../../session/index.ts";
 import { crossPath } from "../../shared/components/glyphs.ts";
-import { between } from "./on-the-way.ts";
+import { pointAlongLink } from "./on-the-way.ts";
 import type { Point } from "./layout/stage-layout.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
@@ -11,7 +11,7 @@ interface Props {
   readonly radius: number;
   readonly conditions: readonly LinkFrame[];
   /** Messages in flight. Needed only when not all links are drawn. */
-  readonly messages: readonly Ends[] | undefined;
+  readonly messages: readonly Endpoints[] | undefined;
   /** Returns a node's partition side, or -1 if it has none. The cut links of such a node are marked individually. */
   readonly sideOf: (node: number) => number;
   readonly selected: string;
@@ -19,17 +19,17 @@ interface Props {
 }
 
 /** The endpoints of a link. */
-type Ends = Pick<LinkFrame, "from" | "to">;
+type Endpoints = Pick<LinkFrame, "from" | "to">;
 
 /** Above this many replicas, a full mesh is unreadable, so only active or faulty links are drawn. */
-export const MOST_REPLICAS = 12;
-const MOST_BUSY_LINKS = 200;
+export const MAX_FULL_MESH_REPLICAS = 12;
+const MAX_BUSY_LINKS = 200;
 
 /** Draws a thin line between each pair of replicas. Partitioned links are dashed, and faulty links are marked. */
 export const Links = memo(function Links(props: Props): ReactNode {
   const { replicas, points, radius, conditions, messages, sideOf, selected, onOpen } = props;
   const pairs =
-    replicas.length > MOST_REPLICAS
+    replicas.length > MAX_FULL_MESH_REPLICAS
       ? busyPairs(replicas, [...conditions, ...(messages ?? [])])
       : replicas.flatMap((a, index) => replicas.slice(index + 1).map((b) => [a, b] as const));
   return (
@@ -64,12 +64,12 @@ export const Links = memo(function Links(props: Props): ReactNode {
 /** Returns the distinct replica pairs in `wanted`, in order, with the lower ID first. */
 export function busyPairs(
   replicas: readonly number[],
-  wanted: readonly Ends[],
+  wanted: readonly Endpoints[],
 ): (readonly [number, number])[] {
   const known = new Set(replicas);
   const pairs = new Map<string, readonly [number, number]>();
   for (const { from, to } of wanted) {
-    if (pairs.size >= MOST_BUSY_LINKS) break;
+    if (pairs.size >= MAX_BUSY_LINKS) break;
     if (from === to || !known.has(from) || !known.has(to)) continue;
     const pair = [Math.min(from, to), Math.max(from, to)] as const;
     pairs.set(pair.join("-"), pair);
@@ -93,8 +93,8 @@ function LinkFaults({ faults, points, radius }: FaultsProps): ReactNode {
       <LinkFault
         key={uniqueKey(`${from}-${to}-${kind}`)}
         kind={kind}
-        from={between(a, b, 0, radius, radius)}
-        to={between(a, b, 1, radius, radius)}
+        from={pointAlongLink(a, b, 0, radius, radius)}
+        to={pointAlongLink(a, b, 1, radius, radius)}
       />
     );
   });
@@ -113,7 +113,7 @@ interface FaultProps {
  */
 export function LinkFault({ kind, from, to, share = 0.62 }: FaultProps): ReactNode {
   const isCut = kind === "cut" || kind === "partition";
-  const at = between(from, to, isCut ? 0.78 : share, 0, 0);
+  const at = pointAlongLink(from, to, isCut ? 0.78 : share, 0, 0);
   return (
     <g className="link-fault">
       <line x1={from.x} y1={from.y} x2={at.x} y2={at.y} />

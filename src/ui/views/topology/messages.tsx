@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { countText } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { crossPath, glyphPath } from "../../shared/components/glyphs.ts";
 import { EventKind, isDrop } from "../../run/data/kinds.ts";
 import { flightsAt, progressOf, type Flight } from "../../run/data/in-flight.ts";
@@ -8,11 +8,11 @@ import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { between, shareAtWall } from "./on-the-way.ts";
-import type { Point, StageLayout } from "./layout/stage-layout.ts";
+import { pointAlongLink, fractionAtWall } from "./on-the-way.ts";
+import type { Point, TopologyLayout } from "./layout/stage-layout.ts";
 
 interface Props {
-  readonly layout: StageLayout;
+  readonly layout: TopologyLayout;
   readonly points: readonly Point[];
   readonly isClient: (node: number) => boolean;
   readonly isPhone: boolean;
@@ -23,11 +23,11 @@ interface Props {
 }
 
 /** Only this many of the newest messages are drawn. The rest are counted. */
-const MOST_MESSAGES = 160;
+const MAX_MESSAGES = 160;
 /** Length of the trail behind a message, in pixels. */
 const TAIL = 30;
 /** Sideways offset that separates the two directions of a link, in pixels. */
-const ASIDE = 4;
+const LANE_OFFSET_PX = 4;
 
 /** Draws the messages in flight at the playhead's exact time. Rerenders on every animation frame. */
 export function Messages(props: Props): ReactNode {
@@ -41,14 +41,14 @@ export function Messages(props: Props): ReactNode {
     selection.kind === "event" ? selection.event : undefined,
   );
   if (data === undefined || tags === undefined) return null;
-  const { all, newest: flights } = flightsAt(data, event, MOST_MESSAGES);
+  const { all, newest: flights } = flightsAt(data, event, MAX_MESSAGES);
   const radiusOf = (node: number): number => (isClient(node) ? layout.clientSide / 2 + 2 : layout.radius + 3);
   return (
     <g className="messages">
       {all > flights.length && (
         // Center the caption, because with this many messages the client columns span the full height.
         <text className="t3 mid halo" x={width / 2} y={height - 4} style={{ fontSize: textSize - 1 }}>
-          {flights.length} newest of {countText(all)} messages
+          {flights.length} newest of {formatInteger(all)} messages
         </text>
       )}
       {flights.map((flight) => {
@@ -56,25 +56,26 @@ export function Messages(props: Props): ReactNode {
         const b = points[flight.to];
         const tag = tags[flight.tag];
         if (a === undefined || b === undefined || tag === undefined || flight.from === flight.to) return null;
-        const place = placeOf(flight, timeUs, aside(a, b), layout, radiusOf);
+        const position = positionOf(flight, timeUs, offsetRight(a, b), layout, radiusOf);
         const size = isPhone ? 4.5 : Math.max(5, layout.radius * 0.22);
-        const { x, y } = place.head;
+        const { x, y } = position.head;
         return (
           // Keyboard users have "Inject a fault" for the same actions, and the events table for details.
           <g
             key={flight.record}
-            className={`message ${tag.family} ${place.isDead ? "dead" : ""}`}
+            className={`message ${tag.family} ${position.isDead ? "dead" : ""}`}
             onClick={({ currentTarget }) => {
               if (flight.record < 0) select({ kind: "event", event: flight.cause });
               else if (flight.record !== selected) select({ kind: "event", event: flight.record });
-              else if (isPage && !place.isDead) openFaultMenu({ kind: "message", ...flight }, currentTarget);
+              else if (isPage && !position.isDead)
+                openFaultMenu({ kind: "message", ...flight }, currentTarget);
             }}
           >
-            <line className="message-tail" x1={place.tail.x} y1={place.tail.y} x2={x} y2={y} />
+            <line className="message-tail" x1={position.tail.x} y1={position.tail.y} x2={x} y2={y} />
             <g transform={`translate(${x} ${y})`}>
               {flight.record === selected && <circle className="node-selected" r={size + 5} />}
               <path className={tag.reply ? "glyph reply" : "glyph"} d={glyphPath(tag.family, size)} />
-              {place.isDead && <path className="message-cross" d={crossPath(size)} />}
+              {position.isDead && <path className="message-cross" d={crossPath(size)} />}
             </g>
           </g>
         );
@@ -83,30 +84,30 @@ export function Messages(props: Props): ReactNode {
   );
 }
 
-interface Place {
+interface MessagePosition {
   readonly head: Point;
   readonly tail: Point;
   readonly isDead: boolean;
 }
 
-function placeOf(
+function positionOf(
   flight: Flight,
   timeUs: number,
   [a, b]: readonly [Point, Point],
-  layout: StageLayout,
+  layout: TopologyLayout,
   radiusOf: (node: number) => number,
-): Place {
+): MessagePosition {
   const radii = [radiusOf(flight.from), radiusOf(flight.to)] as const;
   const wanted = progressOf(flight, timeUs);
-  const end = shareAtDeath(flight, a, b, layout);
-  const share = Math.min(wanted, end);
-  const head = between(a, b, share, ...radii);
+  const end = dropFraction(flight, a, b, layout);
+  const fraction = Math.min(wanted, end);
+  const head = pointAlongLink(a, b, fraction, ...radii);
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
   // A message queued at its receiver is not moving, so it has no trail.
   const tail =
-    timeUs > flight.arrivalUs && share === 1
+    timeUs > flight.arrivalUs && fraction === 1
       ? head
-      : between(a, b, Math.max(0, share - TAIL / length), ...radii);
+      : pointAlongLink(a, b, Math.max(0, fraction - TAIL / length), ...radii);
   return { head, tail, isDead: wanted > end };
 }
 
@@ -114,17 +115,17 @@ function placeOf(
  * Returns the fraction of its path at which a dropped message stops: just before a partition wall, or partway along a
  * lossy link.
  */
-function shareAtDeath(flight: Flight, a: Point, b: Point, layout: StageLayout): number {
+function dropFraction(flight: Flight, a: Point, b: Point, layout: TopologyLayout): number {
   if (!isDrop(flight.endKind) || flight.endKind === EventKind.dropDown) return 1;
-  if (flight.endKind === EventKind.dropCut) return shareAtWall(a, b, layout.walls, 9) ?? 0.72;
+  if (flight.endKind === EventKind.dropCut) return fractionAtWall(a, b, layout.walls, 9) ?? 0.72;
   return 0.6;
 }
 
 /** Offsets a path to its right, so that messages traveling in opposite directions do not collide. */
-function aside(a: Point, b: Point): readonly [Point, Point] {
+function offsetRight(a: Point, b: Point): readonly [Point, Point] {
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-  const dx = (-(b.y - a.y) / length) * ASIDE;
-  const dy = ((b.x - a.x) / length) * ASIDE;
+  const dx = (-(b.y - a.y) / length) * LANE_OFFSET_PX;
+  const dy = ((b.x - a.x) / length) * LANE_OFFSET_PX;
   return [
     { x: a.x + dx, y: a.y + dy },
     { x: b.x + dx, y: b.y + dy },

@@ -1,6 +1,6 @@
 import type { InputError } from "../../../base/index.ts";
-import { placeAt, type Place } from "../editor/place.ts";
-import { listed } from "../../shared/format/listed.ts";
+import { yamlLocationAt, type YamlLocation } from "../editor/place.ts";
+import { formatWordList } from "../../shared/format/listed.ts";
 
 type Path = readonly (string | number)[];
 
@@ -15,13 +15,16 @@ const NUMBERS = ["no", "a", "two", "three", "four", "five", "six"];
  * Describes the distinct scenario elements that the errors point to, such as `initialLeader`, `c1's target`, or
  * `two claims`.
  */
-export function namedBy(text: string, errors: readonly Pick<InputError, "line" | "column">[]): string {
+export function describeReferences(
+  text: string,
+  errors: readonly Pick<InputError, "line" | "column">[],
+): string {
   const paths = errors.flatMap(({ line, column }) => pathAt(text, line, column) ?? []);
   const counts = new Map<string, Set<string>>();
   const words = new Set<string>();
   for (const { path, data } of paths) {
     const list = path.find((key) => Object.hasOwn(COUNTED, key));
-    if (list === undefined) words.add(placeWords(path, data));
+    if (list === undefined) words.add(describePath(path, data));
     else {
       const entries = counts.get(String(list)) ?? new Set();
       counts.set(String(list), entries.add(path.slice(0, path.indexOf(list) + 2).join(" ")));
@@ -31,17 +34,17 @@ export function namedBy(text: string, errors: readonly Pick<InputError, "line" |
     const [one, many] = COUNTED[list]!;
     return `${NUMBERS[size] ?? size} ${size === 1 ? one : many}`;
   });
-  return listed([...words, ...counted]);
+  return formatWordList([...words, ...counted]);
 }
 
-function pathAt(text: string, line: number, column: number): Place | undefined {
+function pathAt(text: string, line: number, column: number): YamlLocation | undefined {
   if (line === 0) return undefined;
   const before = text.split("\n").slice(0, line - 1);
   const offset = before.reduce((sum, { length }) => sum + length + 1, column - 1);
-  return placeAt(text, offset);
+  return yamlLocationAt(text, offset);
 }
 
-function placeWords(path: Path, data: unknown): string {
+function describePath(path: Path, data: unknown): string {
   const keys = path.filter((key) => typeof key === "string");
   const last = keys.at(-1) ?? "the document";
   if (keys[0] === "faults") return `the ${kindOf(path, data) ?? "fault"}`;

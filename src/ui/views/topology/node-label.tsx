@@ -1,7 +1,7 @@
 import { memo, type ReactNode } from "react";
 import type { NodeFrame } from "../../../session/index.ts";
 import { wrapWords } from "../../shared/components/fit-words.ts";
-import { phaseText, phaseTextClass } from "../common/role-look.ts";
+import { formatPhase, phaseTextClass } from "../common/role-look.ts";
 import { termColor } from "../../shared/components/term-color.ts";
 import type { NodePhase } from "../../run/data/node-history.ts";
 import { NAME_LINE, type LabelSide } from "./layout/stage-layout.ts";
@@ -23,7 +23,7 @@ interface Props {
 }
 
 /** Wrapping limits for a replica's state summary, which may not fit on one line. */
-const BRIEF_LETTERS = 16;
+const BRIEF_CHARS = 16;
 const BRIEF_LINES = 3;
 
 /**
@@ -33,11 +33,11 @@ const BRIEF_LINES = 3;
 export const NodeLabel = memo(function NodeLabel(props: Props): ReactNode {
   const { name, phase, brief, log, side, radius, isShort, textSize } = props;
   const cell = Math.max(6, Math.round(textSize * (isShort ? 0.5 : 0.62)));
-  const { x, anchor, text, strip } = placeOf(side, radius, textSize, cell, name !== undefined);
+  const { x, anchor, text, strip } = positionOf(side, radius, textSize, cell, name !== undefined);
   const shown = log?.slice(isShort ? -7 : -9) ?? [];
   const width = shown.length * (cell + 2) - 2;
-  const words = phaseText(phase, isShort);
-  const lines = words === "" ? wrapWords(brief ?? "", BRIEF_LETTERS, BRIEF_LINES) : [words];
+  const words = formatPhase(phase, isShort);
+  const lines = words === "" ? wrapWords(brief ?? "", BRIEF_CHARS, BRIEF_LINES) : [words];
   const step = textSize * 1.2;
   // A multiline label has no log strip, so its second line can use that space.
   const first = text - (side === "above" ? Math.max(0, lines.length - 2) : 0) * step;
@@ -71,7 +71,7 @@ export const NodeLabel = memo(function NodeLabel(props: Props): ReactNode {
   );
 });
 
-interface LabelPlace {
+interface LabelPosition {
   readonly x: number;
   /** CSS class for the text anchor. An empty string means that the text starts at `x`. */
   readonly anchor: "mid" | "end" | "";
@@ -80,20 +80,20 @@ interface LabelPlace {
   readonly strip: number;
 }
 
-function placeOf(
+function positionOf(
   side: LabelSide,
   radius: number,
   textSize: number,
   cell: number,
   hasName: boolean,
-): LabelPlace {
-  const apart = radius + 12;
+): LabelPosition {
+  const offset = radius + 12;
   if (side === "below") {
-    const text = apart + textSize * (hasName ? 0.8 + NAME_LINE : 0.8);
+    const text = offset + textSize * (hasName ? 0.8 + NAME_LINE : 0.8);
     return { x: 0, anchor: "mid", text, strip: text + 7 };
   }
-  if (side === "above") return { x: 0, anchor: "mid", text: -apart - cell - 9, strip: -apart - cell };
-  const x = side === "left" ? -apart : apart;
+  if (side === "above") return { x: 0, anchor: "mid", text: -offset - cell - 9, strip: -offset - cell };
+  const x = side === "left" ? -offset : offset;
   const lower = hasName ? (textSize * NAME_LINE) / 2 : 0;
   return { x, anchor: side === "left" ? "end" : "", text: lower - 2, strip: lower + 6 };
 }
@@ -109,11 +109,11 @@ function LogStrip({ log, cell, x, y }: StripProps): ReactNode {
   const pitch = cell + 2;
   return (
     <g aria-hidden="true">
-      {log.map(({ index, term, committed }, place) => (
+      {log.map(({ index, term, committed }, position) => (
         <rect
           key={index}
           className={committed ? "log-cell" : "log-cell open"}
-          x={x + place * pitch + (committed ? 0 : 0.5)}
+          x={x + position * pitch + (committed ? 0 : 0.5)}
           y={y + (committed ? 0 : 0.5)}
           width={committed ? cell : cell - 1}
           height={committed ? cell : cell - 1}

@@ -1,7 +1,7 @@
 import { memo, type KeyboardEvent, type MouseEvent, type ReactNode } from "react";
 import type { NodePhase } from "../../run/data/node-history.ts";
 import { crossPath } from "../../shared/components/glyphs.ts";
-import { lookOfRole, phaseText } from "../common/role-look.ts";
+import { styleOfRole, formatPhase } from "../common/role-look.ts";
 import { shortName } from "../../shared/components/short-name.ts";
 import { spokenName } from "../../run/data/groups.ts";
 import type { Point } from "./layout/stage-layout.ts";
@@ -24,9 +24,9 @@ interface Props {
 }
 
 /** Below this radius, in pixels, a leader's number needs the whole disc. */
-const SMALL = 12;
+const SMALL_RADIUS = 12;
 /** Maximum length of a name drawn above a node. */
-const MOST_LETTERS = 20;
+const MAX_NAME_LENGTH = 20;
 
 /**
  * Draws a replica. A leader is a disc in a ring, a candidate is dashed, a follower is a thin ring, and a crashed node
@@ -35,7 +35,7 @@ const MOST_LETTERS = 20;
 export const NodeMark = memo(function NodeMark(props: Props): ReactNode {
   const { id, name, mark, phase, radius, isSelected, isDifferent, onOpen } = props;
   const { isPage } = useSide();
-  const words = [spokenName(name, mark), phaseText(phase), isDifferent ? "differs" : ""].filter(Boolean);
+  const words = [spokenName(name, mark), formatPhase(phase), isDifferent ? "differs" : ""].filter(Boolean);
   const open = (event: MouseEvent | KeyboardEvent): void => onOpen?.(id, event.currentTarget);
   const onKeyDown = (event: KeyboardEvent<SVGGElement>): void => {
     if (event.key !== "Enter" && event.key !== " ") return;
@@ -79,7 +79,7 @@ function Picture(props: Props): ReactNode {
           <circle className="node-differs" r={radius + 11} />
         </>
       )}
-      <Body phase={phase} radius={radius} rim={mark !== name && radius < SMALL ? 1 : 4} />
+      <Body phase={phase} radius={radius} rim={mark !== name && radius < SMALL_RADIUS ? 1 : 4} />
       {phase.status === "down" && <path className="node-cross" d={crossPath(radius * 0.95)} />}
       {nameSize !== undefined && (
         <text
@@ -107,7 +107,7 @@ export function NameAbove({ point, mark, phase, radius, isSelected }: NameProps)
   if (point === undefined || phase === undefined || !(isSelected || isFilled(phase))) return null;
   return (
     <text className="node-name mid tb halo" x={point.x} y={point.y - radius - 8}>
-      {shortName(mark, MOST_LETTERS)}
+      {shortName(mark, MAX_NAME_LENGTH)}
     </text>
   );
 }
@@ -119,7 +119,7 @@ interface BodyProps extends Pick<Props, "phase" | "radius"> {
 
 function Body({ phase, radius, rim }: BodyProps): ReactNode {
   if (phase.status === "down") return <circle className="node-ring node-down" r={radius - 2} />;
-  const look = lookOfRole(phase.role);
+  const look = styleOfRole(phase.role);
   return (
     <>
       {look === "leader" ? (
@@ -144,5 +144,5 @@ function Body({ phase, radius, rim }: BodyProps): ReactNode {
 }
 
 function isFilled({ role, status }: NodePhase): boolean {
-  return lookOfRole(role) === "leader" && status === "up";
+  return styleOfRole(role) === "leader" && status === "up";
 }

@@ -1,5 +1,5 @@
 import { addToGroup } from "../../../base/index.ts";
-import type { StageInput } from "./layout/stage-layout.ts";
+import type { TopologyInput } from "./layout/stage-layout.ts";
 
 /** The sides of one active partition. A node on none of the sides can reach all of them. */
 type Partition = readonly (readonly number[])[];
@@ -60,7 +60,7 @@ export function clientSides(
   clients: readonly number[],
   sides: readonly (readonly number[])[],
   partitions: readonly Partition[],
-): StageInput["clientsOf"] {
+): TopologyInput["clientsOf"] {
   const first = new Set<number>();
   const others = new Set<number>();
   for (const client of clients) {

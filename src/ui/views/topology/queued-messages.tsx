@@ -1,11 +1,11 @@
 import type { ReactNode } from "react";
 import type { NodeFrame } from "../../../session/index.ts";
-import { countText } from "../../shared/format/time.ts";
-import type { Point, StageLayout } from "./layout/stage-layout.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import type { Point, TopologyLayout } from "./layout/stage-layout.ts";
 
 interface Props {
   readonly frames: readonly NodeFrame[] | undefined;
-  readonly layout: Pick<StageLayout, "radius" | "labelSides">;
+  readonly layout: Pick<TopologyLayout, "radius" | "labelSides">;
   readonly points: readonly Point[];
   readonly textSize: number;
 }
@@ -30,7 +30,7 @@ export function QueuedMessages({ frames, layout, points, textSize }: Props): Rea
         y={point.y + offset}
         style={{ fontSize: textSize - 1 }}
       >
-        {countText(count)} waiting
+        {formatInteger(count)} waiting
       </text>
     );
   });

@@ -1,7 +1,7 @@
 import { useMemo, type ReactNode } from "react";
 import { isLeadingRole } from "../../../base/index.ts";
 import type { NodeInfo } from "../../../session/index.ts";
-import { listed } from "../../shared/format/listed.ts";
+import { formatWordList } from "../../shared/format/listed.ts";
 import { groupsOf, isSystem, type NodeGroup } from "../../run/data/groups.ts";
 import type { NodePhase } from "../../run/data/node-history.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -18,7 +18,7 @@ export function RivalLeaders(): ReactNode {
     data === undefined
       ? ""
       : rivalsOf(systems, (node) => data.nodes.at(node, event))
-          .map((rivals) => `${listed(rivals.map((node) => nodes[node]!.name))} lead`)
+          .map((rivals) => `${formatWordList(rivals.map((node) => nodes[node]!.name))} lead`)
           .join("; "),
   );
   return words === "" ? null : <strong className="rival-leaders">{words}</strong>;

@@ -1,7 +1,7 @@
 /**
  * Caption for one side of a partition: how many replicas are available and, if relevant, whether they form a majority.
  */
-export interface SideWords {
+export interface SideCaption {
   readonly count: string;
   /** Empty if the protocol does not need a majority. */
   readonly verdict: string;
@@ -22,11 +22,11 @@ export interface SideCount {
 export const NO_MAJORITY = "no majority";
 
 /** More bridges than this are counted instead of named. */
-const MOST_NAMED = 2;
+const MAX_NAMED_BRIDGES = 2;
 
-export function sideWords({ own, ownUp, bridges, total, needsMajority }: SideCount): SideWords {
+export function formatSideCaption({ own, ownUp, bridges, total, needsMajority }: SideCount): SideCaption {
   const reached = ownUp + bridges.length;
-  const named = bridges.length > MOST_NAMED ? `${bridges.length} in between` : bridges.join(" ");
+  const named = bridges.length > MAX_NAMED_BRIDGES ? `${bridges.length} in between` : bridges.join(" ");
   return {
     count: `${reached} of ${total}${ownUp < own ? " up" : ""}${named === "" ? "" : ` with ${named}`}`,
     verdict: !needsMajority ? "" : reached * 2 > total ? "a majority" : NO_MAJORITY,
@@ -34,16 +34,16 @@ export function sideWords({ own, ownUp, bridges, total, needsMajority }: SideCou
 }
 
 /** Fits a caption into one line, or two if allowed. Falls back to the count alone, and then to no lines. */
-export function linesOf(
-  { count, verdict }: SideWords,
-  most: number,
+export function fitCaptionLines(
+  { count, verdict }: SideCaption,
+  maxLines: number,
   width: number,
   textSize: number,
 ): string[] {
   const fits = (text: string): boolean => text.length * textSize * GLYPH <= width;
   if (verdict === "") return fits(count) ? [count] : [];
   if (fits(`${count}, ${verdict}`)) return [`${count}, ${verdict}`];
-  if (most > 1 && fits(count) && fits(verdict)) return [`${count},`, verdict];
+  if (maxLines > 1 && fits(count) && fits(verdict)) return [`${count},`, verdict];
   return fits(count) ? [count] : [];
 }
 

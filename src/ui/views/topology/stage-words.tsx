@@ -1,8 +1,8 @@
 import { Suspense, type ReactNode } from "react";
-import { clockText, secondsText } from "../../shared/format/time.ts";
+import { formatClock, formatSeconds } from "../../shared/format/time.ts";
 import { FaultTools } from "../inject/fault-tools.tsx";
 import { groupsOf } from "../../run/data/groups.ts";
-import { STORY_KINDS } from "../../run/data/moments.ts";
+import { NARRATED_KINDS } from "../../run/data/moments.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -10,16 +10,16 @@ import { useSide } from "../../run/state/sides.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { useIsPhone } from "../../shared/components/use-media.ts";
 import { EditButton, EditTools } from "./editing/edit-on-demand.tsx";
-import { useStageEdit } from "./editing/edit-store.ts";
-import { FaultsInForce } from "./faults-in-force.tsx";
-import { useGroupStage } from "./use-group-stage.ts";
+import { useTopologyEdit } from "./editing/edit-store.ts";
+import { ActiveFaults } from "./faults-in-force.tsx";
+import { useGroupTopology } from "./use-group-stage.ts";
 
 /** Header of the topology view, with the clock, the latest key event, active faults, and fault injection tools. */
-export function StageWords({ children }: { readonly children?: ReactNode }): ReactNode {
+export function TopologyHeader({ children }: { readonly children?: ReactNode }): ReactNode {
   const { isPage } = useSide();
   const isPhone = useIsPhone();
   const hasRun = useRun((state) => state.info !== undefined);
-  const isEditing = useStageEdit((state) => state.isEditing) && isPage;
+  const isEditing = useTopologyEdit((state) => state.isEditing) && isPage;
   // Compared runs cannot be edited. On phones, the button appears in the settings.
   const hasEdit = hasRun && isPage && children === undefined && !isPhone && !isEmbedded;
   return (
@@ -29,8 +29,8 @@ export function StageWords({ children }: { readonly children?: ReactNode }): Rea
         {children ??
           (!isEditing && (
             <>
-              <LastMoment />
-              <FaultsInForce />
+              <LatestKeyEvent />
+              <ActiveFaults />
             </>
           ))}
       </div>
@@ -46,7 +46,7 @@ export function StageWords({ children }: { readonly children?: ReactNode }): Rea
 }
 
 function Clock(): ReactNode {
-  const text = usePlayhead((state) => clockText(state.timeUs));
+  const text = usePlayhead((state) => formatClock(state.timeUs));
   return (
     <p className="clock">
       <span data-testid="clock">{text}</span> <small>s</small>
@@ -55,7 +55,7 @@ function Clock(): ReactNode {
 }
 
 /** Longer node lists are omitted. The topology view and the event panel still show the nodes. */
-const LONGEST_LIST = 40;
+const MAX_LIST_CHARS = 40;
 
 /**
  * Removes a long trailing list of affected nodes from a fault's text, as in `partition store | rest [store1 store2 |
@@ -63,28 +63,28 @@ const LONGEST_LIST = 40;
  */
 function withoutLongList(text: string): string {
   const from = text.lastIndexOf(" [");
-  return from > 0 && text.endsWith("]") && text.length - from > LONGEST_LIST ? text.slice(0, from) : text;
+  return from > 0 && text.endsWith("]") && text.length - from > MAX_LIST_CHARS ? text.slice(0, from) : text;
 }
 
 /** Shows the latest key event at or before the playhead. */
-function LastMoment(): ReactNode {
+function LatestKeyEvent(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
-  usePlayhead((state) => data?.moments.countUntil(state.event, STORY_KINDS));
-  const groupStage = useGroupStage(useRun((state) => groupsOf(state.info?.nodes ?? []).length > 0));
+  usePlayhead((state) => data?.moments.countUntil(state.event, NARRATED_KINDS));
+  const groupTopology = useGroupTopology(useRun((state) => groupsOf(state.info?.nodes ?? []).length > 0));
   const { run, playhead } = useSide();
-  const moment = data?.moments.last(playhead.getState().event, STORY_KINDS);
+  const moment = data?.moments.last(playhead.getState().event, NARRATED_KINDS);
   if (moment === undefined) return null;
   const words = (
     <>
-      <span className="quiet">{secondsText(moment.timeUs)}</span> {withoutLongList(moment.text)}
+      <span className="quiet">{formatSeconds(moment.timeUs)}</span> {withoutLongList(moment.text)}
     </>
   );
   // Playhead event numbers refer to the primary run, so only its events are links.
   const isPage = run.getState === useRun.getState;
   return (
     <p className={`last-moment ${moment.kind === "violation" ? "broken" : ""}`}>
-      {groupStage !== undefined && <groupStage.RivalLeaders />}
+      {groupTopology !== undefined && <groupTopology.RivalLeaders />}
       {isPage ? (
         <button type="button" title="To this moment" onClick={() => goToEvent(moment.event)}>
           {words}

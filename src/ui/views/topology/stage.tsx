@@ -1,4 +1,4 @@
-import { counted } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import { Suspense, useMemo, useRef, type PointerEvent, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
 import type { LinkFrame, RunInfo } from "../../../session/index.ts";
@@ -6,12 +6,12 @@ import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { PartitionLine } from "../inject/on-demand.ts";
 import { beginPartition, usePartitioning } from "../inject/partition-store.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { holdText } from "../../shared/components/hold-text.ts";
-import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { suppressTextSelection } from "../../shared/components/hold-text.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/components/use-media.ts";
 import { shortName } from "../../shared/components/short-name.ts";
 import { useSize } from "../../shared/components/use-size.ts";
-import { phaseText } from "../common/role-look.ts";
+import { formatPhase } from "../common/role-look.ts";
 import { groupsOf, isSystem, nameInGroup, type NodeGroup } from "../../run/data/groups.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 import { partitionsAt } from "../../run/data/partitions.ts";
@@ -23,31 +23,31 @@ import { useSide } from "../../run/state/sides.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { useStaleNote } from "../common/stale-frame.tsx";
 import { Clients } from "./clients.tsx";
-import { Links, MOST_REPLICAS } from "./links.tsx";
+import { Links, MAX_FULL_MESH_REPLICAS } from "./links.tsx";
 import { Messages } from "./messages.tsx";
 import { NodeLabel } from "./node-label.tsx";
 import { NameAbove, NodeMark } from "./node-mark.tsx";
 import { EditNodes } from "./editing/edit-on-demand.tsx";
 import { withPositions } from "./editing/edit-positions.ts";
-import { useStageEdit } from "./editing/edit-store.ts";
+import { useTopologyEdit } from "./editing/edit-store.ts";
 import { bridgesOf, clientSides, partitionSides } from "./partition-sides.ts";
-import { sideWords } from "./side-words.ts";
-import { FOOT_LINE, layoutStage } from "./layout/stage-layout.ts";
-import { StageWords } from "./stage-words.tsx";
+import { formatSideCaption } from "./side-words.ts";
+import { FOOT_LINE, layoutTopology } from "./layout/stage-layout.ts";
+import { TopologyHeader } from "./stage-words.tsx";
 import { useAnimatedPoints } from "./use-animated-points.ts";
-import { useGroupStage } from "./use-group-stage.ts";
+import { useGroupTopology } from "./use-group-stage.ts";
 import { Walls } from "./walls.tsx";
 import "./stage.css";
 
 /** Shows the cluster at the playhead: roles, partitions, and messages in flight. */
-export function Stage(): ReactNode {
+export function TopologyView(): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   return (
     <section className="stage" aria-label="Stage">
-      <StageWords />
+      <TopologyHeader />
       {info !== undefined && data !== undefined ? (
-        <StageDrawing info={info} data={data} />
+        <TopologyDrawing info={info} data={data} />
       ) : (
         <p className="stage-opening quiet">Starting the engine…</p>
       )}
@@ -65,14 +65,16 @@ interface DrawingProps {
   readonly data: RunData;
 }
 
-const ServicesStage = soonOnDemand(
-  async () => (await import("../services/services-stage.tsx")).ServicesStage,
+const ServicesStage = onDemandWithoutSuspense(
+  async () => (await import("../services/services-stage.tsx")).ServicesTopology,
 );
 
-const QueuedMessages = soonOnDemand(async () => (await import("./queued-messages.tsx")).QueuedMessages);
+const QueuedMessages = onDemandWithoutSuspense(
+  async () => (await import("./queued-messages.tsx")).QueuedMessages,
+);
 
 /** Draws the topology of the run in the enclosing stores, without the header. */
-export function StageDrawing(props: DrawingProps): ReactNode {
+export function TopologyDrawing(props: DrawingProps): ReactNode {
   return props.data.samples === undefined ? <ClusterDrawing {...props} /> : <ServicesStage {...props} />;
 }
 
@@ -92,8 +94,8 @@ export function ClusterDrawing({
   const clients = useMemo(() => (only === undefined ? idsOf(info, "client") : []), [info, only]);
   const names = useMemo(() => info.nodes.map((node) => node.name), [info]);
   const all = useMemo(() => (only === undefined ? groupsOf(info.nodes) : NO_GROUPS), [info, only]);
-  const groupStage = useGroupStage(all.length > 0);
-  const groups = groupStage === undefined ? NO_GROUPS : all;
+  const groupTopology = useGroupTopology(all.length > 0);
+  const groups = groupTopology === undefined ? NO_GROUPS : all;
   const marks = useMemo(
     () => (groups.length === 0 ? names : info.nodes.map(nameInGroup)),
     [groups, names, info],
@@ -106,16 +108,16 @@ export function ClusterDrawing({
   const groupKey = usePlayhead((state) => JSON.stringify(partitionsAt(data.faults, state.event)));
   const { playhead, isPage } = useSide();
   const { event } = playhead.getState();
-  const isEditing = useStageEdit((state) => state.isEditing) && isPage;
-  const isParting = usePartitioning((state) => state.by === "line") && isPage;
+  const isEditing = useTopologyEdit((state) => state.isEditing) && isPage;
+  const isPartitioning = usePartitioning((state) => state.by === "line") && isPage;
   // Showing majorities would often reveal the answer to the lesson's question.
   const isAsked = useLesson(isWithheld);
-  const isCrowd = replicas.length > MOST_REPLICAS;
+  const isLargeCluster = replicas.length > MAX_FULL_MESH_REPLICAS;
   const { frames, links, messages } = useRun(
     useShallow(({ frame }) => ({
       frames: frame?.nodes,
       links: frame?.links ?? NO_LINKS,
-      messages: isCrowd ? frame?.messages : undefined,
+      messages: isLargeCluster ? frame?.messages : undefined,
     })),
   );
   const staleNote = useStaleNote("Node details and links");
@@ -138,13 +140,15 @@ export function ClusterDrawing({
     const size = { width, height, isPhone, textSize, nameLetters };
     return { groups, replicas, clients, clientsOf, ...partitioned, ...size };
   }, [groups, replicas, clients, clientsOf, partitioned, width, height, isPhone, textSize, marks]);
-  const moved = useStageEdit((state) => (isPage ? state.moved : undefined));
+  const moved = useTopologyEdit((state) => (isPage ? state.moved : undefined));
   const layout = useMemo(() => {
     const positions = moved === undefined ? info.positions : { ...info.positions, [moved.name]: moved.at };
-    const usual =
-      groupStage === undefined ? { ...layoutStage(input), parts: [] } : groupStage.layoutGroups(input);
-    return { ...usual, ...withPositions(usual, input, names, positions) };
-  }, [groupStage, input, names, info, moved]);
+    const defaultLayout =
+      groupTopology === undefined
+        ? { ...layoutTopology(input), parts: [] }
+        : groupTopology.layoutGroups(input);
+    return { ...defaultLayout, ...withPositions(defaultLayout, input, names, positions) };
+  }, [groupTopology, input, names, info, moved]);
   const points = useAnimatedPoints(layout.points, `${info.file} ${groupKey}`);
   const phases = useMemo(
     () => (phaseKey === "" ? [] : info.nodes.map((_, id) => data.nodes.at(id, event))),
@@ -156,7 +160,7 @@ export function ClusterDrawing({
   const isUp = (node: number): boolean => phases[node]?.status === "up";
   const needsMajority = info.nodes.some((node) => node.needsMajority);
   const words = sides.map((side) =>
-    sideWords({
+    formatSideCaption({
       own: side.length,
       ownUp: side.filter(isUp).length,
       bridges: bridgesOf(side, bridges, partitions)
@@ -195,7 +199,7 @@ export function ClusterDrawing({
       <Walls
         layout={layout}
         // While the user draws a partition, its own captions appear here.
-        words={isPhone || isParting || groups.length > 0 ? [] : words}
+        words={isPhone || isPartitioning || groups.length > 0 ? [] : words}
         width={width}
         height={height}
         textSize={textSize}
@@ -234,9 +238,9 @@ export function ClusterDrawing({
               phase={phase}
               radius={layout.radius}
               nameSize={
-                groupStage === undefined
+                groupTopology === undefined
                   ? layout.nameSize
-                  : groupStage.nameSizeOf(layout.radius, marks[id]!.length)
+                  : groupTopology.nameSizeOf(layout.radius, marks[id]!.length)
               }
               isSelected={selectedNode === id}
               isDifferent={differing.includes(id)}
@@ -272,8 +276,8 @@ export function ClusterDrawing({
         textSize={textSize}
         onOpen={isEditing ? undefined : isPage ? openNode : selectNode}
       />
-      {groupStage !== undefined && (
-        <groupStage.CrossLinks
+      {groupTopology !== undefined && (
+        <groupTopology.CrossLinks
           groups={groups}
           points={points}
           radius={layout.radius}
@@ -284,8 +288,8 @@ export function ClusterDrawing({
       {frames?.some(({ queuedFrom }) => queuedFrom) && (
         <QueuedMessages frames={frames} layout={layout} points={points} textSize={textSize} />
       )}
-      {groupStage !== undefined && (
-        <groupStage.GroupTitles
+      {groupTopology !== undefined && (
+        <groupTopology.GroupTitles
           layout={layout}
           points={points}
           phases={phases}
@@ -307,7 +311,7 @@ export function ClusterDrawing({
           <EditNodes names={names} layout={layout} input={input} selected={selectedNode} />
         </Suspense>
       )}
-      {isParting && (
+      {isPartitioning && (
         <Suspense fallback={null}>
           <PartitionLine
             nodes={[...replicas, ...clients]}
@@ -351,7 +355,7 @@ function selectLink(from: number, to: number): void {
 /** Starts drawing a partition when the user Shift-drags from the background. */
 function beginLine(event: PointerEvent<SVGSVGElement>): void {
   if (!event.shiftKey || event.target !== event.currentTarget) return;
-  holdText();
+  suppressTextSelection();
   const box = event.currentTarget.getBoundingClientRect();
   beginPartition("line", { x: event.clientX - box.left, y: event.clientY - box.top });
 }
@@ -366,11 +370,11 @@ function openLink(from: number, to: number, target: Element): void {
 function summaryOf(
   names: readonly string[],
   replicas: readonly number[],
-  phases: readonly Parameters<typeof phaseText>[0][],
+  phases: readonly Parameters<typeof formatPhase>[0][],
 ): string {
   const words = replicas.flatMap((id) => {
     const phase = phases[id];
-    return phase === undefined || phaseText(phase) === "" ? [] : [`${names[id]} ${phaseText(phase)}`];
+    return phase === undefined || formatPhase(phase) === "" ? [] : [`${names[id]} ${formatPhase(phase)}`];
   });
-  return `${counted(replicas.length, "node")}. ${words.join("; ")}`;
+  return `${pluralize(replicas.length, "node")}. ${words.join("; ")}`;
 }

@@ -26,23 +26,23 @@ export function useAnimatedPoints(target: readonly Point[], layoutKey: string): 
     const from = shown.current;
     const startMs = performance.now();
     let request = requestAnimationFrame(function move(nowMs) {
-      const share = Math.min(1, Math.max(0, (nowMs - startMs) / DURATION_MS));
-      shown.current = share === 1 ? wanted.current : mix(from, wanted.current, ease(share));
+      const progress = Math.min(1, Math.max(0, (nowMs - startMs) / DURATION_MS));
+      shown.current = progress === 1 ? wanted.current : mix(from, wanted.current, ease(progress));
       setPoints(shown.current);
-      if (share < 1) request = requestAnimationFrame(move);
+      if (progress < 1) request = requestAnimationFrame(move);
     });
     return () => cancelAnimationFrame(request);
   }, [target, layoutKey]);
   return points.length === target.length ? points : target;
 }
 
-function mix(from: readonly Point[], to: readonly Point[], share: number): Point[] {
+function mix(from: readonly Point[], to: readonly Point[], progress: number): Point[] {
   return to.map((end, index) => {
     const start = from[index] ?? end;
-    return { x: start.x + (end.x - start.x) * share, y: start.y + (end.y - start.y) * share };
+    return { x: start.x + (end.x - start.x) * progress, y: start.y + (end.y - start.y) * progress };
   });
 }
 
-function ease(share: number): number {
-  return 1 - (1 - share) ** 3;
+function ease(progress: number): number {
+  return 1 - (1 - progress) ** 3;
 }

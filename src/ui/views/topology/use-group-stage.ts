@@ -1,21 +1,21 @@
 import { useEffect, useState } from "react";
 
-type GroupStage = typeof import("./group-stage.ts");
+type GroupTopologyModule = typeof import("./group-stage.ts");
 
-let fetched: GroupStage | undefined;
+let fetched: GroupTopologyModule | undefined;
 
 /**
  * Lazily loads the multi-system drawing code. Until it loads, or if loading fails, the systems are drawn as one
  * cluster.
  */
-export function useGroupStage(isWanted: boolean): GroupStage | undefined {
-  const [stage, setStage] = useState(fetched);
+export function useGroupTopology(isWanted: boolean): GroupTopologyModule | undefined {
+  const [loadedModule, setLoadedModule] = useState(fetched);
   useEffect(() => {
-    if (!isWanted || stage !== undefined) return;
+    if (!isWanted || loadedModule !== undefined) return;
     void import("./group-stage.ts").then(
-      (found) => setStage((fetched = found)),
+      (found) => setLoadedModule((fetched = found)),
       () => undefined,
     );
-  }, [isWanted, stage]);
-  return isWanted ? stage : undefined;
+  }, [isWanted, loadedModule]);
+  return isWanted ? loadedModule : undefined;
 }

@@ -1,12 +1,12 @@
 import type { ReactNode } from "react";
-import { linesOf, type SideWords } from "./side-words.ts";
-import { FOOT_LINE, type StageLayout } from "./layout/stage-layout.ts";
+import { fitCaptionLines, type SideCaption } from "./side-words.ts";
+import { FOOT_LINE, type TopologyLayout } from "./layout/stage-layout.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {
-  readonly layout: StageLayout;
+  readonly layout: TopologyLayout;
   /** Captions for the sides, from left to right. Empty if the space is unavailable. */
-  readonly words: readonly SideWords[];
+  readonly words: readonly SideCaption[];
   readonly width: number;
   readonly height: number;
   readonly textSize: number;
@@ -42,7 +42,7 @@ export function Walls({ layout, words, width, height, textSize }: Props): ReactN
       {words.map((side, index) => {
         const left = walls[index - 1]?.x ?? 0;
         const right = walls[index]?.x ?? width;
-        const lines = linesOf(side, footLines, right - left - 2 * CLEARANCE, textSize);
+        const lines = fitCaptionLines(side, footLines, right - left - 2 * CLEARANCE, textSize);
         return lines.map((line, at) => (
           <text
             key={uniqueKey(`${columns[index]!.x0} ${line}`)}

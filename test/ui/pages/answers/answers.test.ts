@@ -1,10 +1,18 @@
 import { beforeEach, expect, test } from "vitest";
-import { firstReadable, textsIn, toText } from "../../../../src/ui/pages/answers/answer-text.ts";
-import { keepAnswer, useAnswers, type Answers } from "../../../../src/ui/run/state/answers-store.ts";
-import { forgetClass, takeIn, useClass } from "../../../../src/ui/pages/answers/class-store.ts";
+import {
+  decodeFirstValid,
+  findSubmissionCodes,
+  encodeAnswers,
+} from "../../../../src/ui/pages/answers/answer-text.ts";
+import { recordAnswer, useAnswers, type Answers } from "../../../../src/ui/run/state/answers-store.ts";
+import {
+  clearSubmissions,
+  importSubmissions,
+  useClass,
+} from "../../../../src/ui/pages/answers/class-store.ts";
 import { toCsv } from "../../../../src/ui/pages/answers/export-answers.ts";
-import { inWords } from "../../../../src/ui/pages/answers/question-of.ts";
-import { tallies } from "../../../../src/ui/pages/answers/tally.ts";
+import { resolveAnswer } from "../../../../src/ui/pages/answers/question-of.ts";
+import { tallyAnswers } from "../../../../src/ui/pages/answers/tally.ts";
 
 const LESSON = "replication/one-copy";
 
@@ -15,12 +23,12 @@ const answersOf = (id: string, choice: number, reason = ""): Answers => ({
   given: [{ lesson: LESSON, choice, reason }],
 });
 
-beforeEach(forgetClass);
+beforeEach(clearSubmissions);
 
 test("answers come back from their text, out of a whole chat", async () => {
   const [a, b] = [answersOf("a", 1, "n1 reads its disk, „alles“"), answersOf("b", 2)];
-  const chat = `10:02 here: ${await toText(a)}.\n10:03 mine\n${await toText(b)}\nthanks`;
-  const read = await Promise.all(textsIn(chat).map(firstReadable));
+  const chat = `10:02 here: ${await encodeAnswers(a)}.\n10:03 mine\n${await encodeAnswers(b)}\nthanks`;
+  const read = await Promise.all(findSubmissionCodes(chat).map(decodeFirstValid));
   expect(read).toEqual([
     { ok: true, value: a },
     { ok: true, value: b },
@@ -30,14 +38,16 @@ test("answers come back from their text, out of a whole chat", async () => {
 test("only a question from the gallery has a link", () => {
   const answer = { lesson: LESSON, choice: 1, reason: "" };
   const question = { question: "Why?", choices: ["a", "b"], answer: 1 };
-  expect(inWords(answer).hash).toContain(LESSON);
-  expect(inWords({ ...answer, lesson: "My lesson", question }).hash).toBeUndefined();
-  expect(inWords({ ...answer, question })).toMatchObject({ title: LESSON, hash: undefined });
+  expect(resolveAnswer(answer).hash).toContain(LESSON);
+  expect(resolveAnswer({ ...answer, lesson: "My lesson", question }).hash).toBeUndefined();
+  expect(resolveAnswer({ ...answer, question })).toMatchObject({ title: LESSON, hash: undefined });
 });
 
 test("a text that was cut in half is told, and the rest is counted", async () => {
-  const whole = await toText(answersOf("a", 1));
-  const taken = await takeIn(`${whole.slice(0, whole.length / 2)}\n${await toText(answersOf("b", 2))}`);
+  const whole = await encodeAnswers(answersOf("a", 1));
+  const taken = await importSubmissions(
+    `${whole.slice(0, whole.length / 2)}\n${await encodeAnswers(answersOf("b", 2))}`,
+  );
   expect(taken.students).toBe(1);
   expect(taken.refused).toEqual([expect.stringMatching(/^LCA1-.* cannot be read: it is cut off or damaged/)]);
   expect(useClass.getState().all.map(({ id }) => id)).toEqual(["b"]);
@@ -49,24 +59,26 @@ test("a mail program may break a text into lines, and quote it", async () => {
     1,
     "a reason that is long enough for several lines of an e-mail, even when it is packed",
   );
-  const lines = (await toText(answers)).match(/.{1,60}/g)!;
+  const lines = (await encodeAnswers(answers)).match(/.{1,60}/g)!;
   expect(lines.length).toBeGreaterThan(2);
-  const taken = await takeIn(`Here it is:\n> ${lines.join("\r\n> ")}\nthanks\nKim`);
+  const taken = await importSubmissions(`Here it is:\n> ${lines.join("\r\n> ")}\nthanks\nKim`);
   expect(taken).toEqual({ students: 1, refused: [] });
   expect(useClass.getState().all).toEqual([answers]);
 });
 
 test("two students of one browser are two", async () => {
-  await takeIn(
-    `${await toText(answersOf("a", 1))} ${await toText({ ...answersOf("a", 2), student: "Lee" })}`,
+  await importSubmissions(
+    `${await encodeAnswers(answersOf("a", 1))} ${await encodeAnswers({ ...answersOf("a", 2), student: "Lee" })}`,
   );
   expect(useClass.getState().all).toHaveLength(2);
 });
 
 test("a student's answers replace the former ones", async () => {
-  await takeIn(await toText(answersOf("a", 1)));
-  await takeIn(`${await toText(answersOf("b", 1))} ${await toText(answersOf("a", 3, "second thoughts"))}`);
-  expect(tallies(useClass.getState().all)).toEqual([
+  await importSubmissions(await encodeAnswers(answersOf("a", 1)));
+  await importSubmissions(
+    `${await encodeAnswers(answersOf("b", 1))} ${await encodeAnswers(answersOf("a", 3, "second thoughts"))}`,
+  );
+  expect(tallyAnswers(useClass.getState().all)).toEqual([
     {
       lesson: LESSON,
       counts: [1, 0, 1],
@@ -76,7 +88,7 @@ test("a student's answers replace the former ones", async () => {
 });
 
 test("the first answer to a question counts", () => {
-  for (const choice of [3, 1]) keepAnswer({ lesson: LESSON, choice, reason: "" });
+  for (const choice of [3, 1]) recordAnswer({ lesson: LESSON, choice, reason: "" });
   expect(useAnswers.getState().given).toEqual([{ lesson: LESSON, choice: 3, reason: "" }]);
 });
 
@@ -96,9 +108,9 @@ test("answers to a teacher's own question carry its choices, including one that 
   const question = { question: "Does it recover?", choices: ["At once", "Slowly", "Never"], answer: 3 };
   const revised = { ...question, choices: ["Yes", "No"], answer: 1 };
   const given = [question, revised].map((one) => ({ lesson: "Exam", question: one, choice: 1, reason: "" }));
-  await takeIn(await toText({ ...answersOf("a", 1), given }));
+  await importSubmissions(await encodeAnswers({ ...answersOf("a", 1), given }));
   const { all } = useClass.getState();
-  expect(tallies(all).map((tally) => tally.question)).toEqual([question, revised]);
+  expect(tallyAnswers(all).map((tally) => tally.question)).toEqual([question, revised]);
   expect(toCsv(all)).toContain(
     "Exam,Does it recover?,At once,no,\r\n7b,Student a,Exam,Does it recover?,Yes,yes,",
   );

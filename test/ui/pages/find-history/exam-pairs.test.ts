@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { findHistory } from "../../../../src/experiments/index.ts";
-import { EXAM_PAIRS, sheetOf } from "../../../../src/ui/pages/find-history/exam-pairs.ts";
+import { EXAM_PAIRS, examSheet } from "../../../../src/ui/pages/find-history/exam-pairs.ts";
 
 test("finds a different history for each pair of models", () => {
   const histories = EXAM_PAIRS.map((wanted) => findHistory(wanted)).flatMap((one) =>
@@ -17,6 +17,6 @@ test("finds a different history for each pair of models", () => {
 
 test("a sheet asks nothing twice, and the next one begins elsewhere", () => {
   for (const sheet of [0, 1, 7])
-    expect(new Set(sheetOf(sheet, EXAM_PAIRS.length)).size).toBe(EXAM_PAIRS.length);
-  expect(sheetOf(1, 1)).not.toEqual(sheetOf(0, 1));
+    expect(new Set(examSheet(sheet, EXAM_PAIRS.length)).size).toBe(EXAM_PAIRS.length);
+  expect(examSheet(1, 1)).not.toEqual(examSheet(0, 1));
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { failuresHash, readFailuresAddress } from "../../../../src/ui/views/experiments/failures-address.ts";
+import { fuzzHash, parseFuzzUrl } from "../../../../src/ui/views/experiments/failures-address.ts";
 import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
 
 test.each([
@@ -7,6 +7,6 @@ test.each([
   { of: "consensus/split-vote", seed: "7", set: [["loss", "0.1"]] as const },
   { of: "x/pVJNb9s-_w" },
 ])("a search for failures is a link: %j", (address) => {
-  const route = parseRoute(failuresHash(address), "");
-  expect(route.page === "failures" && readFailuresAddress(route.of, route.query)).toEqual(address);
+  const route = parseRoute(fuzzHash(address), "");
+  expect(route.page === "failures" && parseFuzzUrl(route.of, route.query)).toEqual(address);
 });

@@ -1,13 +1,14 @@
 import { expect, test } from "vitest";
 import { matches, shownEntries } from "../../../../src/ui/views/scenario-list/entries.ts";
 import { findPairs } from "../../../../src/ui/pages/gallery/pairs.ts";
-import { hasWords } from "../../../../src/ui/views/scenario-list/search.ts";
+import { matchesSearch } from "../../../../src/ui/views/scenario-list/search.ts";
 
 test("a search finds texts that have all of its words, in any order and form", () => {
   const texts = ["Known bad: a vote is forgotten in a crash", undefined, "Linearizable"];
   for (const search of ["", "vote is forgotten", "CRASH vote", "linearizability", "linear"])
-    expect(hasWords(texts, search), search).toBe(true);
-  for (const search of ["vote lease", "serializability"]) expect(hasWords(texts, search), search).toBe(false);
+    expect(matchesSearch(texts, search), search).toBe(true);
+  for (const search of ["vote lease", "serializability"])
+    expect(matchesSearch(texts, search), search).toBe(false);
 });
 
 test.each(

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { tellStory } from "../../../../src/ui/pages/run/tell-story.ts";
+import { narratePlayback } from "../../../../src/ui/pages/run/tell-story.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { startOfRun, usePlayhead } from "../../../../src/ui/run/state/playhead-store.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
@@ -29,7 +29,7 @@ function heard(): string[] {
   useRun.setState({ info, data });
   usePlayhead.setState(startOfRun);
   const lines: string[] = [];
-  stop = tellStory((line) => lines.push(line));
+  stop = narratePlayback((line) => lines.push(line));
   return lines;
 }
 

@@ -1,9 +1,9 @@
-import { createLaboratory } from "../../../../src/experiments/index.ts";
-import type { Crew } from "../../../../src/ui/run/worker-pool/crew.ts";
+import { createExperimentWorker } from "../../../../src/experiments/index.ts";
+import type { WorkerPool } from "../../../../src/ui/run/worker-pool/crew.ts";
 
 /** Does the work of a page's workers in the test itself. */
-export function crewOfOne(): Crew {
-  const api = createLaboratory(() => 0) as unknown as Parameters<Parameters<Crew["doAll"]>[1]>[0];
+export function crewOfOne(): WorkerPool {
+  const api = createExperimentWorker(() => 0) as unknown as Parameters<Parameters<WorkerPool["doAll"]>[1]>[0];
   return {
     size: 1,
     async doAll(jobs, ask, onAnswer) {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readFactor } from "../../../../src/experiments/index.ts";
+import { parseFactorValues } from "../../../../src/experiments/index.ts";
 import { toFactorTexts } from "../../../../src/ui/pages/sweep/sensitivity/factor-text.ts";
 
 const vary = [
@@ -11,5 +11,5 @@ const vary = [
 test("the values of a sweep are ranges to whoever asks which settings matter", () => {
   const texts = toFactorTexts(vary);
   expect(texts.map(([, text]) => text)).toEqual(["0..0.3", "log(1ms..1s)", "fifo, lifo"]);
-  expect(texts.every(([name, text]) => readFactor(name, text).ok)).toBe(true);
+  expect(texts.every(([name, text]) => parseFactorValues(name, text).ok)).toBe(true);
 });

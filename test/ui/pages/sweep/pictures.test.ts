@@ -1,10 +1,15 @@
 import { describe, expect, it } from "vitest";
 import type { CellSummary, SweepRow } from "../../../../src/experiments/index.ts";
 import { heatScale } from "../../../../src/ui/pages/sweep/charts/heat-scale.ts";
-import { worstCell, worstFirst, worstTenth } from "../../../../src/ui/pages/sweep/measure.ts";
-import { measureTitle, toldText } from "../../../../src/ui/pages/sweep/measure-words.ts";
+import { worstCell, worstFirst, worstDecile } from "../../../../src/ui/pages/sweep/measure.ts";
+import { measureTitle, formatCellEstimate } from "../../../../src/ui/pages/sweep/measure-words.ts";
 import { paretoFront } from "../../../../src/ui/pages/sweep/charts/pareto-front.ts";
-import { cellAt, needsLogScale, placesOf, sharesOf } from "../../../../src/ui/pages/sweep/charts/layout.ts";
+import {
+  cellAt,
+  needsLogScale,
+  valueIndicesOf,
+  axisPositions,
+} from "../../../../src/ui/pages/sweep/charts/layout.ts";
 
 it("a heat map's steps are equal factors, or equal shares of all", () => {
   const scale = heatScale([53, 679, 100], false);
@@ -21,7 +26,7 @@ it("a combination is found by its values, and they by it", () => {
     ["b", ["x", "y", "z"]],
   ] as const;
   expect(cellAt(vary, [1, 2])).toBe(5);
-  expect([0, 3, 5].map((cell) => placesOf(vary, cell))).toEqual([
+  expect([0, 3, 5].map((cell) => valueIndicesOf(vary, cell))).toEqual([
     [0, 0],
     [1, 0],
     [1, 2],
@@ -29,11 +34,11 @@ it("a combination is found by its values, and they by it", () => {
 });
 
 it("values lie on an axis as numbers, by their logarithm over decades, and else side by side", () => {
-  expect(sharesOf(["0", "1", "4"])).toEqual([0, 0.25, 1]);
-  expect(sharesOf(["1ms", "100ms", "10s"])).toEqual([0, 0.5, 1]);
-  expect(sharesOf(["1ms", "51ms", "101ms"], false)).toEqual([0, 0.5, 1]);
-  expect(sharesOf(["150ms..300ms", "1s..2s"])).toEqual([0.25, 0.75]);
-  expect(sharesOf(["3", "1"])).toEqual([0.25, 0.75]);
+  expect(axisPositions(["0", "1", "4"])).toEqual([0, 0.25, 1]);
+  expect(axisPositions(["1ms", "100ms", "10s"])).toEqual([0, 0.5, 1]);
+  expect(axisPositions(["1ms", "51ms", "101ms"], false)).toEqual([0, 0.5, 1]);
+  expect(axisPositions(["150ms..300ms", "1s..2s"])).toEqual([0.25, 0.75]);
+  expect(axisPositions(["3", "1"])).toEqual([0.25, 0.75]);
 });
 
 describe("the worst run comes first", () => {
@@ -74,10 +79,10 @@ describe("the front of a trade-off", () => {
 it("the worst tenth of the runs is told from ten runs on", () => {
   const rows = Array.from({ length: 20 }, (_, index) => ({ index, metrics: { elections: index } }) as never);
   const measure = { kind: "metric", name: "elections" } as const;
-  expect(worstTenth(rows, measure)).toBe(17);
-  expect(worstTenth(rows.slice(0, 9), measure)).toBeUndefined();
+  expect(worstDecile(rows, measure)).toBe(17);
+  expect(worstDecile(rows.slice(0, 9), measure)).toBeUndefined();
   const stoppedEarly = { index: 20, metrics: { elections: 0 }, budget: "5000 events" } as never;
-  expect(worstTenth([...rows, stoppedEarly], measure)).toBe(17);
+  expect(worstDecile([...rows, stoppedEarly], measure)).toBe(17);
 });
 
 describe("few runs, or runs without a number", () => {
@@ -105,7 +110,7 @@ describe("few runs, or runs without a number", () => {
 
   it("leave an interval that begins at 0 at the earliest", () => {
     const few = { runs: 2, value: 288, low: -738, high: 1_310 };
-    expect(toldText(few, measure, units, 2)).toBe("288 ms, between 0 ms and 1.31 s");
+    expect(formatCellEstimate(few, measure, units, 2)).toBe("288 ms, between 0 ms and 1.31 s");
   });
 
   it.each([
@@ -115,12 +120,14 @@ describe("few runs, or runs without a number", () => {
     [999.9, 1_001, "999 ms and 1.01 s"],
     [0.3, 4.35, "300 µs and 4.35 ms"],
   ])("round the interval from %d to %d ms outward", (low, high, ends) => {
-    expect(toldText({ runs: 2, value: low, low, high }, measure, units, 2)).toContain(`between ${ends}`);
+    expect(formatCellEstimate({ runs: 2, value: low, low, high }, measure, units, 2)).toContain(
+      `between ${ends}`,
+    );
   });
 
   it("are told beside the mean of the others", () => {
     const told = (runs: number, all: number): string =>
-      toldText(runs === 0 ? { runs } : { runs, value: 940 }, measure, units, all);
+      formatCellEstimate(runs === 0 ? { runs } : { runs, value: 940 }, measure, units, all);
     expect([told(20, 20), told(1, 20), told(0, 20), told(0, 0)]).toEqual([
       "940 ms",
       "940 ms; only 1 of 20 runs gave a number",

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { formatCheapest } from "../../../../src/experiments/index.ts";
-import { setText } from "../../../../src/ui/pages/sweep/measure-words.ts";
+import { formatOptimizeResult } from "../../../../src/experiments/index.ts";
+import { formatCombination } from "../../../../src/ui/pages/sweep/measure-words.ts";
 import {
-  findCheapest,
-  NOTHING_TRIED,
-  type Cheapest,
+  runOptimization,
+  INITIAL_OPTIMIZATION_STATE,
+  type OptimizationState,
 } from "../../../../src/ui/pages/sweep/optimize/find-cheapest.ts";
 import {
-  findMatter,
-  NOTHING_YET,
-  type Matter,
+  runSensitivityAnalysis,
+  INITIAL_SENSITIVITY_STATE,
+  type SensitivityState,
 } from "../../../../src/ui/pages/sweep/sensitivity/find-matter.ts";
 import { crewOfOne } from "./crew-of-one.ts";
 
@@ -30,9 +30,9 @@ it("warns about faults without effect after each kind of search", async () => {
     keep: "metric(messages) < 0",
     cost: "cluster.nodes",
   } as const;
-  let [cheapest, matter] = [NOTHING_TRIED, NOTHING_YET];
-  await findCheapest(crewOfOne(), missed, question, (news) => (cheapest = { ...cheapest, ...news }));
-  await findMatter(
+  let [cheapest, matter] = [INITIAL_OPTIMIZATION_STATE, INITIAL_SENSITIVITY_STATE];
+  await runOptimization(crewOfOne(), missed, question, (news) => (cheapest = { ...cheapest, ...news }));
+  await runSensitivityAnalysis(
     crewOfOne(),
     missed,
     [["cluster.nodes", "3,5"]],
@@ -47,22 +47,22 @@ it("warns about faults without effect after each kind of search", async () => {
 describe("the cheapest combination", () => {
   const vary = [["cluster.nodes", ["3", "5", "7"]]] as const;
 
-  async function ask(keep: string, cost: string): Promise<Cheapest | string> {
-    let found = NOTHING_TRIED;
-    const error = await findCheapest(crewOfOne(), source, { vary, keep, cost }, (news) => {
+  async function ask(keep: string, cost: string): Promise<OptimizationState | string> {
+    let found = INITIAL_OPTIMIZATION_STATE;
+    const error = await runOptimization(crewOfOne(), source, { vary, keep, cost }, (news) => {
       found = { ...found, ...news };
     });
     return error ?? found;
   }
 
   it("is the first that keeps the objective; none may do", async () => {
-    const kept = (await ask("metric(messages) > 0", "2*cluster.nodes")) as Cheapest;
-    expect(formatCheapest(kept.result!, setText)).toMatch(
+    const kept = (await ask("metric(messages) > 0", "2*cluster.nodes")) as OptimizationState;
+    expect(formatOptimizeResult(kept.result!, formatCombination)).toMatch(
       /^The cheapest for runs of \w+: nodes 3, at a cost of 6\./,
     );
     expect(kept.failed.size).toBe(0);
-    const none = (await ask("metric(messages) > 1000000", "2*cluster.nodes")) as Cheapest;
-    expect(formatCheapest(none.result!, setText)).toMatch(
+    const none = (await ask("metric(messages) > 1000000", "2*cluster.nodes")) as OptimizationState;
+    expect(formatOptimizeResult(none.result!, formatCombination)).toMatch(
       /^No combination meets the objective for runs of \w+\.$/,
     );
     expect(none.failed.size).toBe(3);
@@ -77,12 +77,12 @@ describe("the cheapest combination", () => {
 });
 
 it("settings that do nothing have no effect, and those that do are found", async () => {
-  let found: Matter = NOTHING_YET;
+  let found: SensitivityState = INITIAL_SENSITIVITY_STATE;
   const vary = [
     ["cluster.nodes", "3, 9"],
     ["network.loss", "linear(0..0.000001, 3)"],
   ] as const;
-  const error = await findMatter(crewOfOne(), source, vary, ["messages"], 1, (news) => {
+  const error = await runSensitivityAnalysis(crewOfOne(), source, vary, ["messages"], 1, (news) => {
     found = { ...found, ...news };
   });
   expect(error).toBeUndefined();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
-import { readSweepAddress, sweepHash } from "../../../../src/ui/views/experiments/sweep-address.ts";
+import { parseSweepUrl, sweepHash } from "../../../../src/ui/views/experiments/sweep-address.ts";
 
 test.each([
   { of: "consensus/split-vote", vary: [] },
@@ -19,6 +19,6 @@ test.each([
   { of: "a/b", vary: [["loss", "0, 1"]] as const, keep: "metric(latency p50) < 5ms", cost: "3*loss" },
 ])("a sweep is a link: %j", (address) => {
   const route = parseRoute(sweepHash(address), "");
-  const read = route.page === "sweep" && readSweepAddress(route.of, route.query);
+  const read = route.page === "sweep" && parseSweepUrl(route.of, route.query);
   expect(read).toEqual(address);
 });

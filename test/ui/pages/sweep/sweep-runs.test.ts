@@ -34,7 +34,7 @@ describe("the runs of a sweep", () => {
     expect(parts.slice(0, 6).map((jobs) => jobs.map(({ seed }) => seed))).toEqual(
       runs.points.map(() => ["1", "2"]),
     );
-    for (const jobs of parts.toReversed()) runs.take(jobs.map(rowOf).toReversed());
+    for (const jobs of parts.toReversed()) runs.addRows(jobs.map(rowOf).toReversed());
     expect([runs.done, runs.total, runs.missing()]).toEqual([240, 240, []]);
 
     const command = new CellSweep(columns.results, {
@@ -49,12 +49,12 @@ describe("the runs of a sweep", () => {
 
   it("that were kept count again with another number of seeds", () => {
     const before = new SweepRuns({ vary, seeds: 4 }, columns);
-    before.take(before.missing().flat().map(rowOf));
+    before.addRows(before.missing().flat().map(rowOf));
     for (const seeds of [2, 6]) {
       const now = new SweepRuns({ vary, seeds }, columns);
-      now.take(before.rows.flatMap((row) => withSeeds(row, 4, seeds)));
+      now.addRows(before.rows.flatMap((row) => withSeeds(row, 4, seeds)));
       expect(now.done).toBe(6 * Math.min(4, seeds));
-      now.take(now.missing().flat().map(rowOf));
+      now.addRows(now.missing().flat().map(rowOf));
       expect(now.rows.map(({ seed, set }) => [seed, set])).toEqual(
         now.points.flatMap((set) => Array.from({ length: seeds }, (_, seed) => [String(seed + 1), set])),
       );

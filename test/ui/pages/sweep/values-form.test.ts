@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { readValues } from "../../../../src/experiments/index.ts";
-import { readPlan, readVary } from "../../../../src/ui/pages/sweep/form/read-plan.ts";
+import { parseValueList } from "../../../../src/experiments/index.ts";
+import { parseSweepPlan, parseVariedValues } from "../../../../src/ui/pages/sweep/form/read-plan.ts";
 import {
   changeForm,
-  firstValues,
+  initialParamValues,
   fromValuesForm,
   toValuesForm,
 } from "../../../../src/ui/pages/sweep/form/values-form.ts";
@@ -16,8 +16,8 @@ test.each([
   [{ value: "a", choices: ["a", "b"] }, "a, b", "a b"],
   [{ value: "5ms" }, "5ms", "5ms"],
 ] as const)("a parameter %j begins with %s", (param, text, values) => {
-  expect(firstValues(param)).toBe(text);
-  const read = readValues(text);
+  expect(initialParamValues(param)).toBe(text);
+  const read = parseValueList(text);
   expect(read.ok && read.value.join(" ")).toBe(values);
 });
 
@@ -32,7 +32,7 @@ test("a series and a list change into each other", () => {
 });
 
 test("what cannot be run is no plan, and says so", () => {
-  const problems = readVary([
+  const problems = parseVariedValues([
     ["loss", "0, 0.1, 0"],
     ["", "1"],
     ["loss", "linear(0..)"],
@@ -44,6 +44,6 @@ test("what cannot be run is no plan, and says so", () => {
     "loss varies already",
     'a value is missing in "3,,5"',
   ]);
-  expect(readPlan([["loss", "0, 0.1"]], 50_000)).toEqual([["loss", ["0", "0.1"]]]);
-  expect(readPlan([["loss", "0, 0.1"]], 50_001)).toBeUndefined();
+  expect(parseSweepPlan([["loss", "0, 0.1"]], 50_000)).toEqual([["loss", ["0", "0.1"]]]);
+  expect(parseSweepPlan([["loss", "0, 0.1"]], 50_001)).toBeUndefined();
 });

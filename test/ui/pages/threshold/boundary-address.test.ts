@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { boundaryHash, readBoundaryAddress } from "../../../../src/ui/views/experiments/boundary-address.ts";
+import { thresholdHash, parseThresholdUrl } from "../../../../src/ui/views/experiments/boundary-address.ts";
 import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
 
 test.each([
@@ -7,6 +7,6 @@ test.each([
   { of: "overload/retry-storm", seed: "7", set: [["load", "90/s"]] as const, range: "10/s..300/s" },
   { of: "x/pVJNb9s-_w", range: "10/s..300/s" },
 ])("an address of the breaking point is read as it was written: %j", (address) => {
-  const route = parseRoute(boundaryHash(address), "");
-  expect(route.page === "boundary" && readBoundaryAddress(route.of, route.query)).toEqual(address);
+  const route = parseRoute(thresholdHash(address), "");
+  expect(route.page === "boundary" && parseThresholdUrl(route.of, route.query)).toEqual(address);
 });

@@ -1,20 +1,24 @@
 import { expect, test } from "vitest";
 import {
-  BoundarySearch,
+  ThresholdSearch,
   conditionSettings,
-  readCondition,
+  parseSearchCondition,
   type SweepRow,
 } from "../../../../src/experiments/index.ts";
-import { answerOf, formatCapacity, type Answer } from "../../../../src/ui/pages/threshold/boundary-words.ts";
+import {
+  summarizeThreshold,
+  formatCapacity,
+  type ThresholdSummary,
+} from "../../../../src/ui/pages/threshold/boundary-words.ts";
 
-const condition = readCondition("recovered");
+const condition = parseSearchCondition("recovered");
 const range = { low: 50, high: 250, unit: "/s" };
 const question = { vary: ["load", range], untilUs: 20_000_000 } as const;
 
 /** The answer for a system that comes back, or not, by its load alone. */
-function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400): Answer {
+function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400): ThresholdSummary {
   const plan = { parameter: "load", range, isWhole: false, condition, share: 0.5, confidence: 0.95 };
-  const search = new BoundarySearch({ ...plan, precision: 0.05, mostRuns });
+  const search = new ThresholdSearch({ ...plan, precision: 0.05, mostRuns });
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next())
     search.take(
       jobs.map((job) => {
@@ -26,7 +30,7 @@ function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400):
         } as unknown as SweepRow;
       }),
     );
-  return answerOf(question, search.result(), true);
+  return summarizeThreshold(question, search.result(), true);
 }
 
 test("leads with the safe load, then gives the median", () => {

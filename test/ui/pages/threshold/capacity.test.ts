@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readLoadQuestion, runJobs } from "../../../../src/experiments/index.ts";
+import { planLoadSearch, runJobs } from "../../../../src/experiments/index.ts";
 import { findCapacity } from "../../../../src/ui/pages/threshold/capacity.ts";
 
 const RETRIES = "{ timeout: 1s, retry: { maxAttempts: 3 } }";
@@ -31,7 +31,7 @@ faults: [{ at: 10s, pause: api, for: 3s }]
 run: { until: 40s }
 `;
     const source = { text, file: "capacity.yaml", set: [] };
-    const question = readLoadQuestion(source);
+    const question = planLoadSearch(source);
     if (!question.ok) throw new Error(question.error);
     const { low, high } = await findCapacity(source, question.value, 0.35 * expected, (faultFree, jobs) => {
       const rows = runJobs(faultFree, jobs);

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
-import type { BoundaryResult } from "../../../../src/experiments/index.ts";
+import type { ThresholdResult } from "../../../../src/experiments/index.ts";
 import { loadZones } from "../../../../src/ui/pages/threshold/load-zones.ts";
 
 const question = { vary: ["load", { low: 50, high: 200, unit: "/s" }] } as const;
 
 const safeAt = (value: number) => ({ value, probability: 0.95, passed: 80, runs: 80 });
 
-function zones(result: Partial<BoundaryResult> | undefined, high?: number, low = high): string {
+function zones(result: Partial<ThresholdResult> | undefined, high?: number, low = high): string {
   const known = {
-    ...(result === undefined ? {} : { result: result as BoundaryResult }),
+    ...(result === undefined ? {} : { result: result as ThresholdResult }),
     ...(high === undefined ? {} : { capacity: { low: low!, high } }),
   };
   return loadZones(question, known, 300)

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { columnsNear, placeAmong, runColumns } from "../../../../src/ui/pages/threshold/run-columns.ts";
+import { columnsNear, columnPosition, runColumns } from "../../../../src/ui/pages/threshold/run-columns.ts";
 
 const run = (at: number, seed: number, didHold: boolean | undefined) => ({ at, seed: String(seed), didHold });
 
@@ -33,7 +33,7 @@ test("near the breaking point stand all loads at which runs disagree, and three 
 
 test("a load between two columns has its place between them, one beyond them has none", () => {
   const columns = [{ at: 10 }, { at: 20 }, { at: 60 }];
-  expect([5, 10, 15, 30, 60, 61].map((load) => placeAmong(columns, load))).toEqual([
+  expect([5, 10, 15, 30, 60, 61].map((load) => columnPosition(columns, load))).toEqual([
     undefined,
     0,
     0.5,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Frame } from "../../../../src/session/index.ts";
-import { whenEntry, type LogEntry } from "../../../../src/ui/run/data/entry-search.ts";
+import { findEntryTransition, type LogEntry } from "../../../../src/ui/run/data/entry-search.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { infoOf } from "./infos.ts";
 import { chunkOf } from "./records.ts";
@@ -57,6 +57,6 @@ test.for([
   ["what is not committed", entry(6, 2), "committed", 2_500, -1],
 ] as const)("%s is found", async ([, of, state, event, found]) => {
   asked = 0;
-  expect(await whenEntry(data, of, state, event, frameAt)).toBe(found);
+  expect(await findEntryTransition(data, of, state, event, frameAt)).toBe(found);
   expect(asked).toBeLessThan(16);
 });

@@ -1,8 +1,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { Moments, MOMENT_KINDS, type MomentKind } from "../../../../src/ui/run/data/moments.ts";
+import { KeyEventIndex, KEY_EVENT_KINDS, type KeyEventKind } from "../../../../src/ui/run/data/moments.ts";
 
-const note = (event: number, kind: string, text: string, value = 0): Parameters<Moments["addNote"]>[0] => ({
+const note = (
+  event: number,
+  kind: string,
+  text: string,
+  value = 0,
+): Parameters<KeyEventIndex["addNote"]>[0] => ({
   event,
   timeUs: event * 10,
   node: event % 3,
@@ -11,8 +16,8 @@ const note = (event: number, kind: string, text: string, value = 0): Parameters<
   value,
 });
 
-const create = (): Moments =>
-  new Moments(
+const create = (): KeyEventIndex =>
+  new KeyEventIndex(
     (node) => `n${node + 1}`,
     () => undefined,
     ["held"],
@@ -37,7 +42,7 @@ test("each kind has its words", () => {
   moments.addNote(note(4, "held", "holds x 7 back"));
   moments.addNote(note(4, "stamp", "nobody asked for this one"));
   moments.addViolation({ event: 5, timeUs: 50, node: 0, invariant: "raft/x", message: "two leaders" });
-  expect(MOMENT_KINDS.map((kind) => moments.at(kind, 0)?.text)).toEqual([
+  expect(KEY_EVENT_KINDS.map((kind) => moments.at(kind, 0)?.text)).toEqual([
     "n2 leads",
     "n3 becomes a candidate",
     "n2: holds x 7 back",
@@ -70,7 +75,7 @@ test("steps and ranks are those of a plain list", () => {
   fc.assert(
     fc.property(runs, (steps) => {
       const moments = create();
-      const naive: { readonly event: number; readonly kind: MomentKind }[] = [];
+      const naive: { readonly event: number; readonly kind: KeyEventKind }[] = [];
       let end = 0;
       for (const { gap, isCommit } of steps) {
         end += gap;
@@ -83,8 +88,8 @@ test("steps and ranks are those of a plain list", () => {
 });
 
 function expectSame(
-  moments: Moments,
-  list: readonly { readonly event: number; readonly kind: MomentKind }[],
+  moments: KeyEventIndex,
+  list: readonly { readonly event: number; readonly kind: KeyEventKind }[],
   end: number,
 ): void {
   for (const kinds of [["commit"], ["leader"], ["commit", "leader"]] as const) {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { operationText, type Operation } from "../../../../src/ui/run/data/operations.ts";
+import { formatClientOperation, type Operation } from "../../../../src/ui/run/data/operations.ts";
 
 test.each([
   ["write", 7, 7, "write x 7"],
@@ -15,7 +15,7 @@ test.each([
   ["insert", [5, " my"], [5, " my"], 'insert x " my" at 5'],
   ["delete", [0, 2], "He", 'delete x 2 at 0 = "He"'],
 ] as const)("%s of %j answered with %j reads as %s", (f, input, output, words) => {
-  expect(operationText({ f, key: "x", input, output } as unknown as Operation, "ok")).toBe(words);
+  expect(formatClientOperation({ f, key: "x", input, output } as unknown as Operation, "ok")).toBe(words);
 });
 
 test("a transaction is told by its steps, with what it read once that is known", () => {
@@ -28,6 +28,6 @@ test("a transaction is told by its steps, with what it read once that is known",
     ["append", "y", 3],
   ];
   const operation = { f: "txn", key: "", input, output } as unknown as Operation;
-  expect(operationText(operation, "open")).toBe("r x, append y 3");
-  expect(operationText(operation, "ok")).toBe("r x = 1 2, append y 3");
+  expect(formatClientOperation(operation, "open")).toBe("r x, append y 3");
+  expect(formatClientOperation(operation, "ok")).toBe("r x = 1 2, append y 3");
 });

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import type { FaultNote } from "../../../../src/runtime/index.ts";
 import type { Progress } from "../../../../src/session/index.ts";
 import { faultsAt, partitionsAt } from "../../../../src/ui/run/data/partitions.ts";
-import { STORY_KINDS } from "../../../../src/ui/run/data/moments.ts";
-import { Operations, operationText, outcomeAt } from "../../../../src/ui/run/data/operations.ts";
+import { NARRATED_KINDS } from "../../../../src/ui/run/data/moments.ts";
+import { Operations, formatClientOperation, outcomeAt } from "../../../../src/ui/run/data/operations.ts";
 import { NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { infoOf } from "./infos.ts";
@@ -119,7 +119,7 @@ test("an operation's outcome is known when the playhead has reached it", () => {
   const [write, read] = filled().operations.all;
   expect(outcomeAt(write!, 3)).toBe("open");
   expect(outcomeAt(write!, 4)).toBe("ok");
-  expect(operationText(write!, "ok")).toBe("write x 7");
+  expect(formatClientOperation(write!, "ok")).toBe("write x 7");
   expect(read).toMatchObject({ outcome: "fail", error: "not-leader", invokeEntry: 2, completeEntry: 3 });
 });
 
@@ -129,7 +129,7 @@ test("how a client's operations ended is counted by their events, also in a bran
   expect(counts(filled())).toEqual([1, 1, 0]);
   expect(filled().operations.outcomesOf(3)?.count("ok", 5, 8)).toBe(0);
   const branch = new RunData(info);
-  for (const part of filled().beginning(7, 6, 3)) branch.append(part);
+  for (const part of filled().prefixChunks(7, 6, 3)) branch.append(part);
   expect(counts(branch)).toEqual([1, 0, 0]);
   branch.append({
     ...progress,
@@ -142,7 +142,7 @@ test("how a client's operations ended is counted by their events, also in a bran
 
 test("a branch begins with the shared past and goes its own way", () => {
   const data = new RunData(info);
-  for (const part of filled().beginning(5, 4, 2)) data.append(part);
+  for (const part of filled().prefixChunks(5, 4, 2)) data.append(part);
   expect(data.columns.length).toBe(5);
   expect(data.nodes.at(2, 7).status).toBe("down");
   expect(faultsAt(data.faults, 7).map((span) => span.kind)).toEqual(["partition", "crash"]);
@@ -162,8 +162,8 @@ test("a branch begins with the shared past and goes its own way", () => {
 test("moments are what is worth stopping at, in order", () => {
   const { moments } = filled();
   const story: string[] = [];
-  let at = moments.next(-1, STORY_KINDS);
-  for (; at !== undefined; at = moments.next(at.event, STORY_KINDS)) story.push(`${at.event} ${at.kind}`);
+  let at = moments.next(-1, NARRATED_KINDS);
+  for (; at !== undefined; at = moments.next(at.event, NARRATED_KINDS)) story.push(`${at.event} ${at.kind}`);
   expect(story).toEqual(["1 leader", "2 fault", "3 fault", "6 fault"]);
   expect(moments.at("violation", 0)).toMatchObject({ event: 6, text: "two leaders" });
   expect(moments.at("operation", 0)).toMatchObject({ event: 4, text: "c1: write x 7, ok after 30 µs" });
@@ -174,9 +174,9 @@ test("a client is several processes once it calls while another call of its wait
   const call = { f: "read", key: "x", value: null, timeUs: 1, event: 1 };
   operations.add({ type: "invoke", process: 0, node: 3, ...call });
   operations.add({ type: "invoke", process: 1, node: 4, ...call });
-  expect([3, 4].map((node) => operations.hasSeveral(node))).toEqual([false, false]);
+  expect([3, 4].map((node) => operations.hasMultipleProcesses(node))).toEqual([false, false]);
   operations.add({ type: "invoke", process: 2, node: 3, ...call });
-  expect([3, 4].map((node) => operations.hasSeveral(node))).toEqual([true, false]);
+  expect([3, 4].map((node) => operations.hasMultipleProcesses(node))).toEqual([true, false]);
 });
 
 test.each([

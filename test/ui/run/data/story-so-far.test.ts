@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { newest } from "../../../../src/ui/run/data/story-so-far.ts";
-import { TURNING_KINDS } from "../../../../src/ui/run/data/moments.ts";
+import { recentKeyEvents } from "../../../../src/ui/run/data/story-so-far.ts";
+import { MAJOR_EVENT_KINDS } from "../../../../src/ui/run/data/moments.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { infoOf } from "./infos.ts";
 import { chunkOf } from "./records.ts";
@@ -20,7 +20,8 @@ test("the story so far is the newest moments up to the playhead, in order of tim
     history: [],
     violations: [],
   });
-  const events = (at: number): number[] => newest(data.moments, at, TURNING_KINDS).map(({ event }) => event);
+  const events = (at: number): number[] =>
+    recentKeyEvents(data.moments, at, MAJOR_EVENT_KINDS).map(({ event }) => event);
   expect(events(5)).toEqual([0, 2, 4]);
   expect(events(39)).toEqual([24, 26, 28, 30, 32, 34, 36, 38]);
   expect(events(-1)).toEqual([]);

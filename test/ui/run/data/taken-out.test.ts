@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { TakenOut } from "../../../../src/ui/run/data/taken-out.ts";
+import { BackendHealthHistory } from "../../../../src/ui/run/data/taken-out.ts";
 
 const note = (timeUs: number, text: string, node = 0) => ({
   event: timeUs,
@@ -11,7 +11,7 @@ const note = (timeUs: number, text: string, node = 0) => ({
 });
 
 test("a node is out from when a balancer takes it out until it is back", () => {
-  const takenOut = new TakenOut();
+  const takenOut = new BackendHealthHistory();
   takenOut.add(note(10, "shop2 is out"));
   takenOut.add(note(20, "shop2 is back"));
   takenOut.add(note(30, "shop2 is ejected"));
@@ -27,7 +27,7 @@ test("a node is out from when a balancer takes it out until it is back", () => {
 });
 
 test("one of two balancers is enough", () => {
-  const takenOut = new TakenOut();
+  const takenOut = new BackendHealthHistory();
   takenOut.add(note(10, "shop2 is out", 0));
   takenOut.add(note(10, "shop2 is out", 1));
   takenOut.add(note(20, "shop2 is back", 0));

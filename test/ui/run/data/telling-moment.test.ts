@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { Judgement } from "../../../../src/session/index.ts";
+import type { RunReport } from "../../../../src/session/index.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { tellingEvent } from "../../../../src/ui/run/data/telling-moment.ts";
+import { mostRelevantEvent } from "../../../../src/ui/run/data/telling-moment.ts";
 import { infoOf } from "./infos.ts";
 import { chunkOf } from "./records.ts";
 
@@ -13,7 +13,7 @@ data.append({
   violations: [],
 });
 
-const judged = (...events: number[]): Judgement => ({
+const judged = (...events: number[]): RunReport => ({
   summary: { status: "failed", title: "", detail: "", others: [] },
   done: true,
   operations: { invoke: 0, ok: 0, fail: 0, info: 0, inFlight: 0 },
@@ -24,7 +24,7 @@ const judged = (...events: number[]): Judgement => ({
 });
 
 test("a finished run is worth opening at its first violation, or else where somebody last came to lead", () => {
-  expect(tellingEvent(data, judged(40, 30))).toBe(30);
-  expect(tellingEvent(data, judged())).toBe(20);
-  expect(tellingEvent(new RunData(infoOf(["n1"])), undefined)).toBe(-1);
+  expect(mostRelevantEvent(data, judged(40, 30))).toBe(30);
+  expect(mostRelevantEvent(data, judged())).toBe(20);
+  expect(mostRelevantEvent(new RunData(infoOf(["n1"])), undefined)).toBe(-1);
 });

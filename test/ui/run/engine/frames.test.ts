@@ -16,7 +16,7 @@ const api = {
 beforeEach(() => {
   vi.useFakeTimers();
   vi.spyOn(link, "hasEngine").mockReturnValue(true);
-  vi.spyOn(link, "ask").mockImplementation(async (request) => request(api as never));
+  vi.spyOn(link, "queryEngine").mockImplementation(async (request) => request(api as never));
 });
 
 afterEach(() => {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { ask, onEngineFailure, stopEngine } from "../../../../src/ui/run/engine/link.ts";
+import { queryEngine, onEngineFailure, stopEngine } from "../../../../src/ui/run/engine/link.ts";
 
 beforeEach(stopEngine);
 
@@ -14,7 +14,7 @@ test("a browser that starts no worker ends the run with its reason", async () =>
   vi.stubGlobal("Worker", function () {
     throw new Error("no workers here");
   });
-  expect(await ask((api) => api.judge(0))).toBeUndefined();
-  expect(await ask((api) => api.judge(0))).toBeUndefined();
+  expect(await queryEngine((api) => api.judge(0))).toBeUndefined();
+  expect(await queryEngine((api) => api.judge(0))).toBeUndefined();
   expect(failures).toEqual(["no workers here"]);
 });

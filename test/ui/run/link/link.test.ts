@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { deflateRawSync } from "node:zlib";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { seedProblem } from "../../../../src/base/index.ts";
+import { validateSeed } from "../../../../src/base/index.ts";
 import type { Change, SavedRun } from "../../../../src/session/index.ts";
 import type { LinkState } from "../../../../src/ui/run/link/link-state.ts";
 import { toLinkJson } from "../../../../src/ui/run/link/link-json.ts";
@@ -47,7 +47,7 @@ const packJson = (json: unknown): string => deflateRawSync(JSON.stringify(json))
 
 const someText = anyText({ maxLength: 60 });
 const someName = anyText({ minLength: 1, maxLength: 60 });
-const someSeed = someName.filter((seed) => seedProblem(seed) === undefined);
+const someSeed = someName.filter((seed) => validateSeed(seed) === undefined);
 const someCount = fc.nat(1e6);
 const someChange: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ do: fc.constant("inject" as const), atUs: someCount, yaml: someText }),

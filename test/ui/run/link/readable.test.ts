@@ -1,16 +1,16 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { LinkState, Place } from "../../../../src/ui/run/link/link-state.ts";
-import { fromReadable, versionOf, type Known } from "../../../../src/ui/run/link/readable.ts";
+import type { LinkState, RunPosition } from "../../../../src/ui/run/link/link-state.ts";
+import { fromReadable, versionOf, type ReadableUrlContext } from "../../../../src/ui/run/link/readable.ts";
 import { toReadable } from "../../../../src/ui/run/link/to-readable.ts";
 import { parseRoute, runHash } from "../../../../src/ui/shared/navigation/route.ts";
 
 const nodes = ["n1", "n2", "event", "c1"];
-const known: Known = { name: "a/b", seed: "42", selection: { kind: "node", node: 1 }, nodes };
+const known: ReadableUrlContext = { name: "a/b", seed: "42", selection: { kind: "node", node: 1 }, nodes };
 const view = { tab: "", isLessonOpen: true, isFollowing: true, fromUs: 0, spanUs: 0 };
-const start: Place = { event: -1, timeUs: 0, selection: known.selection, view };
+const start: RunPosition = { event: -1, timeUs: 0, selection: known.selection, view };
 
-function stateAt(place: Place, seed = "42"): LinkState {
+function stateAt(place: RunPosition, seed = "42"): LinkState {
   const run = {
     lightcone: "run" as const,
     version: 1 as const,
@@ -26,7 +26,7 @@ function stateAt(place: Place, seed = "42"): LinkState {
 }
 
 const someNode = fc.nat(nodes.length - 1);
-const somePlace: fc.Arbitrary<Place> = fc.record(
+const somePlace: fc.Arbitrary<RunPosition> = fc.record(
   {
     event: fc.nat(1e9),
     timeUs: fc.nat(1e12),

@@ -9,13 +9,13 @@ import {
   setGate,
   setSpeed,
   settle,
-  stepMoment,
+  stepKeyEvent,
   toEnd,
   unsettle,
 } from "../../../../src/ui/run/state/player.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
 import { setView } from "../../../../src/ui/run/state/view-store.ts";
-import { MOMENT_KINDS } from "../../../../src/ui/run/data/moments.ts";
+import { KEY_EVENT_KINDS } from "../../../../src/ui/run/data/moments.ts";
 import { infoOf } from "../data/infos.ts";
 import { chunkOf } from "../data/records.ts";
 
@@ -55,7 +55,7 @@ beforeEach(() => {
   });
   useRun.setState({ info, data, computedUs: 1_000_000, done: true });
   usePlayhead.setState(startOfRun);
-  setView({ momentKinds: MOMENT_KINDS, stopsAtMoments: false });
+  setView({ momentKinds: KEY_EVENT_KINDS, stopsAtMoments: false });
   setSpeed(1);
 });
 
@@ -126,12 +126,12 @@ test("a question stops playing on, not playing back", () => {
 });
 
 test("steps go to the moments that count", () => {
-  expect(stepMoment(1)?.event).toBe(20);
-  expect(stepMoment(1)?.event).toBe(60);
-  expect(stepMoment(1)).toBeUndefined();
-  expect(stepMoment(-1)?.event).toBe(20);
+  expect(stepKeyEvent(1)?.event).toBe(20);
+  expect(stepKeyEvent(1)?.event).toBe(60);
+  expect(stepKeyEvent(1)).toBeUndefined();
+  expect(stepKeyEvent(-1)?.event).toBe(20);
   setView({ momentKinds: ["fault"] });
-  expect(stepMoment(1)).toBeUndefined();
+  expect(stepKeyEvent(1)).toBeUndefined();
   expect(playheadNow().event).toBe(20);
 });
 
@@ -147,11 +147,11 @@ test("a run that became shorter has the playhead at its end", () => {
 
 test("stepping to the next moment stops at a question that is not answered", () => {
   setGate(500_000);
-  stepMoment(1);
+  stepKeyEvent(1);
   expect(playheadNow().timeUs).toBe(200_000);
-  stepMoment(1);
+  stepKeyEvent(1);
   expect(playheadNow().timeUs).toBe(500_000);
-  stepMoment(1);
+  stepKeyEvent(1);
   expect(playheadNow().timeUs).toBe(600_000);
 });
 

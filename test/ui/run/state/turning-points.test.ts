@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { Moments } from "../../../../src/ui/run/data/moments.ts";
+import { KeyEventIndex } from "../../../../src/ui/run/data/moments.ts";
 import { paceAt } from "../../../../src/ui/run/state/pace.ts";
-import { turningPoints } from "../../../../src/ui/run/state/turning-points.ts";
+import { slowdownPoints } from "../../../../src/ui/run/state/turning-points.ts";
 
 const FLIGHT_US = 5_000;
 const MINUTE_US = 60e6;
 
-function momentsOf(notes: readonly (readonly [timeUs: number, kind: string, text: string])[]): Moments {
-  const moments = new Moments(String, () => undefined, []);
+function momentsOf(notes: readonly (readonly [timeUs: number, kind: string, text: string])[]): KeyEventIndex {
+  const moments = new KeyEventIndex(String, () => undefined, []);
   notes.forEach(([timeUs, kind, text], event) =>
     moments.addNote({ event, timeUs, node: 0, kind, text, value: 0 }),
   );
@@ -30,26 +30,26 @@ const hour = momentsOf([
 ]);
 
 test("changes of role that are too many to see leave the time to faults and leaders", () => {
-  expect(turningPoints(hour, 60 * MINUTE_US, FLIGHT_US)).toEqual([
+  expect(slowdownPoints(hour, 60 * MINUTE_US, FLIGHT_US)).toEqual([
     180_000,
     10 * MINUTE_US,
     10 * MINUTE_US + 180_000,
     30 * MINUTE_US,
     32 * MINUTE_US,
   ]);
-  expect(turningPoints(hour, 11 * MINUTE_US, FLIGHT_US)).toContain(10 * MINUTE_US + 170_000);
+  expect(slowdownPoints(hour, 11 * MINUTE_US, FLIGHT_US)).toContain(10 * MINUTE_US + 170_000);
 });
 
 test("faults that are too many are shown by what comes first after a while", () => {
   const many = momentsOf(Array.from({ length: 300 }, (_, at) => [(at + 1) * 1e6, "fault", "crash n1"]));
-  const points = turningPoints(many, 300e6, 0);
+  const points = slowdownPoints(many, 300e6, 0);
   expect(points.length).toBeLessThanOrEqual(12);
   expect(points.length).toBeGreaterThan(5);
 });
 
 test("an hour takes about a minute, and an election in it can be seen", () => {
   const toUs = 60 * MINUTE_US;
-  const points = turningPoints(hour, toUs, FLIGHT_US);
+  const points = slowdownPoints(hour, toUs, FLIGHT_US);
   const seconds: number[] = [];
   for (let us = 0; us < toUs && seconds.length < 10_000;) {
     const lastUs = points.findLast((at) => at <= us) ?? -Infinity;

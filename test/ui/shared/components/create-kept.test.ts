@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { createKept } from "../../../../src/ui/shared/components/create-kept.ts";
+import { createPersistedStore } from "../../../../src/ui/shared/components/create-kept.ts";
 
 function storageOf(start: Readonly<Record<string, string>>): Map<string, string> {
   const kept = new Map(Object.entries(start));
@@ -12,19 +12,19 @@ function storageOf(start: Readonly<Record<string, string>>): Map<string, string>
 
 test("a store begins with what was kept, and keeps what it is told", () => {
   const kept = storageOf({ a: '{"count":2}', damaged: "{", list: "[1]" });
-  const store = createKept("a", { count: 0, word: "x" });
+  const store = createPersistedStore("a", { count: 0, word: "x" });
   expect(store.getState()).toEqual({ count: 2, word: "x" });
   store.setState({ count: 3 });
   expect(kept.get("a")).toBe('{"count":3,"word":"x"}');
   for (const key of ["damaged", "list"])
-    expect(createKept(key, { count: 0 }).getState()).toEqual({ count: 0 });
+    expect(createPersistedStore(key, { count: 0 }).getState()).toEqual({ count: 0 });
 });
 
 test("what another tab keeps is there at once", () => {
   const kept = storageOf({});
   let listener: ((event: { key: string }) => void) | undefined;
   vi.stubGlobal("addEventListener", (_: string, call: typeof listener) => (listener = call));
-  const store = createKept("a", { count: 0 });
+  const store = createPersistedStore("a", { count: 0 });
   kept.set("a", '{"count":5}');
   listener?.({ key: "b" });
   expect(store.getState().count).toBe(0);
@@ -34,7 +34,7 @@ test("what another tab keeps is there at once", () => {
 
 test("without storage a store works for as long as the page is open", () => {
   vi.stubGlobal("localStorage", undefined);
-  const store = createKept("a", { count: 0 });
+  const store = createPersistedStore("a", { count: 0 });
   store.setState({ count: 1 });
   expect(store.getState().count).toBe(1);
 });

@@ -1,35 +1,35 @@
 import { expect, test } from "vitest";
 import { formatTime } from "../../../../src/base/index.ts";
 import {
-  FASTEST,
-  SLOWEST,
+  MAX_SPEED,
+  MIN_SPEED,
   sliderToSpeed,
-  speedText,
+  formatSpeed,
   speedToSlider,
 } from "../../../../src/ui/shared/format/speed.ts";
-import { metricText } from "../../../../src/ui/shared/format/metric.ts";
+import { formatMetricWithUnit } from "../../../../src/ui/shared/format/metric.ts";
 import {
   axisDigits,
-  clockText,
-  countText,
-  momentText,
-  secondsText,
+  formatClock,
+  formatInteger,
+  formatTimestamp,
+  formatSeconds,
 } from "../../../../src/ui/shared/format/time.ts";
 
 test("counts and clocks are grouped", () => {
-  expect([0, 999, 1_000, 12_431, 1_234_567].map(countText)).toEqual([
+  expect([0, 999, 1_000, 12_431, 1_234_567].map(formatInteger)).toEqual([
     "0",
     "999",
     "1,000",
     "12,431",
     "1,234,567",
   ]);
-  expect([0, 2_173_000, 59_999_999.7].map(clockText)).toEqual(["0.000 000", "2.173 000", "59.999 999"]);
+  expect([0, 2_173_000, 59_999_999.7].map(formatClock)).toEqual(["0.000 000", "2.173 000", "59.999 999"]);
 });
 
 test("a moment is cut, never rounded up", () => {
-  expect(secondsText(1_999_999)).toBe("1.999");
-  expect(secondsText(2_145_300, 6)).toBe("2.145300");
+  expect(formatSeconds(1_999_999)).toBe("1.999");
+  expect(formatSeconds(2_145_300, 6)).toBe("2.145300");
 });
 
 test("durations have their unit", () => {
@@ -48,20 +48,23 @@ test("axis labels have as many decimals as their step needs", () => {
 });
 
 test("speeds are said as fractions below one", () => {
-  expect([0.01, 0.001, 1, 2.5, 1000].map(speedText)).toEqual(["1/100×", "1/1000×", "1×", "2.5×", "1000×"]);
+  expect([0.01, 0.001, 1, 2.5, 1000].map(formatSpeed)).toEqual(["1/100×", "1/1000×", "1×", "2.5×", "1000×"]);
 });
 
 test("the control is logarithmic, its ends are the bounds, its values are round", () => {
-  expect([SLOWEST, 1, FASTEST].map(speedToSlider)).toEqual([-3, 0, 3]);
+  expect([MIN_SPEED, 1, MAX_SPEED].map(speedToSlider)).toEqual([-3, 0, 3]);
   expect([-3, -1.7, 0, 0.69, 3].map(sliderToSpeed)).toEqual([0.001, 1 / 50, 1, 5, 1000]);
 });
 
 test("a metric has its unit", () => {
-  expect([metricText(4, "ms"), metricText(19.98765432, "per s")]).toEqual(["4 ms", "19.9877 per s"]);
-  expect([metricText(3, ""), metricText(null, "ms")]).toEqual(["3", "none"]);
-  expect(metricText(1_500, "ms")).toBe("1.5 s");
+  expect([formatMetricWithUnit(4, "ms"), formatMetricWithUnit(19.98765432, "per s")]).toEqual([
+    "4 ms",
+    "19.9877 per s",
+  ]);
+  expect([formatMetricWithUnit(3, ""), formatMetricWithUnit(null, "ms")]).toEqual(["3", "none"]);
+  expect(formatMetricWithUnit(1_500, "ms")).toBe("1.5 s");
 });
 
 test("a moment in running words has no digits that say nothing", () => {
-  expect([3_102_500, 2_000_000, 105].map(momentText)).toEqual(["3.1025 s", "2 s", "0.000105 s"]);
+  expect([3_102_500, 2_000_000, 105].map(formatTimestamp)).toEqual(["3.1025 s", "2 s", "0.000105 s"]);
 });

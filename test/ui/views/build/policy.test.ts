@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import {
   attemptsOf,
-  ownValue,
+  explicitPolicyValue,
   POLICY_FIELDS,
   retriesOfBudget,
-  usualValue,
+  defaultPolicyValue,
   withPreset,
   withValue,
 } from "../../../../src/ui/views/build/policy.ts";
@@ -23,11 +23,11 @@ it("a setting is a key of the policy, and its layer goes with the last one", () 
 });
 
 it("what the document leaves out is shown as it is", () => {
-  expect(ownValue(written, tries!)).toBe("3");
-  expect(usualValue(written, pause!)).toBe("50ms");
-  expect(usualValue({}, tries!)).toBe("1");
-  expect(usualValue({ like: "aws-sdk" }, budget!)).toBe("500");
-  expect(usualValue({ like: "dynamodb@3.43" }, tries!)).toBe("4");
+  expect(explicitPolicyValue(written, tries!)).toBe("3");
+  expect(defaultPolicyValue(written, pause!)).toBe("50ms");
+  expect(defaultPolicyValue({}, tries!)).toBe("1");
+  expect(defaultPolicyValue({ like: "aws-sdk" }, budget!)).toBe("500");
+  expect(defaultPolicyValue({ like: "dynamodb@3.43" }, tries!)).toBe("4");
 });
 
 it("a library's behaviour replaces what it decides, and keeps what it leaves to its user", () => {

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { check } from "../../../../src/judge/index.ts";
-import { createAxis, usualAxis } from "../../../../src/ui/views/check-report/axis.ts";
+import { checkHistory } from "../../../../src/judge/index.ts";
+import { createAxis, defaultAxisKind } from "../../../../src/ui/views/check-report/axis.ts";
 import { layoutChart } from "../../../../src/ui/views/check-report/chart-layout.ts";
 import { drawnOperations } from "../../../../src/ui/views/check-report/drawn-operations.ts";
-import { zoomed } from "../../../../src/ui/views/check-report/stretch.ts";
+import { zoomRange } from "../../../../src/ui/views/check-report/stretch.ts";
 import { judged, violated, withoutTimes } from "./recorded.ts";
 
 const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6, hasWords: false };
@@ -52,7 +52,7 @@ test("ticks tell a time in one unit, and stand apart", () => {
 test("without a clock operations stand in their order, and ticks tell lines", () => {
   const { around, operations, relations } = withoutTimes.levels["linearizable"]!.witness!;
   const all = drawnOperations({ operations, relations }, around);
-  expect(usualAxis(all)).toBe("order");
+  expect(defaultAxisKind(all)).toBe("order");
   const order = createAxis("order", all);
   const ends = all.flatMap(({ begin, end }) => [order.placeOf(begin), order.placeOf(end!)]);
   expect(ends).toEqual(ends.toSorted((a, b) => a - b));
@@ -61,8 +61,8 @@ test("without a clock operations stand in their order, and ticks tell lines", ()
 
 test("zooming keeps the place under the pointer, and never leaves the history", () => {
   const whole = { from: 0, to: 100 };
-  expect(zoomed(whole, 4, 20, whole)).toEqual({ from: 15, to: 40 });
-  expect(zoomed({ from: 15, to: 40 }, 1 / 100, 20, whole)).toEqual(whole);
+  expect(zoomRange(whole, 4, 20, whole)).toEqual({ from: 15, to: 40 });
+  expect(zoomRange({ from: 15, to: 40 }, 1 / 100, 20, whole)).toEqual(whole);
 });
 
 test("one operation at least stands out as wrong, also where no other answer would do", () => {
@@ -72,7 +72,7 @@ test("one operation at least stands out as wrong, also where no other answer wou
     { type: "invoke" as const, process, f: "acquire", value: null },
     { type: "ok" as const, process, f: "acquire", value: null },
   ]);
-  const held = check(acquire, "mutex").levels["linearizable"]!.witness!;
+  const held = checkHistory(acquire, "mutex").levels["linearizable"]!.witness!;
   expect(drawnOperations(held).map(({ isWrong }) => isWrong)).toEqual([false, true]);
 });
 

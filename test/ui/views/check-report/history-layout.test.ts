@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check, type JudgedOperation, type RecordedEntry } from "../../../../src/judge/index.ts";
+import { checkHistory, type ReportedOperation, type RecordedEntry } from "../../../../src/judge/index.ts";
 import { createAxis } from "../../../../src/ui/views/check-report/axis.ts";
 import { laneByCaller, laneName } from "../../../../src/ui/views/check-report/caller-lanes.ts";
 import { drawnOperations, NO_WITNESS } from "../../../../src/ui/views/check-report/drawn-operations.ts";
@@ -15,7 +15,11 @@ import { violatedAbove } from "../../../../src/ui/views/check-report/stronger-le
 const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6 };
 
 /** Each process writes one operation after the other, 1 ms each. */
-function historyOf(processes: number, each: number, type: "ok" | "info" = "ok"): readonly JudgedOperation[] {
+function historyOf(
+  processes: number,
+  each: number,
+  type: "ok" | "info" = "ok",
+): readonly ReportedOperation[] {
   const entries: RecordedEntry[] = [];
   for (let turn = 0; turn < each; turn++)
     for (let process = 0; process < processes; process++) {
@@ -23,11 +27,11 @@ function historyOf(processes: number, each: number, type: "ok" | "info" = "ok"):
       entries.push({ type: "invoke", process, f: "write", value: turn, timeUs });
       entries.push({ type, process, f: "write", value: turn, timeUs: timeUs + 1_000 });
     }
-  return check(entries, "register", "linearizable", { operations: processes * each }).operations!;
+  return checkHistory(entries, "register", "linearizable", { operations: processes * each }).operations!;
 }
 
 function layoutOf(
-  operations: readonly JudgedOperation[],
+  operations: readonly ReportedOperation[],
   lengthUs?: number,
 ): { lanes: readonly PlacedLane[]; layout: HistoryLayout } {
   const drawn = drawnOperations(NO_WITNESS, operations);
@@ -54,7 +58,7 @@ test("lanes stand in the order of their names, whoever came first", () => {
     { type: "invoke" as const, process, f: "write", value: process },
     { type: "ok" as const, process, f: "write", value: process },
   ]);
-  const { operations } = check(entries, "register", "linearizable", { operations: 3 });
+  const { operations } = checkHistory(entries, "register", "linearizable", { operations: 3 });
   expect(laneByCaller(operations!).map(laneName)).toEqual(["n1", "n2", "n10"]);
 });
 
@@ -70,7 +74,7 @@ test("processes that stand in for one another share a lane", () => {
     { type: "invoke" as const, process, f: "write", value: process },
     { type: "info" as const, process, f: "write", value: process },
   ]).flat();
-  const { operations } = check(entries, "register", "linearizable", { operations: 40 });
+  const { operations } = checkHistory(entries, "register", "linearizable", { operations: 40 });
   const lanes = laneByCaller(operations!);
   expect(lanes).toHaveLength(1);
   expect(laneName(lanes[0]!)).toBe(
@@ -85,7 +89,7 @@ test("a level that holds names the weakest violated one above it", () => {
     { type: "invoke", process: "b", f: "read" },
     { type: "ok", process: "b", f: "read", value: null },
   ];
-  const { family, levels } = check(stale, "register", "all");
+  const { family, levels } = checkHistory(stale, "register", "all");
   expect(violatedAbove(family, levels, "sequential")).toBe("linearizable");
   expect(violatedAbove(family, levels, "linearizable")).toBeUndefined();
 });

@@ -1,4 +1,9 @@
-import { check, type JudgedLevel, type Judgement, type RecordedEntry } from "../../../../src/judge/index.ts";
+import {
+  checkHistory,
+  type ReportedLevel,
+  type CheckReport,
+  type RecordedEntry,
+} from "../../../../src/judge/index.ts";
 
 const operation = (
   process: string,
@@ -19,10 +24,10 @@ const staleRead: readonly RecordedEntry[] = [
   ...operation("bob", "read", 1, 50, 60),
 ];
 
-export const judged: Judgement = check(staleRead, "register");
-export const violated: JudgedLevel = judged.levels["linearizable"]!;
+export const judged: CheckReport = checkHistory(staleRead, "register");
+export const violated: ReportedLevel = judged.levels["linearizable"]!;
 
-export const withoutTimes: Judgement = check(
+export const withoutTimes: CheckReport = checkHistory(
   staleRead.map(({ type, process, f, value }) => ({ type, process, f, value })),
   "register",
 );

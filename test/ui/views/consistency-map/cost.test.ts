@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { measureCost, partedStretches } from "../../../../src/ui/views/consistency-map/cost.ts";
+import { measureCost, partitionIntervals } from "../../../../src/ui/views/consistency-map/cost.ts";
 import type { FaultSpan } from "../../../../src/ui/run/data/fault-spans.ts";
 import type { Operation } from "../../../../src/ui/run/data/operations.ts";
 
@@ -97,7 +97,7 @@ test("faults that keep nodes from each other join to stretches; others do not pa
     span("crash", 0, 9_000),
     span("partition", 800, 900),
   ];
-  expect(partedStretches(spans)).toEqual([
+  expect(partitionIntervals(spans)).toEqual([
     [100, 700],
     [800, 900],
   ]);

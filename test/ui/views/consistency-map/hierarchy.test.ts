@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import {
   findNamedModel,
   MAP_MODELS,
-  nameInAddress,
+  modelNameForUrl,
 } from "../../../../src/ui/views/consistency-map/hierarchy.ts";
 
 test("a name is looked up in the run's family first, then in the other", () => {
@@ -16,6 +16,6 @@ test("a name is looked up in the run's family first, then in the other", () => {
 
 test("what the address says of a model leads to that model", () => {
   for (const family of ["objects", "transactions", undefined] as const)
-    for (const { id } of MAP_MODELS) expect(findNamedModel(nameInAddress(id, family), family)!.id).toBe(id);
-  expect(nameInAddress("causal", "objects")).toBe("causal");
+    for (const { id } of MAP_MODELS) expect(findNamedModel(modelNameForUrl(id, family), family)!.id).toBe(id);
+  expect(modelNameForUrl("causal", "objects")).toBe("causal");
 });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { MAP_EDGES, MAP_MODELS, type MapModel } from "../../../../src/ui/views/consistency-map/hierarchy.ts";
 import {
   layoutMap,
-  leastWidth,
+  minMapWidth,
   type Curve,
   type MapLayout,
 } from "../../../../src/ui/views/consistency-map/layout.ts";
@@ -22,7 +22,7 @@ const layouts: readonly (readonly [string, MapLayout])[] = [
 
 function layoutAt(size: number, width: number): MapLayout {
   const widthOf = widthAt(size);
-  const least = leastWidth(widthOf);
+  const least = minMapWidth(widthOf);
   return layoutMap({ width: Math.max(width, least), pitch: size * 4, modelHeight: size * 2.2, widthOf });
 }
 

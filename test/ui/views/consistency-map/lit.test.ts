@@ -1,8 +1,12 @@
 import { expect, test } from "vitest";
 import type { LevelResult } from "../../../../src/checkers/index.ts";
 import type { RunLevels } from "../../../../src/ui/views/consistency-map/levels-store.ts";
-import { lightModels, mostTelling, witnessedBy } from "../../../../src/ui/views/consistency-map/lit.ts";
-import { withWhatFollows } from "../../../../src/ui/views/consistency-map/verdicts.ts";
+import {
+  computeModelStates,
+  defaultModelId,
+  witnessedBy,
+} from "../../../../src/ui/views/consistency-map/lit.ts";
+import { withImpliedResults } from "../../../../src/ui/views/consistency-map/verdicts.ts";
 
 const valid: LevelResult = { verdict: "valid", why: "an order exists" };
 const invalid: LevelResult = {
@@ -12,7 +16,7 @@ const invalid: LevelResult = {
 };
 
 function levels(family: RunLevels["family"], results: Record<string, LevelResult>): RunLevels {
-  const known = withWhatFollows(family, results);
+  const known = withImpliedResults(family, results);
   const rest = {
     entries: 2,
     operations: 1,
@@ -24,7 +28,7 @@ function levels(family: RunLevels["family"], results: Record<string, LevelResult
 }
 
 test("what is not linearizable is not strict serializable either; the other transactions are not judged", () => {
-  const lit = lightModels(levels("objects", { linearizable: invalid, sequential: valid }), undefined);
+  const lit = computeModelStates(levels("objects", { linearizable: invalid, sequential: valid }), undefined);
   expect(lit["linearizable"]).toMatchObject({ status: "violated" });
   expect(lit["transactions.strict-serializable"]).toMatchObject({
     status: "violated",
@@ -35,13 +39,13 @@ test("what is not linearizable is not strict serializable either; the other tran
 });
 
 test("what is linearizable says nothing of transactions", () => {
-  const lit = lightModels(levels("objects", { linearizable: valid }), undefined);
+  const lit = computeModelStates(levels("objects", { linearizable: valid }), undefined);
   expect(lit["pram"]).toMatchObject({ status: "holds", follows: "linearizable" });
   expect(lit["transactions.strict-serializable"]!.status).toBe("idle");
 });
 
 test("the model called causal of the one family is not the other's", () => {
-  const lit = lightModels(levels("transactions", { causal: invalid }), undefined);
+  const lit = computeModelStates(levels("transactions", { causal: invalid }), undefined);
   expect(lit["transactions.causal"]!.status).toBe("violated");
   expect(lit["causal"]!.status).toBe("idle");
   expect(lit["transactions.prefix"]).toMatchObject({ status: "violated", follows: "transactions.causal" });
@@ -56,15 +60,15 @@ test("first is shown where the map changes from broken to kept", () => {
     causal: valid,
     ...held,
   });
-  expect(mostTelling(lightModels(broken, undefined))).toBe("monotonic-reads");
-  expect(mostTelling(lightModels(levels("objects", { linearizable: valid }), undefined))).toBe(
+  expect(defaultModelId(computeModelStates(broken, undefined))).toBe("monotonic-reads");
+  expect(defaultModelId(computeModelStates(levels("objects", { linearizable: valid }), undefined))).toBe(
     "linearizable",
   );
 });
 
 test("the run's end is lit by its own check alone", () => {
   const of = (verdict: "valid" | "invalid"): string =>
-    lightModels(levels("objects", { linearizable: valid }), {
+    computeModelStates(levels("objects", { linearizable: valid }), {
       name: "convergence",
       verdict,
       why: "",
@@ -72,11 +76,11 @@ test("the run's end is lit by its own check alone", () => {
     })["convergence"]!.status;
   expect(of("valid")).toBe("holds");
   expect(of("invalid")).toBe("violated");
-  expect(lightModels(undefined, undefined)["convergence"]!.status).toBe("idle");
+  expect(computeModelStates(undefined, undefined)["convergence"]!.status).toBe("idle");
 });
 
 test("what is violated and stands above something violated follows from it, though it has a witness of its own", () => {
-  const lit = lightModels(
+  const lit = computeModelStates(
     levels("transactions", { "strict-serializable": invalid, serializable: invalid }),
     undefined,
   );

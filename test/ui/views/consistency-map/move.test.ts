@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { MAP_MODELS } from "../../../../src/ui/views/consistency-map/hierarchy.ts";
 import { layoutMap } from "../../../../src/ui/views/consistency-map/layout.ts";
-import { nextModel, type Way } from "../../../../src/ui/views/consistency-map/move.ts";
+import { nextModel, type MapDirection } from "../../../../src/ui/views/consistency-map/move.ts";
 
 const layout = layoutMap({
   width: 900,
@@ -23,7 +23,7 @@ test("sideways leads to a neighbour on the same row, then to the other family", 
 });
 
 test("every model can be reached by arrows alone", () => {
-  const ways: readonly Way[] = ["up", "down", "left", "right"];
+  const ways: readonly MapDirection[] = ["up", "down", "left", "right"];
   const reached = new Set(["linearizable"]);
   for (const id of reached)
     for (const way of ways) {

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { weakerThan, type LevelResult } from "../../../../src/checkers/index.ts";
 import { mapLevelsOf } from "../../../../src/ui/views/consistency-map/hierarchy.ts";
 import {
-  nextToJudge,
+  nextLevelToCheck,
   strongestHeld,
-  withWhatFollows,
+  withImpliedResults,
   type Results,
 } from "../../../../src/ui/views/consistency-map/verdicts.ts";
 
@@ -14,10 +14,14 @@ const families = ["objects", "transactions"] as const;
 function judged(family: (typeof families)[number], holds: (name: string) => boolean): [Results, string[]] {
   let results: Results = {};
   const asked: string[] = [];
-  for (let next = nextToJudge(family, results); next !== undefined; next = nextToJudge(family, results)) {
+  for (
+    let next = nextLevelToCheck(family, results);
+    next !== undefined;
+    next = nextLevelToCheck(family, results)
+  ) {
     asked.push(next);
     const result: LevelResult = { verdict: holds(next) ? "valid" : "invalid", why: "so it is" };
-    results = withWhatFollows(family, { ...results, [next]: result });
+    results = withImpliedResults(family, { ...results, [next]: result });
   }
   return [results, asked];
 }
@@ -51,14 +55,14 @@ test("what is dear is asked last, and not when something weaker fails", () => {
 });
 
 test("what a budget did not suffice for decides nothing", () => {
-  const unknown = withWhatFollows("objects", { linearizable: { verdict: "unknown", why: "no time" } });
+  const unknown = withImpliedResults("objects", { linearizable: { verdict: "unknown", why: "no time" } });
   expect(Object.keys(unknown)).toEqual(["linearizable"]);
 });
 
 test("what could not be decided by itself may follow from what was", () => {
   const unknown = { verdict: "unknown", why: "no time" } as const;
   const broken = { verdict: "invalid", why: "so it is" } as const;
-  const results = withWhatFollows("transactions", { serializable: unknown, "read-atomic": broken });
+  const results = withImpliedResults("transactions", { serializable: unknown, "read-atomic": broken });
   expect(results["serializable"]).toMatchObject({ verdict: "invalid", follows: "read-atomic" });
   expect(results["read-committed"]).toBeUndefined();
 });

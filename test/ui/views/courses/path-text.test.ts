@@ -1,15 +1,20 @@
 import { readFileSync } from "node:fs";
 import { beforeEach, expect, test } from "vitest";
-import { forgetPath, keepPath, ownPaths } from "../../../../src/ui/views/courses/own-paths.ts";
-import { fromFile, fromPacked, pathHash, toFile } from "../../../../src/ui/views/courses/path-text.ts";
-import { findPath, following, placeOfAddress } from "../../../../src/ui/views/courses/paths.ts";
+import { deleteCourse, saveCourse, savedCourses } from "../../../../src/ui/views/courses/own-paths.ts";
+import {
+  parseCourseFile,
+  unpackCourse,
+  courseHash,
+  serializeCourse,
+} from "../../../../src/ui/views/courses/path-text.ts";
+import { findCourse, findNextLesson, coursePositionOfUrl } from "../../../../src/ui/views/courses/paths.ts";
 
 beforeEach(() => {
-  for (const { name } of ownPaths()) forgetPath(name);
+  for (const { name } of savedCourses()) deleteCourse(name);
 });
 
 const OWN = "#/x/mine";
-const text = toFile({
+const text = serializeCourse({
   title: "Mine",
   steps: [
     { lesson: OWN, title: "My lesson" },
@@ -18,22 +23,22 @@ const text = toFile({
 });
 
 test("a path comes back from its file and from its link, and so does one of the gallery", async () => {
-  const read = fromFile(text);
+  const read = parseCourseFile(text);
   if (!read.ok) throw new Error(read.error);
-  const hash = await pathHash(read.value);
-  expect(await fromPacked(hash.slice("#/path/".length))).toEqual(read);
-  expect(fromFile(readFileSync("courses/start-here.yaml", "utf8")).ok).toBe(true);
+  const hash = await courseHash(read.value);
+  expect(await unpackCourse(hash.slice("#/path/".length))).toEqual(read);
+  expect(parseCourseFile(readFileSync("courses/start-here.yaml", "utf8")).ok).toBe(true);
 });
 
 test("a lesson of one's own leads on to the next of its path", () => {
-  const read = fromFile(text);
+  const read = parseCourseFile(text);
   if (!read.ok) throw new Error(read.error);
-  expect(placeOfAddress(OWN)).toBeUndefined();
-  keepPath(read.value);
-  keepPath(read.value);
-  expect(ownPaths()).toHaveLength(1);
-  expect(findPath(read.value.name)?.title).toBe("Mine");
-  expect(following(OWN, placeOfAddress(OWN))).toMatchObject({
+  expect(coursePositionOfUrl(OWN)).toBeUndefined();
+  saveCourse(read.value);
+  saveCourse(read.value);
+  expect(savedCourses()).toHaveLength(1);
+  expect(findCourse(read.value.name)?.title).toBe("Mine");
+  expect(findNextLesson(OWN, coursePositionOfUrl(OWN))).toMatchObject({
     title: "Two primaries",
     because: "It is next.",
   });
@@ -45,14 +50,17 @@ test.each([
   ["lightcone-path: 1\ntitle: Mine\nsteps: [{ lessen: a }]", "steps.0"],
   ["lightcone-path: 1\ntitle: [", "line 2"],
 ])("what is wrong with a file is told: %s", (wrong, place) => {
-  expect(fromFile(wrong)).toMatchObject({ ok: false, error: expect.stringContaining(place) as string });
+  expect(parseCourseFile(wrong)).toMatchObject({
+    ok: false,
+    error: expect.stringContaining(place) as string,
+  });
 });
 
 test("a link that was cut off is told", async () => {
-  const read = fromFile(text);
+  const read = parseCourseFile(text);
   if (!read.ok) throw new Error(read.error);
-  const hash = await pathHash(read.value);
-  expect(await fromPacked(hash.slice("#/path/".length, -20))).toEqual({
+  const hash = await courseHash(read.value);
+  expect(await unpackCourse(hash.slice("#/path/".length, -20))).toEqual({
     ok: false,
     error: "it is cut off or damaged",
   });

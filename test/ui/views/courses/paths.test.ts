@@ -1,11 +1,16 @@
 import { existsSync } from "node:fs";
 import { paths } from "virtual:gallery-details";
 import { describe, expect, test } from "vitest";
-import { findPath, following, placeIn, START } from "../../../../src/ui/views/courses/paths.ts";
+import {
+  findCourse,
+  findNextLesson,
+  positionInCourse,
+  START_COURSE,
+} from "../../../../src/ui/views/courses/paths.ts";
 
 test("ten lessons lead from one copy of the data to eventual", () => {
-  expect(START?.steps).toHaveLength(10);
-  expect(START?.steps[0]?.lesson).toBe("replication/one-copy");
+  expect(START_COURSE?.steps).toHaveLength(10);
+  expect(START_COURSE?.steps[0]?.lesson).toBe("replication/one-copy");
 });
 
 describe.each(paths.map((path) => [path.name, path] as const))("%s", (_, { steps }) => {
@@ -18,12 +23,12 @@ describe.each(paths.map((path) => [path.name, path] as const))("%s", (_, { steps
 
 test("the next lesson is the path's for who is on one, and the topic's otherwise", () => {
   const lesson = "replication/async-failover";
-  const onPath = following(lesson, placeIn(START, lesson));
+  const onPath = findNextLesson(lesson, positionInCourse(START_COURSE, lesson));
   expect(onPath).toMatchObject({
     title: "Two primaries",
     href: "#/run/replication/two-primaries?path=start-here",
   });
-  const alone = following(lesson, undefined);
+  const alone = findNextLesson(lesson, undefined);
   expect(alone?.href).toBe("#/run/replication/the-old-primary-wakes-up");
   expect(alone?.because).toMatch(/^That primary was dead/);
   expect(onPath?.because).not.toBe(alone?.because);
@@ -39,10 +44,12 @@ test("a path goes on behind a lesson that is missing, and ends", () => {
       { lesson: "replication/two-primaries" },
     ],
   };
-  expect(following("replication/one-copy", placeIn(path, "replication/one-copy"))?.title).toBe(
+  expect(findNextLesson("replication/one-copy", positionInCourse(path, "replication/one-copy"))?.title).toBe(
     "Two primaries",
   );
-  expect(following("replication/two-primaries", placeIn(path, "replication/two-primaries"))).toBeUndefined();
-  expect(placeIn(path, "consensus/split-vote")).toBeUndefined();
-  expect(findPath("no-such-path")).toBeUndefined();
+  expect(
+    findNextLesson("replication/two-primaries", positionInCourse(path, "replication/two-primaries")),
+  ).toBeUndefined();
+  expect(positionInCourse(path, "consensus/split-vote")).toBeUndefined();
+  expect(findCourse("no-such-path")).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RunInfo } from "../../../../src/session/index.ts";
-import { densityNow } from "../../../../src/ui/views/diagram/density-now.ts";
+import { cachedDensity } from "../../../../src/ui/views/diagram/density-now.ts";
 import { densityOf, type DensityQuery } from "../../../../src/ui/views/diagram/density.ts";
 import type { Lane } from "../../../../src/ui/views/diagram/lanes.ts";
 import { timeColumns, type TimeColumns } from "../../../../src/ui/views/diagram/time-columns.ts";
@@ -156,7 +156,7 @@ test("what the last drawing counted is taken over right, wherever the window wen
           columns,
           ...(isHidden ? { isHidden: [true, false, false] } : {}),
         };
-        const [now, anew] = [densityNow(data, query, seenEvent), densityOf(query)];
+        const [now, anew] = [cachedDensity(data, query, seenEvent), densityOf(query)];
         expect([now.events, now.lostFromAbove, now.lostFromBelow]).toEqual([
           anew.events,
           anew.lostFromAbove,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { drawLaneNames, drawMoments } from "../../../../src/ui/views/diagram/drawing/draw-labels.ts";
+import { drawLaneNames, drawTimeLabels } from "../../../../src/ui/views/diagram/drawing/draw-labels.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { infoOf } from "../../run/data/infos.ts";
 import { chunkOf } from "../../run/data/records.ts";
@@ -30,7 +30,7 @@ function wordsAt(event: number, window: { readonly fromUs: number; readonly toUs
     seenEvent: 90,
   });
   drawLaneNames(scene);
-  drawMoments(scene);
+  drawTimeLabels(scene);
   return Array.from(svg().matchAll(/<text[^>]*>([^<]*)</g), ([, text]) => text ?? "");
 }
 

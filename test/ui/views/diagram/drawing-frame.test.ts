@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { DrawingFrame } from "../../../../src/ui/views/diagram/drawing/drawing-frame.ts";
+import { DrawScheduler } from "../../../../src/ui/views/diagram/drawing/drawing-frame.ts";
 
 const frames: (() => void)[] = [];
 vi.stubGlobal("requestAnimationFrame", (run: () => void) => frames.push(run));
@@ -10,10 +10,10 @@ afterEach(() => frames.splice(0));
 
 test("what plays is drawn in the frame in which it changed, once", async () => {
   const paint = vi.fn<() => void>();
-  const frame = new DrawingFrame(paint);
-  frame.atNext();
-  frame.inThis();
-  frame.inThis();
+  const frame = new DrawScheduler(paint);
+  frame.drawInNextFrame();
+  frame.drawInCurrentFrame();
+  frame.drawInCurrentFrame();
   expect(paint).not.toHaveBeenCalled();
   await Promise.resolve();
   expect(paint).toHaveBeenCalledTimes(1);
@@ -23,15 +23,15 @@ test("what plays is drawn in the frame in which it changed, once", async () => {
 
 test("everything else is drawn with the next frame, once, and nothing when it has stopped", async () => {
   const paint = vi.fn<() => void>();
-  const frame = new DrawingFrame(paint);
-  frame.atNext();
-  frame.atNext();
+  const frame = new DrawScheduler(paint);
+  frame.drawInNextFrame();
+  frame.drawInNextFrame();
   await Promise.resolve();
   expect(paint).not.toHaveBeenCalled();
   nextFrame();
   expect(paint).toHaveBeenCalledTimes(1);
-  frame.atNext();
-  frame.inThis();
+  frame.drawInNextFrame();
+  frame.drawInCurrentFrame();
   frame.stop();
   await Promise.resolve();
   nextFrame();

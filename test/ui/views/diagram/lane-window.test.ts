@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from "vitest";
 import {
   heightOfLanes,
-  scrolled,
+  applyLaneScroll,
   scrollLanes,
   useLaneWindow,
 } from "../../../../src/ui/views/diagram/lane-window.ts";
@@ -13,9 +13,9 @@ const names = (letter: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
 const { nodes } = infoOf([...names("n", 30), ...names("c", 40)]);
 
-const shown = (): ReturnType<typeof scrolled> => {
+const shown = (): ReturnType<typeof applyLaneScroll> => {
   const height = heightOfLanes(nodes.length, ROOM, 12);
-  return scrolled(layoutLanes(nodes, undefined, 20, 20 + height), height, ROOM);
+  return applyLaneScroll(layoutLanes(nodes, undefined, 20, 20 + height), height, ROOM);
 };
 const inSight = (): string[] =>
   shown()

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { linearScale } from "../../../../src/ui/shared/components/linear-scale.ts";
-import { phasesInSight } from "../../../../src/ui/views/diagram/phases-in-sight.ts";
+import { visiblePhases } from "../../../../src/ui/views/diagram/phases-in-sight.ts";
 import type { Scene } from "../../../../src/ui/views/diagram/scene.ts";
 import { NodeHistory } from "../../../../src/ui/run/data/node-history.ts";
 
@@ -19,7 +19,7 @@ function sceneOf(fromUs: number, toUs: number, seenEvent = LENGTH - 1): Scene {
 }
 
 test("close by, every phase is there with its own time", () => {
-  const seen = phasesInSight(sceneOf(100, 150), 0);
+  const seen = visiblePhases(sceneOf(100, 150), 0);
   expect(seen.map(({ phase, startUs, endUs }) => [phase?.term, startUs, endUs])).toEqual([
     [10, 100, 110],
     [11, 110, 120],
@@ -31,7 +31,7 @@ test("close by, every phase is there with its own time", () => {
 });
 
 test("far out there are no more than pixels, they adjoin, and each is one that was", () => {
-  const seen = phasesInSight(sceneOf(0, LENGTH * 10), 0);
+  const seen = visiblePhases(sceneOf(0, LENGTH * 10), 0);
   expect(seen.length).toBeLessThanOrEqual(501);
   expect(seen.length).toBeGreaterThan(400);
   seen.forEach(({ phase, startUs }, index) => {
@@ -41,7 +41,7 @@ test("far out there are no more than pixels, they adjoin, and each is one that w
 });
 
 test("what was not played is not there; before the first phase nothing is known", () => {
-  const seen = phasesInSight(sceneOf(0, 100, 3), 0);
+  const seen = visiblePhases(sceneOf(0, 100, 3), 0);
   expect(seen.at(-1)).toMatchObject({ phase: { term: 3 }, endUs: 30 });
-  expect(phasesInSight(sceneOf(0, 100, -1), 0)).toEqual([{ phase: undefined, startUs: 0, endUs: -10 }]);
+  expect(visiblePhases(sceneOf(0, 100, -1), 0)).toEqual([{ phase: undefined, startUs: 0, endUs: -10 }]);
 });

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { startInSight } from "../../../../src/ui/views/diagram/drawing/draw-messages.ts";
+import { clipLineStart } from "../../../../src/ui/views/diagram/drawing/draw-messages.ts";
 
 const to = { x: 500, y: 90 };
 
 test("the line of a message that was sent long before the window begins close to its edge, on the same line", () => {
   const from = { x: -90_000, y: 10 };
-  const start = startInSight(44, from, to);
+  const start = clipLineStart(44, from, to);
   expect(start.x).toBeGreaterThan(44 - 21);
   expect(start.x).toBeLessThanOrEqual(44);
   expect((start.y - from.y) / (start.x - from.x)).toBeCloseTo((to.y - from.y) / (to.x - from.x), 10);
@@ -16,8 +16,8 @@ test("the line of a message that was sent long before the window begins close to
 
 test("a line in sight stays whole, and one out of sight is no longer than a few dashes", () => {
   const from = { x: 60, y: 10 };
-  expect(startInSight(44, from, to)).toEqual(from);
+  expect(clipLineStart(44, from, to)).toEqual(from);
   const end = { x: 20, y: 90 };
-  const start = startInSight(44, { x: -5_000, y: 10 }, end);
+  const start = clipLineStart(44, { x: -5_000, y: 10 }, end);
   expect(Math.hypot(end.x - start.x, end.y - start.y)).toBeLessThan(21);
 });

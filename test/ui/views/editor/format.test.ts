@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { scenarioJsonSchema, scenarioSchemaText } from "../../../../src/scenario/index.ts";
-import { readFormat } from "../../../../src/ui/views/editor/format.ts";
+import { scenarioJsonSchema, serializeScenarioSchema } from "../../../../src/scenario/index.ts";
+import { parseScenarioSchema } from "../../../../src/ui/views/editor/format.ts";
 
 test("the format that the page reads from its file is the engine's", () => {
-  const { properties, required } = readFormat(scenarioSchemaText());
+  const { properties, required } = parseScenarioSchema(serializeScenarioSchema());
   const { properties: made, required: needed } = JSON.parse(
     JSON.stringify(scenarioJsonSchema()),
   ) as ReturnType<typeof scenarioJsonSchema>;

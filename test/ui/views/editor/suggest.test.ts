@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { SELECTOR_WORDS } from "../../../../src/runtime/index.ts";
+import { SELECTOR_KEYWORDS } from "../../../../src/runtime/index.ts";
 import { scenarioJsonSchema } from "../../../../src/scenario/index.ts";
 import { explain } from "../../../../src/ui/views/editor/explain.ts";
 import { SELECTORS } from "../../../../src/ui/views/editor/names.ts";
-import { entryOnLine, placeAt, placesToWrite } from "../../../../src/ui/views/editor/place.ts";
+import { entryOnLine, yamlLocationAt, completionLocations } from "../../../../src/ui/views/editor/place.ts";
 import { suggestionsAt } from "../../../../src/ui/views/editor/suggest.ts";
 import { isThorough } from "../../../thorough.ts";
 
@@ -13,7 +13,7 @@ const schema = scenarioJsonSchema();
 /** What is offered where `|` stands. */
 function offered(marked: string): readonly string[] {
   const offset = marked.indexOf("|");
-  const places = placesToWrite(marked.replace("|", ""), offset);
+  const places = completionLocations(marked.replace("|", ""), offset);
   const found = places.map((place) => suggestionsAt(schema, place)).find((some) => some.length > 0);
   return (found ?? []).map(({ text }) => text);
 }
@@ -21,7 +21,7 @@ function offered(marked: string): readonly string[] {
 /** The explanation of what stands at `|`. */
 function explained(marked: string): ReturnType<typeof explain> {
   const text = marked.replace("|", "");
-  const place = placeAt(text, marked.indexOf("|"));
+  const place = yamlLocationAt(text, marked.indexOf("|"));
   return place === undefined ? undefined : explain(schema, place, text);
 }
 
@@ -52,7 +52,7 @@ describe("keys", () => {
   });
   test("needed is what every form needs", () => {
     const text = `${cluster}faults:\n  - { }\n`;
-    const [place] = placesToWrite(text, text.length - 3);
+    const [place] = completionLocations(text, text.length - 3);
     const needed = suggestionsAt(schema, place!).filter(({ isNeeded }) => isNeeded);
     expect(needed.map(({ text: key }) => key)).toEqual(["at"]);
   });
@@ -127,7 +127,7 @@ describe("explanations", () => {
 });
 
 test("the words for nodes are those that the engine knows", () => {
-  expect([...Object.keys(SELECTORS), "rest"].sort()).toEqual([...SELECTOR_WORDS].sort());
+  expect([...Object.keys(SELECTORS), "rest"].sort()).toEqual([...SELECTOR_KEYWORDS].sort());
 });
 
 test("a fault is found from anywhere on its lines", () => {
@@ -139,8 +139,8 @@ test("a fault is found from anywhere on its lines", () => {
 test("every place of a real scenario can be asked", () => {
   const text = readFileSync("scenarios/consensus/a-leader-is-cut-off.yaml", "utf8");
   for (let offset = 0; offset <= text.length; offset += isThorough ? 7 : 131) {
-    for (const place of placesToWrite(text, offset)) suggestionsAt(schema, place);
-    const place = placeAt(text, offset);
+    for (const place of completionLocations(text, offset)) suggestionsAt(schema, place);
+    const place = yamlLocationAt(text, offset);
     if (place !== undefined) explain(schema, place, text);
   }
   expect(offered(`${text}|`)).toContain("nemesis");

@@ -4,7 +4,7 @@ import { parse, stringify } from "yaml";
 import { createRun, parseScenario } from "../../../../src/scenario/index.ts";
 import { exerciseText } from "../../../../src/ui/views/exercises/exercise-text.ts";
 import { exerciseAfter, exercises, findExercise } from "../../../../src/ui/views/exercises/exercise.ts";
-import { TELLING_SETTINGS } from "../../../../src/ui/views/exercises/sealed.ts";
+import { REVEALING_SETTINGS } from "../../../../src/ui/views/exercises/sealed.ts";
 
 const all = exercises.flatMap(([, group]) => group);
 const folder = "scenarios/known-bad";
@@ -51,7 +51,7 @@ describe.each(all.map((exercise) => [exercise.name, exercise] as const))("%s", (
   });
 
   test("does not tell the mistake outside of the setting that the page hides", () => {
-    expect(TELLING_SETTINGS).toContain(switched!.path);
+    expect(REVEALING_SETTINGS).toContain(switched!.path);
     expect(Object.keys(sealed)).not.toEqual(expect.arrayContaining(["summary"]));
     expect(JSON.stringify(sealed)).not.toMatch(/known bad|invalid|"faults"|"claims"|"params"|"links"/i);
   });

@@ -6,7 +6,7 @@ import {
   linkFaults,
   messageFaults,
   nodeFaults,
-  requests,
+  leaderCommands,
   systemFaults,
   type FaultChoice,
 } from "../../../../src/ui/views/inject/fault-entries.ts";
@@ -22,7 +22,7 @@ const choices = [
   ...(["up", "down", "paused"] as const).flatMap((status) =>
     nodeFaults("n1", status, everything, atUs).flat(),
   ),
-  ...requests("n1", ["n2", "n3"]),
+  ...leaderCommands("n1", ["n2", "n3"]),
   ...linkFaults("n1", "n2", atUs, everything, everything).flat(),
   ...messageFaults({ from: "n1", to: "n2", type: "AppendEntries", sentUs: atUs - 1 }, atUs).flat(),
 ];

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import {
-  across,
+  extendLine,
   isLine,
   isPartition,
   partitionYaml,
   sidesOf,
-  sidesText,
+  formatPartitionSides,
 } from "../../../../src/ui/views/inject/partition-sides.ts";
 
 const names = ["n1", "n2", "n3", "c1"];
@@ -21,7 +21,7 @@ test("a line parts the nodes on its two sides, however short it was drawn", () =
   const sides = sidesOf({ from: { x: 250, y: 150 }, to: { x: 250, y: 190 } }, [0, 1, 2, 3], points);
   expect(sides).toEqual([[2], [0, 1, 3]]);
   expect(isPartition(sides, isReplica)).toBe(true);
-  expect(sidesText([[0, 1, 3], [2]], names)).toBe("n1 n2 c1 | n3");
+  expect(formatPartitionSides([[0, 1, 3], [2]], names)).toBe("n1 n2 c1 | n3");
   expect(partitionYaml([[0, 1, 3], [2]], names)).toBe("{ partition: [[n1, n2, c1], [n3]] }");
 });
 
@@ -35,7 +35,7 @@ test("a group that is on one side as a whole has one name", () => {
     "{ partition: [[store, people], [backup]] }",
   );
   expect(
-    sidesText(
+    formatPartitionSides(
       [
         [0, 3],
         [1, 2],
@@ -53,7 +53,7 @@ test("a client alone is no side", () => {
 
 test("a press is no line; a line is drawn beyond the edges", () => {
   expect(isLine({ from: { x: 1, y: 1 }, to: { x: 5, y: 5 } })).toBe(false);
-  const { from, to } = across({ from: { x: 200, y: 100 }, to: { x: 200, y: 130 } }, 800, 400);
+  const { from, to } = extendLine({ from: { x: 200, y: 100 }, to: { x: 200, y: 130 } }, 800, 400);
   expect([from.x, to.x]).toEqual([200, 200]);
   expect(from.y).toBeLessThan(0);
   expect(to.y).toBeGreaterThan(400);

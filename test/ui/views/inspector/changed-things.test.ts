@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { BranchInfo } from "../../../../src/session/index.ts";
-import { changedThings, hasOtherChanges } from "../../../../src/ui/views/inspector/changed-things.ts";
+import { describeUserChanges, hasOtherChanges } from "../../../../src/ui/views/inspector/changed-things.ts";
 import { infoOf } from "../../run/data/infos.ts";
 
 const branch = (id: number, what: string, parent?: number, seed = "1"): BranchInfo => ({
@@ -15,7 +15,7 @@ const branch = (id: number, what: string, parent?: number, seed = "1"): BranchIn
 });
 
 test("a run as its document describes it has no changes", () => {
-  expect(changedThings(infoOf(["n1"], { branches: [branch(0, "")] }), "1")).toEqual([]);
+  expect(describeUserChanges(infoOf(["n1"], { branches: [branch(0, "")] }), "1")).toEqual([]);
 });
 
 test("a parameter is called by its label, whether an address or a branch changed it", () => {
@@ -25,7 +25,7 @@ test("a parameter is called by its label, whether an address or a branch changed
     branches: [branch(0, ""), branch(1, "drift: -100ppm", 0)],
     branch: 1,
   });
-  expect(changedThings(info, "1")).toEqual(["“drift of n1”"]);
+  expect(describeUserChanges(info, "1")).toEqual(["“drift of n1”"]);
 });
 
 test("faults, text and seed are told once each, over all branches that led here", () => {
@@ -40,7 +40,7 @@ test("faults, text and seed are told once each, over all branches that led here"
     ],
     branch: 4,
   });
-  expect(changedThings(info)).toEqual(["the seed", "the scenario's text", "the faults"]);
+  expect(describeUserChanges(info)).toEqual(["the seed", "the scenario's text", "the faults"]);
 });
 
 test("detects settings and seeds from a link that a lesson's suggestion would inherit", () => {

@@ -1,6 +1,6 @@
 import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
-import { valueToTry } from "../../../../src/ui/views/lesson/things-to-try.tsx";
+import { renderValueButton } from "../../../../src/ui/views/lesson/things-to-try.tsx";
 
 test("a value that only one parameter has can be pressed, and tells whether the run has it", () => {
   const params = [
@@ -9,7 +9,7 @@ test("a value that only one parameter has can be pressed, and tells whether the 
     { name: "quorum", path: "c", value: "true", choices: ["true", "false"] },
     { name: "loss", path: "d", value: "0", range: ["0", "1"] as const },
   ];
-  const html = (value: string): string => renderToStaticMarkup(valueToTry(params, value));
+  const html = (value: string): string => renderToStaticMarkup(renderValueButton(params, value));
   expect(html("local")).toMatch(/<button[^>]*title="Try it: reads is local"[^>]*aria-pressed="false"/);
   expect(html("log")).toContain('aria-pressed="true"');
   expect(html("true")).toBe("");

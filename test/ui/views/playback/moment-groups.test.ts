@@ -1,12 +1,12 @@
 import { scaleLinear } from "d3";
 import { expect, test } from "vitest";
-import { Moments } from "../../../../src/ui/run/data/moments.ts";
-import { groupMoments } from "../../../../src/ui/views/timeline/moment-groups.ts";
+import { KeyEventIndex } from "../../../../src/ui/run/data/moments.ts";
+import { groupKeyEvents } from "../../../../src/ui/views/timeline/moment-groups.ts";
 
 const x = scaleLinear([0, 1_000_000], [0, 1_000]);
 
-function elections(times: readonly number[]): Moments {
-  const moments = new Moments(
+function elections(times: readonly number[]): KeyEventIndex {
+  const moments = new KeyEventIndex(
     (node) => `n${node}`,
     () => undefined,
     [],
@@ -18,7 +18,7 @@ function elections(times: readonly number[]): Moments {
 }
 
 test("moments apart have a mark each, those side by side share one", () => {
-  const groups = groupMoments(elections([100_000, 500_000, 504_000, 900_000]), "leader", 4, x);
+  const groups = groupKeyEvents(elections([100_000, 500_000, 504_000, 900_000]), "leader", 4, x);
   expect(groups.map(({ first, count }) => [first.timeUs, count])).toEqual([
     [100_000, 1],
     [500_000, 2],
@@ -28,7 +28,7 @@ test("moments apart have a mark each, those side by side share one", () => {
 
 test("a hundred thousand moments make no more marks than fit", () => {
   const many = elections(Array.from({ length: 100_000 }, (_, index) => index * 10));
-  const groups = groupMoments(many, "leader", 100_000, x);
+  const groups = groupKeyEvents(many, "leader", 100_000, x);
   expect(groups.length).toBeLessThanOrEqual(1_000 / 9 + 1);
   expect(groups.reduce((sum, { count }) => sum + count, 0)).toBe(100_000);
 });

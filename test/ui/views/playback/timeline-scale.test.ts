@@ -1,6 +1,10 @@
 import { expect, test } from "vitest";
 import { clampedScale } from "../../../../src/ui/shared/components/linear-scale.ts";
-import { placeLabels, readable, timelineRows } from "../../../../src/ui/views/timeline/timeline-scale.ts";
+import {
+  placeLabels,
+  roundedTimeAt,
+  timelineRows,
+} from "../../../../src/ui/views/timeline/timeline-scale.ts";
 
 test("labels that would touch another lose their words, and keep their place", () => {
   const placed = placeLabels(
@@ -14,9 +18,9 @@ test("labels that would touch another lose their words, and keep their place", (
 
 test("a place on the timeline is a time in as few figures as a pixel has", () => {
   const tenSeconds = clampedScale([0, 10_000_000], [100, 1_100]);
-  expect(readable(tenSeconds, 340.4)).toBe(2_400_000);
+  expect(roundedTimeAt(tenSeconds, 340.4)).toBe(2_400_000);
   const short = clampedScale([0, 500], [100, 1_100]);
-  expect(readable(short, 101)).toBe(1);
+  expect(roundedTimeAt(short, 101)).toBe(1);
 });
 
 test("rows of branches stand between the words and the axis, each with room for a target", () => {

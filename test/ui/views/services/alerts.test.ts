@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { firingsOf, priorRateOf } from "../../../../src/metrics/index.ts";
+import { findAlertFirings, priorRateOf } from "../../../../src/metrics/index.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { loadStory } from "../../../../src/ui/views/services/load-story.ts";
+import { incidentTimeline } from "../../../../src/ui/views/services/load-story.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
 import { CLOSED_LOOP, loadInfo, samplesOf } from "./load-infos.ts";
 
@@ -33,10 +33,14 @@ test("alerts from samples that come in portions are those of the whole run, and 
   }
   const bad = Array.from(slow, (_, row) => 2 * failed(row));
   const good = bad.map((count, row) => row * 200 - count);
-  const whole = firingsOf({ timesUs: Array.from(slow), good, bad }, 0.999, priorRateOf([CLOSED_LOOP], []));
+  const whole = findAlertFirings(
+    { timesUs: Array.from(slow), good, bad },
+    0.999,
+    priorRateOf([CLOSED_LOOP], []),
+  );
   expect(load.alerts.firings).toEqual(whole);
   expect(whole.map(({ alert }) => alert.name)).toEqual(["1h", "6h", "3d", "1h", "6h"]);
-  expect(loadStory(load, data, "shop", load.timeAt(100)).map(({ text }) => text)).toContain(
+  expect(incidentTimeline(load, data, "shop", load.timeAt(100)).map(({ text }) => text)).toContain(
     "alert: 14.4× over 1 h",
   );
 });

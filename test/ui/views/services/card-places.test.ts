@@ -1,8 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { callGraphOf } from "../../../../src/ui/views/services/data/call-graph.ts";
-import { placeCards, type CallLine, type Card } from "../../../../src/ui/views/services/graph/card-layout.ts";
-import type { Box, CallRoom } from "../../../../src/ui/views/services/graph/graph-layout.ts";
+import {
+  layoutCards,
+  type CallLine,
+  type Card,
+} from "../../../../src/ui/views/services/graph/card-layout.ts";
+import type { Box, GraphViewport } from "../../../../src/ui/views/services/graph/graph-layout.ts";
 import { loadInfo, type TestGroup } from "./load-infos.ts";
 
 const LESSON = { width: 664, height: 119, textSize: 12 };
@@ -37,7 +41,7 @@ const graphs = fc
 
 const meet = (a: Box, b: Box): boolean => a.x0 < b.x1 && b.x0 < a.x1 && a.y0 < b.y1 && b.y0 < a.y1;
 
-const isWithin = ({ box, bar, lines }: Card, { width, height }: CallRoom): boolean =>
+const isWithin = ({ box, bar, lines }: Card, { width, height }: GraphViewport): boolean =>
   box.x0 >= 0 && box.x1 <= width && box.y0 >= 0 && box.y1 <= height && bar.y1 - bar.y0 > 4 && lines >= 1;
 
 /** The parts of a line as thin boxes. */
@@ -55,7 +59,7 @@ const partsOf = ({ points }: CallLine): Box[] =>
 test("cards of up to eight services stand apart, and no line of a call passes over one", () => {
   fc.assert(
     fc.property(graphs, fc.constantFrom(LESSON, LABORATORY, PHONE, PROJECTOR), (groups, room) => {
-      const { cards, lines } = placeCards(callGraphOf(loadInfo(groups)), room);
+      const { cards, lines } = layoutCards(callGraphOf(loadInfo(groups)), room);
       expect(cards.length).toBe(groups.length);
       expect(lines.length).toBe(groups.reduce((sum, { calls = [] }) => sum + calls.length, 0));
       expect(cards.filter((card) => !isWithin(card, room))).toEqual([]);
@@ -74,7 +78,7 @@ test("a chain of six services has text of the usual size", () => {
     return { name: `s${index}x`, kind: "service", calls: index < 5 ? [`s${index + 1}x`] : [] };
   });
   const groups = [...chain, { name: "people", kind: "clients", calls: ["s0x"] } as const];
-  expect(placeCards(callGraphOf(loadInfo(groups)), LESSON).textSize).toBe(LESSON.textSize);
+  expect(layoutCards(callGraphOf(loadInfo(groups)), LESSON).textSize).toBe(LESSON.textSize);
 });
 
 test("lines to different systems do not run into each other unless their callers are the same", () => {
@@ -86,7 +90,7 @@ test("lines to different systems do not run into each other unless their callers
     { name: "stock", kind: "service" },
     { name: "people", kind: "clients", calls: ["site"] },
   ];
-  const { lines } = placeCards(callGraphOf(loadInfo(groups)), LABORATORY);
+  const { lines } = layoutCards(callGraphOf(loadInfo(groups)), LABORATORY);
   const turnOf = (to: string): number => lines.find((line) => line.to === to)!.points.at(-2)!.x;
   expect(turnOf("cart")).toBe(turnOf("search"));
   expect(turnOf("prices")).not.toBe(turnOf("stock"));

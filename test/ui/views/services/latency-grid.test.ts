@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import {
   heightInRows,
-  leastOf,
+  rowLowerBoundUs,
   rowAt,
   rowOf,
 } from "../../../../src/ui/views/services/charts/latency-grid.ts";
 
 test("a time belongs to the row that begins at or before it", () => {
   for (const us of [1, 999, 1_000, 1_584, 1_585, 47_000, 1_000_000, 3_999_999]) {
-    expect(leastOf(rowOf(us))).toBeLessThanOrEqual(us * (1 + 1e-9));
-    expect(leastOf(rowOf(us) + 1)).toBeGreaterThan(us);
+    expect(rowLowerBoundUs(rowOf(us))).toBeLessThanOrEqual(us * (1 + 1e-9));
+    expect(rowLowerBoundUs(rowOf(us) + 1)).toBeGreaterThan(us);
   }
 });
 

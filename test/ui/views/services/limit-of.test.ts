@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { limitOf } from "../../../../src/ui/views/services/data/bottleneck.ts";
+import { estimateThroughputLimit } from "../../../../src/ui/views/services/data/bottleneck.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
 import { loadInfo, samplesOf } from "./load-infos.ts";
 
@@ -34,14 +34,14 @@ test("the limit is that of the service on the way that is full first, whatever a
   data.samples!.append(samplesOf(info, 100, value));
   const load = new RunLoad(info, data);
   load.extend();
-  const { service, perSecond } = limitOf(load, "site", 0)!;
+  const { service, perSecond } = estimateThroughputLimit(load, "site", 0)!;
   expect(service).toBe("stock");
   expect(perSecond).toBeCloseTo(125);
   // 200 calls a second, each for ten requests to the site.
-  expect(limitOf(load, "reviews", 0)!.perSecond).toBeCloseTo(200);
+  expect(estimateThroughputLimit(load, "reviews", 0)!.perSecond).toBeCloseTo(200);
   expect(load.service("stock", 60).capacity).toBeGreaterThan(300);
 });
 
 test("a run without samples has no limit yet", () => {
-  expect(limitOf(new RunLoad(info, new RunData(info)), "site", 0)).toBeUndefined();
+  expect(estimateThroughputLimit(new RunLoad(info, new RunData(info)), "site", 0)).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { chartOf } from "../../../../src/ui/views/services/charts/chart-of.ts";
+import { createLoadChart } from "../../../../src/ui/views/services/charts/chart-of.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
 import { loadInfo, samplesOf } from "./load-infos.ts";
 
@@ -16,12 +16,12 @@ function value(_: number, name: string, row: number): number {
   return ["offered", "arrived", "served", "departed"].includes(name) ? 100 * seconds : 0;
 }
 
-function chartFrom(valueOf: typeof value, isCounted: boolean): ReturnType<typeof chartOf> {
+function chartFrom(valueOf: typeof value, isCounted: boolean): ReturnType<typeof createLoadChart> {
   const data = new RunData(info);
   data.samples!.append(samplesOf(info, 100, valueOf));
   const load = new RunLoad(info, data);
   load.extend();
-  const chart = chartOf(
+  const chart = createLoadChart(
     load,
     load.groups.find(({ name }) => name === "shop")!,
     10_000_000,

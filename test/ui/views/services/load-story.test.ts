@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { loadStory } from "../../../../src/ui/views/services/load-story.ts";
+import { incidentTimeline } from "../../../../src/ui/views/services/load-story.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
 import { loadInfo, samplesOf } from "./load-infos.ts";
 
@@ -24,9 +24,11 @@ test("a story tells what lasts after the last fault, in order of time", () => {
   const load = new RunLoad(info, data);
   load.extend();
   const story = (row: number): string[] =>
-    loadStory(load, data, "shop", load.timeAt(row)).map(({ timeUs, text }) => `${timeUs / 1e6} ${text}`);
+    incidentTimeline(load, data, "shop", load.timeAt(row)).map(
+      ({ timeUs, text }) => `${timeUs / 1e6} ${text}`,
+    );
   expect(story(3)).toEqual([]);
   expect(story(59)).toEqual(["0.5 slow n1", "2 all 4 slots are taken", "3.1 callers ask again"]);
   // A fault without an effect has no story.
-  expect(loadStory(load, data, "shop", load.timeAt(59), [0])).toEqual([]);
+  expect(incidentTimeline(load, data, "shop", load.timeAt(59), [0])).toEqual([]);
 });

@@ -3,21 +3,25 @@ import { EventKind } from "../../../../src/runtime/index.ts";
 import { createSession, type RunInfo, type SessionApi } from "../../../../src/session/index.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { CallLoop } from "../../../../src/ui/views/services/graph/call-loop.tsx";
-import { chartOf } from "../../../../src/ui/views/services/charts/chart-of.ts";
+import { createLoadChart } from "../../../../src/ui/views/services/charts/chart-of.ts";
 import {
   exchangeOf,
-  formatAnswered,
+  formatGoodput,
   formatSent,
   rejectionCause,
   roundAttempts,
   type Exchange,
 } from "../../../../src/ui/views/services/exchange.ts";
 import { groupFacts } from "../../../../src/ui/views/services/group-facts.ts";
-import { limitApplies, limitOf, type Limit } from "../../../../src/ui/views/services/data/bottleneck.ts";
-import { answerTimes, loadStory } from "../../../../src/ui/views/services/load-story.ts";
+import {
+  limitApplies,
+  estimateThroughputLimit,
+  type ThroughputLimit,
+} from "../../../../src/ui/views/services/data/bottleneck.ts";
+import { formatMedianLatencies, incidentTimeline } from "../../../../src/ui/views/services/load-story.ts";
 import { loadOf, type RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
 import { scaleTop } from "../../../../src/ui/views/services/charts/scale-top.ts";
-import { placeLoop } from "../../../../src/ui/views/services/graph/graph-layout.ts";
+import { layoutCallLoop } from "../../../../src/ui/views/services/graph/graph-layout.ts";
 
 interface Run {
   readonly session: SessionApi;
@@ -59,11 +63,11 @@ run: { until: ${until} }`;
 
 function valuesAt({ load }: Run, timeUs: number): ReadonlyMap<string, readonly string[]> {
   const service = load.groups.find(({ name }) => name === "s")!;
-  return chartOf(load, service, 10e6, false).valuesAt(load.rowAt(timeUs));
+  return createLoadChart(load, service, 10e6, false).valuesAt(load.rowAt(timeUs));
 }
 
-function limitAt(load: RunLoad, timeUs: number): Limit | undefined {
-  return limitOf(load, "s", load.rowAt(timeUs));
+function limitAt(load: RunLoad, timeUs: number): ThroughputLimit | undefined {
+  return estimateThroughputLimit(load, "s", load.rowAt(timeUs));
 }
 
 const PAUSE = "{ at: 4s, pause: s1, for: 4s }";
@@ -77,7 +81,7 @@ test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1],
     const values = valuesAt(outage, 7e6);
     expect(values.get("asked")).toEqual(["200", "100 of them new"]);
     expect(values.get("attempts")![1]).toBe("2.0 sent per new");
-    const retry = loadStory(load, data, "s", 9e6).find(({ text }) => text === "callers ask again");
+    const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "callers ask again");
     // The first retry follows the fault by one timeout, and is in the next sample.
     expect([5e6, 5.1e6]).toContain(retry?.timeUs);
   },
@@ -162,7 +166,7 @@ test("draws the time inside of the requests that leave while a backlog drains", 
     steady("p", "rate: 100/s, policy: { timeout: 100ms }"),
     "20s",
   );
-  const chart = chartOf(load, load.groups[0]!, 20e6, false);
+  const chart = createLoadChart(load, load.groups[0]!, 20e6, false);
   chart.extend(20e6);
   const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
   const { values } = shapes.find(({ look }) => look === "unheard")!;
@@ -219,7 +223,7 @@ test("computes percentiles over the requests of all client groups", async () => 
   );
   // Nine of ten requests take 3 ms. The others are slow.
   expect(valuesAt(slow, 9e6).get("latency")![0]).toMatch(/^3 ms, [12]03 ms$/);
-  expect(answerTimes(slow.load, slow.data, "s", slow.load.rowAt(9e6))?.now).toBe(
+  expect(formatMedianLatencies(slow.load, slow.data, "s", slow.load.rowAt(9e6))?.now).toBe(
     "3 ms from 6.0 s to 9.0 s (covers 100% of completed requests)",
   );
 });
@@ -391,7 +395,7 @@ test.each([
 ])("computes percentiles over requests, as the metrics do, with %s", async (mix, median) => {
   const services = "s: { serviceTime: constant(5ms), calls: db }, db: { program: single-node, nodes: 1 }";
   const { load, data } = await run("", services, steady("p", `rate: 20/s, keys: 1, mix: { ${mix} }`));
-  expect(answerTimes(load, data, "s", load.rowAt(9e6))?.now).toBe(
+  expect(formatMedianLatencies(load, data, "s", load.rowAt(9e6))?.now).toBe(
     `${median} from 6.0 s to 9.0 s (covers 100% of completed requests)`,
   );
   expect(load.latencies("p").between(60, 90)).toHaveLength(60);
@@ -437,7 +441,7 @@ test("does not show a capacity that a dependency cannot sustain", async () => {
 
 test("charts a final partial bin at its own rate", async () => {
   const { load, info } = await run("", undefined, steady("p", "rate: 20/s"), "15150ms");
-  const chart = chartOf(load, load.groups[0]!, info.untilUs, false);
+  const chart = createLoadChart(load, load.groups[0]!, info.untilUs, false);
   chart.extend(info.untilUs);
   // 75 bins of 200 ms, and one that ends with the last sample, at 15.1 s.
   expect(chart.length).toBe(76);
@@ -552,7 +556,7 @@ test.each([
 ])("calls responses timely only if the clients have a timeout (%s)", async (policy, stage, chart) => {
   const healthy = await run("", undefined, `p: { calls: s, rate: 100/s, arrivals: constant, ${policy} }`);
   const { load } = healthy;
-  expect(formatAnswered(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)))).toBe(stage);
+  expect(formatGoodput(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)))).toBe(stage);
   expect(valuesAt(healthy, 9e6).get("answered")![0]).toBe(chart);
 });
 
@@ -576,13 +580,13 @@ test("takes the baseline latency from before the first of two outages", async ()
     undefined,
     "20s",
   );
-  expect(answerTimes(load, data, "s", load.rowAt(19e6))?.before).toContain("from 0.0 s to 3.0 s");
+  expect(formatMedianLatencies(load, data, "s", load.rowAt(19e6))?.before).toContain("from 0.0 s to 3.0 s");
 });
 
 test("takes the baseline latency from after a warm-up of the load, as the verdict does", async () => {
   const faults = "{ at: 3s, load: p, to: 200/s }, { at: 11s, crash: s1, for: 1s }";
   const { load, data, session } = await run(faults, undefined, undefined, "20s");
-  const times = answerTimes(load, data, "s", load.rowAt(19e6), await session.judge());
+  const times = formatMedianLatencies(load, data, "s", load.rowAt(19e6), await session.judge());
   expect(times?.before).toContain("from 8.0 s to 11.0 s");
 });
 
@@ -618,7 +622,7 @@ test.each(["concurrency: 4, serviceTime: 1ms", "program: single-node, nodes: 1"]
 
 test("draws no time inside while a service completes nothing", async () => {
   const { load } = await run("{ at: 5s, crash: s, for: 5s }");
-  const chart = chartOf(load, load.groups[0]!, 10e6, false);
+  const chart = createLoadChart(load, load.groups[0]!, 10e6, false);
   chart.extend(10e6);
   const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
   const afterCrash = shapes.flatMap(({ values }) => values.slice(Math.ceil(chart.length * 0.52)));
@@ -651,7 +655,7 @@ test.each([
     .map((event) => timeUs[cause[event]!]!)
     .filter((atUs) => atUs > 6e6 && atUs <= 9e6).length;
   const room = { width: 1200, height: 400, textSize: 12 };
-  const places = placeLoop(load.groups, room)!;
+  const places = layoutCallLoop(load.groups, room)!;
   const drawing = CallLoop({ load, row: load.rowAt(9e6), timeUs: 9e6, places, ...room });
   const width = (sent / 3) * (places.band / scaleTop(load.peak));
   expect(drawing).toHaveProperty("props.children.0.1.props.width", expect.closeTo(width));
@@ -660,7 +664,7 @@ test.each([
 
 /** Returns the values that a row of the chart of `s` draws. */
 function drawn({ load }: Run, id: string): readonly (number | undefined)[] {
-  const chart = chartOf(
+  const chart = createLoadChart(
     load,
     load.groups.find(({ name }) => name === "s")!,
     10e6,

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
-import { packedWords } from "../../../../src/ui/views/services/graph/packed-words.ts";
+import { packLabels } from "../../../../src/ui/views/services/graph/packed-words.ts";
 
 const words = [["300 new a second", "300 new"], ["12 answered"], ["288 errors"]];
 
 test("words fill lines, each in the longest wording that fits", () => {
-  expect(packedWords(words, 40, 1)).toEqual([["300 new a second", "12 answered"]]);
-  expect(packedWords(words, 20, 2)).toEqual([["300 new a second"], ["12 answered"]]);
-  expect(packedWords(words, 12, 3)).toEqual([["300 new"], ["12 answered"], ["288 errors"]]);
+  expect(packLabels(words, 40, 1)).toEqual([["300 new a second", "12 answered"]]);
+  expect(packLabels(words, 20, 2)).toEqual([["300 new a second"], ["12 answered"]]);
+  expect(packLabels(words, 12, 3)).toEqual([["300 new"], ["12 answered"], ["288 errors"]]);
 });
 
 test("what is too long for any line is left out", () => {
-  expect(packedWords(words, 10, 3)).toEqual([["300 new"], ["288 errors"]]);
+  expect(packLabels(words, 10, 3)).toEqual([["300 new"], ["288 errors"]]);
 });

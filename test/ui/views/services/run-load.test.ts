@@ -65,7 +65,7 @@ test("a moment has the last sample before it, and samples that come later are ta
   load.extend();
   expect(load.rowAt(5e6)).toBe(19);
   expect(load.service("shop", 19).waiting).toBe(38);
-  expect(load.mostWaiting("shop", 12)).toBe(24);
+  expect(load.maxQueueLength("shop", 12)).toBe(24);
   expect(load.peak).toBeCloseTo(200);
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { callGraphOf } from "../../../../src/ui/views/services/data/call-graph.ts";
-import { placeLoop } from "../../../../src/ui/views/services/graph/graph-layout.ts";
+import { layoutCallLoop } from "../../../../src/ui/views/services/graph/graph-layout.ts";
 import { loadInfo, type TestGroup } from "./load-infos.ts";
 
 const people: TestGroup = { name: "people", kind: "clients", calls: ["orders"] };
@@ -8,7 +8,7 @@ const orders: TestGroup = { name: "orders", kind: "service", calls: ["store"] };
 const store: TestGroup = { name: "store", kind: "store", nodes: 5 };
 
 const placed = (groups: readonly TestGroup[], width: number, height: number) =>
-  placeLoop(callGraphOf(loadInfo(groups)), { width, height, textSize: 12 });
+  layoutCallLoop(callGraphOf(loadInfo(groups)), { width, height, textSize: 12 });
 
 test.each([
   [664, 218],

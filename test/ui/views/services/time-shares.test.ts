@@ -1,8 +1,12 @@
 import { expect, test } from "vitest";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
-import { answerShares, insideShares, PARTS } from "../../../../src/ui/views/services/data/time-shares.ts";
-import { TIME_PART } from "../../../../src/rpc/index.ts";
+import {
+  clientLatencyBreakdown,
+  residenceTimeBreakdown,
+  LATENCY_COMPONENTS,
+} from "../../../../src/ui/views/services/data/time-shares.ts";
+import { LATENCY_COMPONENT } from "../../../../src/rpc/index.ts";
 import { loadInfo, samplesOf } from "./load-infos.ts";
 
 const info = loadInfo([
@@ -28,7 +32,7 @@ test("the time inside a service has parts that add up: 100 leave a second, 30 wa
   );
   const load = new RunLoad(info, data);
   load.extend();
-  const shares = insideShares(load, load.groups[0]!, 49);
+  const shares = residenceTimeBreakdown(load, load.groups[0]!, 49);
   expect(shares.map(({ name, us }) => [name, Math.round(us / 1000)])).toEqual([
     ["queue", 300],
     ["in a slot", 50],
@@ -62,7 +66,7 @@ test.each([
     );
     const load = new RunLoad(caller, data);
     load.extend();
-    expect(insideShares(load, load.groups[0]!, 49).map(({ name }) => name)).toEqual(names);
+    expect(residenceTimeBreakdown(load, load.groups[0]!, 49).map(({ name }) => name)).toEqual(names);
   },
 );
 
@@ -73,7 +77,7 @@ test("the time to an answer has the parts that clients measure, for them and for
   const load = new RunLoad(info, data);
   load.extend();
   for (const group of load.groups) {
-    const shares = answerShares(load, group, 49);
+    const shares = clientLatencyBreakdown(load, group, 49);
     expect(shares.map(({ name, us }) => [name, Math.round(us / 1000)])).toEqual([
       ["queue", 200],
       ["network", 10],
@@ -82,5 +86,5 @@ test("the time to an answer has the parts that clients measure, for them and for
 });
 
 test("the page knows every part that the engine measures", () => {
-  expect(PARTS.toSorted()).toEqual(Object.keys(TIME_PART).toSorted());
+  expect(LATENCY_COMPONENTS.toSorted()).toEqual(Object.keys(LATENCY_COMPONENT).toSorted());
 });

@@ -1,11 +1,15 @@
 import { expect, test } from "vitest";
 import type { RunInfo } from "../../../../src/session/index.ts";
-import { kindWord } from "../../../../src/ui/run/data/event-words.ts";
+import { eventKindLabel } from "../../../../src/ui/run/data/event-words.ts";
 import { EventKind, NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
 import { eventFilter } from "../../../../src/ui/views/tables/event-filter.ts";
 import { Matches } from "../../../../src/ui/views/tables/matches.ts";
 import { operationFilter } from "../../../../src/ui/views/tables/operation-filter.ts";
-import { rowsInSight, scrollTopFor, TALLEST } from "../../../../src/ui/views/tables/use-virtual-rows.ts";
+import {
+  visibleRowRange,
+  scrollTopFor,
+  MAX_SCROLL_HEIGHT,
+} from "../../../../src/ui/views/tables/use-virtual-rows.ts";
 import type { Operation } from "../../../../src/ui/run/data/operations.ts";
 import { columnsOf } from "../../run/data/records.ts";
 
@@ -57,12 +61,12 @@ test("an operation from the fault plan is no fault, in word and filter", () => {
   const texts = new Map([[0, "operation c1 write x 7"]]);
   const isFound = (search: string): boolean => eventFilter(info, search, texts)!(fault, 0);
   expect(["operation", "write", "fault"].map(isFound)).toEqual([true, true, false]);
-  expect(kindWord(EventKind.fault, "crash n1")).toBe("fault");
-  expect(kindWord(EventKind.fault, texts.get(0))).toBe("operation");
+  expect(eventKindLabel(EventKind.fault, "crash n1")).toBe("fault");
+  expect(eventKindLabel(EventKind.fault, texts.get(0))).toBe("operation");
 });
 
 test("only rows in sight are drawn, and the heights add up", () => {
-  const { first, last, above, below } = rowsInSight(2_800, 280, 1_000, 28);
+  const { first, last, above, below } = visibleRowRange(2_800, 280, 1_000, 28);
   expect(first).toBeLessThanOrEqual(100);
   expect(last).toBeGreaterThanOrEqual(110);
   expect(last - first).toBeLessThan(30);
@@ -73,12 +77,12 @@ test.for([1_000, 1_000_000, 5_000_000])(
   "any of %i rows can be scrolled to, whatever their height together",
   (count) => {
     const clientHeight = 280;
-    const total = Math.min(TALLEST, count * 28);
+    const total = Math.min(MAX_SCROLL_HEIGHT, count * 28);
     for (const row of [0, 1, 17, Math.floor(count / 2), count - 12, count - 1]) {
       for (const from of [0, total / 3, total - clientHeight]) {
         const scrollTop = scrollTopFor(row, count, 28, { scrollTop: from, clientHeight }, 28) ?? from;
         expect(scrollTop).toBeGreaterThanOrEqual(0);
-        const { first, last, above, below } = rowsInSight(scrollTop, clientHeight, count, 28);
+        const { first, last, above, below } = visibleRowRange(scrollTop, clientHeight, count, 28);
         expect(row).toBeGreaterThanOrEqual(first);
         expect(row).toBeLessThan(last);
         expect(above + (last - first) * 28 + below).toBeCloseTo(total, 3);

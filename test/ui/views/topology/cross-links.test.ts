@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { LinkFrame } from "../../../../src/session/index.ts";
 import { groupsOf } from "../../../../src/ui/run/data/groups.ts";
-import { crossings, freeShare } from "../../../../src/ui/views/topology/cross-links.tsx";
+import { crossings, findFreeLabelPosition } from "../../../../src/ui/views/topology/cross-links.tsx";
 import { groupInfos } from "../../run/data/group-infos.ts";
 
 const groups = groupsOf(
@@ -24,7 +24,7 @@ test("the word of a fault stands over no client between the two systems", () => 
     { x: 0, y: 100 },
     { x: 600, y: 100 },
   ];
-  expect(freeShare(from, to, [])).toBe(0.62);
-  expect(freeShare(from, to, [{ x: 370, y: 100 }])).toBe(0.5);
-  expect(freeShare(from, to, [{ x: 370, y: 300 }])).toBe(0.62);
+  expect(findFreeLabelPosition(from, to, [])).toBe(0.62);
+  expect(findFreeLabelPosition(from, to, [{ x: 370, y: 100 }])).toBe(0.5);
+  expect(findFreeLabelPosition(from, to, [{ x: 370, y: 300 }])).toBe(0.62);
 });

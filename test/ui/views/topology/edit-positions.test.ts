@@ -1,9 +1,12 @@
 import { expect, test } from "vitest";
-import { shareOf, withPositions } from "../../../../src/ui/views/topology/editing/edit-positions.ts";
-import { layoutStage, type StageInput } from "../../../../src/ui/views/topology/layout/stage-layout.ts";
+import {
+  toRelativePosition,
+  withPositions,
+} from "../../../../src/ui/views/topology/editing/edit-positions.ts";
+import { layoutTopology, type TopologyInput } from "../../../../src/ui/views/topology/layout/stage-layout.ts";
 
 const names = ["n1", "n2", "n3", "c1"];
-const input = (sides: number[][] = [[0, 1, 2]]): StageInput => ({
+const input = (sides: number[][] = [[0, 1, 2]]): TopologyInput => ({
   replicas: [0, 1, 2],
   clients: [3],
   clientsOf: { first: new Set(), others: new Set() },
@@ -17,7 +20,7 @@ const input = (sides: number[][] = [[0, 1, 2]]): StageInput => ({
 });
 
 test("nodes and clients stand where the document wants them, the others where they stood", () => {
-  const usual = layoutStage(input());
+  const usual = layoutTopology(input());
   const placed = withPositions(usual, input(), names, { n2: [0, 1], c1: [0.5, 0.5] });
   expect(placed.points[1]).toEqual({ x: usual.radius + 10, y: 300 - usual.radius - 10 });
   expect(placed.points[3]).toEqual({ x: 400, y: 150 });
@@ -25,16 +28,16 @@ test("nodes and clients stand where the document wants them, the others where th
 });
 
 test("a point's share puts the node at that point again, and never beyond the stage", () => {
-  const usual = layoutStage(input());
-  const share = shareOf({ x: 333, y: 120 }, 0, usual, input());
+  const usual = layoutTopology(input());
+  const share = toRelativePosition({ x: 333, y: 120 }, 0, usual, input());
   const [point] = withPositions(usual, input(), names, { n1: share }).points;
   expect([Math.round(point!.x), Math.round(point!.y)]).toEqual([333, 120]);
-  expect(shareOf({ x: -50, y: 900 }, 0, usual, input())).toEqual([0, 1]);
+  expect(toRelativePosition({ x: -50, y: 900 }, 0, usual, input())).toEqual([0, 1]);
 });
 
 test("labels stand away from the other nodes, and never on one", () => {
   const sides = (positions: Readonly<Record<string, readonly [number, number]>>): string =>
-    withPositions(layoutStage(input()), input(), names, positions).labelSides.slice(0, 3).join(" ");
+    withPositions(layoutTopology(input()), input(), names, positions).labelSides.slice(0, 3).join(" ");
   expect(sides({ n1: [0.8, 0.5], n2: [0.5, 0.5], n3: [0.2, 0.5] })).toBe("right left left");
   expect(sides({ n1: [0.5, 0.5], n2: [0.6, 0.5], n3: [0.5, 1] })).toBe("above right left");
   expect(sides({ n1: [0, 0.5], n2: [1, 0.4], n3: [0.5, 1] })).toBe("right left left");
@@ -42,7 +45,7 @@ test("labels stand away from the other nodes, and never on one", () => {
 
 test("while a partition parts the cluster the places wait", () => {
   const partitioned = input([[0], [1, 2]]);
-  expect(withPositions(layoutStage(partitioned), partitioned, names, { n1: [1, 1] })).toEqual(
-    layoutStage(partitioned),
+  expect(withPositions(layoutTopology(partitioned), partitioned, names, { n1: [1, 1] })).toEqual(
+    layoutTopology(partitioned),
   );
 });

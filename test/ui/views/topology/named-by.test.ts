@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { namedBy } from "../../../../src/ui/views/topology/named-by.ts";
+import { describeReferences } from "../../../../src/ui/views/topology/named-by.ts";
 import { parseScenario, removeNode } from "../../../../src/scenario/index.ts";
 
 const text = `lightcone: 1
@@ -24,14 +24,16 @@ test("what names a node is said in words, each once", () => {
   if (!edited.ok) throw new Error("it can be taken out");
   const parsed = parseScenario(edited.value, "f.yaml");
   const errors = parsed.ok ? [] : parsed.error;
-  expect(namedBy(edited.value, errors)).toBe(
+  expect(describeReferences(edited.value, errors)).toBe(
     "initialLeader, c1's target, the partition, the crash and a claim",
   );
 });
 
 test("entries of lists are counted", () => {
   const places = [14, 15].map((line) => ({ line, column: 27 }));
-  expect(namedBy(text, places)).toBe("two claims");
-  expect(namedBy(text, [...places.slice(0, 1), { line: 11, column: 22 }])).toBe("the crash and a claim");
-  expect(namedBy(text, [{ line: 0, column: 0 }])).toBe("");
+  expect(describeReferences(text, places)).toBe("two claims");
+  expect(describeReferences(text, [...places.slice(0, 1), { line: 11, column: 22 }])).toBe(
+    "the crash and a claim",
+  );
+  expect(describeReferences(text, [{ line: 0, column: 0 }])).toBe("");
 });

@@ -3,9 +3,9 @@ import { setCompareChooser } from "../../../views/compare/compare-store.ts";
 import { fit, follow, zoomBy } from "../../../views/diagram/view.ts";
 import { redo, undo } from "../../../run/engine/run-controller.ts";
 import { beginPartition } from "../../../views/inject/partition-store.ts";
-import { openFailures, openSweep } from "../../../views/experiments/open-experiment.ts";
+import { openFuzzer, openSweep } from "../../../views/experiments/open-experiment.ts";
 import { openMap } from "../../../views/consistency-map/open-map.ts";
-import { markAndSay } from "../../../views/bookmarks/mark-here.ts";
+import { bookmarkAndAnnounce } from "../../../views/bookmarks/mark-here.ts";
 import { setShareOpen } from "../../../views/share/share-store.ts";
 import { setEditing } from "../../../views/topology/editing/edit-store.ts";
 import { pause, toEnd, toStart } from "../../../run/state/player.ts";
@@ -13,24 +13,24 @@ import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import { setView, useView } from "../../../run/state/view-store.ts";
 import { toggleDark, toggleProjector } from "../../../shared/theme/theme-store.ts";
-import { playBack, playOn } from "../../../views/playback/play-or-ask.ts";
-import { stepAndSay, stepMomentAndSay } from "../../../views/playback/step-and-say.ts";
+import { toggleReversePlayback, playOrFocusQuestion } from "../../../views/playback/play-or-ask.ts";
+import { stepAndAnnounce, stepKeyEventAndAnnounce } from "../../../views/playback/step-and-say.ts";
 import type { PaletteItem } from "./item.ts";
 
 /** Returns the app's commands with their keyboard shortcuts. */
 export function commandItems(isPhone: boolean): PaletteItem[] {
   const { info } = runNow();
   const lines: readonly (readonly [title: string, run: () => void, keys?: string])[] = [
-    ["Play", playOn, "Space"],
-    ["Play backwards", playBack, "J"],
+    ["Play", playOrFocusQuestion, "Space"],
+    ["Play backwards", toggleReversePlayback, "J"],
     ["Pause", pause, "Space"],
-    ["Next moment", () => stepMomentAndSay(1), "PageDown"],
-    ["Previous moment", () => stepMomentAndSay(-1), "PageUp"],
-    ["Step one event", () => stepAndSay(1), "Right"],
-    ["Step back one event", () => stepAndSay(-1), "Left"],
+    ["Next moment", () => stepKeyEventAndAnnounce(1), "PageDown"],
+    ["Previous moment", () => stepKeyEventAndAnnounce(-1), "PageUp"],
+    ["Step one event", () => stepAndAnnounce(1), "Right"],
+    ["Step back one event", () => stepAndAnnounce(-1), "Left"],
     ["To the start", toStart, "Home"],
     ["To the end of what is computed", toEnd, "End"],
-    ["Mark this moment", markAndSay, "M"],
+    ["Mark this moment", bookmarkAndAnnounce, "M"],
     ...(info?.canUndo === true ? [["Undo the last edit", () => void undo(), "Ctrl+Z"] as const] : []),
     ...(info?.canRedo === true ? [["Redo the edit", () => void redo(), "Ctrl+Shift+Z"] as const] : []),
     ["List of branches", () => setBranchList(true)],
@@ -50,7 +50,7 @@ export function commandItems(isPhone: boolean): PaletteItem[] {
       ? []
       : ([
           ["Sweep: vary settings over many runs", () => openSweep()],
-          ["Search for what breaks this", openFailures],
+          ["Search for what breaks this", openFuzzer],
         ] as const)),
     ["Show the verdicts", () => showVerdicts(isPhone)],
     ["Light or dark", toggleDark],

@@ -1,8 +1,8 @@
 import { choicesFor } from "../../../views/inject/choices.ts";
 import { chooseFault } from "../../../views/inject/choose-fault.ts";
-import { wholeLabel, type FaultChoice } from "../../../views/inject/fault-entries.ts";
-import { placeFaultMenu, type FaultTarget } from "../../../views/inject/fault-menu-store.ts";
-import { flightsNow, linkTargets, MOST_NODES } from "../../../views/inject/targets.ts";
+import { fullFaultLabel, type FaultChoice } from "../../../views/inject/fault-entries.ts";
+import { centerFaultMenu, type FaultTarget } from "../../../views/inject/fault-menu-store.ts";
+import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS } from "../../../views/inject/targets.ts";
 import { groupsOf, isSystem } from "../../../run/data/groups.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import type { PaletteItem } from "./item.ts";
@@ -17,25 +17,25 @@ export function faultItems(): PaletteItem[] {
   const systems = groupsOf(info.nodes).filter(isSystem);
   const targets: FaultTarget[] = [
     ...systems.map(({ name }) => ({ kind: "system" as const, name })),
-    ...[...replicas.slice(0, MOST_NODES), ...clients.slice(0, MOST_NODES)].map((node) => ({
+    ...[...replicas.slice(0, MAX_LISTED_TARGETS), ...clients.slice(0, MAX_LISTED_TARGETS)].map((node) => ({
       kind: "node" as const,
       node,
     })),
     ...linkTargets(info.nodes),
-    ...flightsNow().map((flight) => ({ kind: "message" as const, ...flight })),
+    ...inFlightTargets().map((flight) => ({ kind: "message" as const, ...flight })),
   ];
   const choices: FaultChoice[] = [
     ...targets.flatMap((target) => choicesFor(target, names).flat()),
     { label: "Heal all", yaml: "heal: all" },
   ];
   // Deduplicate by label, since many menus offer to heal the network.
-  const byTitle = new Map(choices.map((choice) => [wholeLabel(choice), choice]));
+  const byTitle = new Map(choices.map((choice) => [fullFaultLabel(choice), choice]));
   return Array.from(byTitle, ([title, choice]) => ({
     id: `fault ${title}`,
     kind: "fault",
     title,
     run: () => {
-      placeFaultMenu();
+      centerFaultMenu();
       chooseFault(choice);
     },
   }));

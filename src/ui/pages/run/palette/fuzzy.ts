@@ -17,19 +17,19 @@ export function fuzzyScore(search: string, text: string): number {
   return sum - where.length / 1_000;
 }
 
-const AT_START = 3;
-const INSIDE = 2;
-const WITH_GAPS = 1;
+const PREFIX_SCORE = 3;
+const SUBSTRING_SCORE = 2;
+const SUBSEQUENCE_SCORE = 1;
 /** Maximum distance between matched letters. Without a limit, unrelated letters would match. */
-const LONGEST_GAP = 8;
+const MAX_GAP = 8;
 
 function scoreOf(word: string, text: string): number {
   const at = text.indexOf(word);
-  if (at >= 0) return isWordStart(text, at) || hasAtStart(word, text) ? AT_START : INSIDE;
-  return hasLetters(word, text) ? WITH_GAPS : -Infinity;
+  if (at >= 0) return isWordStart(text, at) || hasPrefixMatch(word, text) ? PREFIX_SCORE : SUBSTRING_SCORE;
+  return hasSubsequence(word, text) ? SUBSEQUENCE_SCORE : -Infinity;
 }
 
-function hasAtStart(word: string, text: string): boolean {
+function hasPrefixMatch(word: string, text: string): boolean {
   for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
     if (isWordStart(text, at)) return true;
   }
@@ -42,9 +42,9 @@ function isWordStart(text: string, at: number): boolean {
 
 /**
  * Returns whether `word` is a subsequence of `text` that starts at a word boundary and has no gap longer than
- * `LONGEST_GAP`.
+ * `MAX_GAP`.
  */
-function hasLetters(word: string, text: string): boolean {
+function hasSubsequence(word: string, text: string): boolean {
   if (word.length < 2) return false;
   for (let start = text.indexOf(word[0]!); start >= 0; start = text.indexOf(word[0]!, start + 1)) {
     if (isWordStart(text, start) && followsFrom(word, text, start)) return true;
@@ -56,7 +56,7 @@ function followsFrom(word: string, text: string, start: number): boolean {
   let at = start;
   for (const letter of word.slice(1)) {
     const next = text.indexOf(letter, at + 1);
-    if (next < 0 || next - at > LONGEST_GAP) return false;
+    if (next < 0 || next - at > MAX_GAP) return false;
     at = next;
   }
   return true;

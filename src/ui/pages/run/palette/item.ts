@@ -11,15 +11,15 @@ export interface PaletteItem {
   readonly run: () => void;
 }
 
-const MOST_SHOWN = 60;
+const MAX_RESULTS = 60;
 
 /** Returns the items that match a query, best first. Ties keep their original order. */
-export function itemsFor(search: string, items: readonly PaletteItem[]): PaletteItem[] {
+export function searchPaletteItems(search: string, items: readonly PaletteItem[]): PaletteItem[] {
   return items
     .map((item, order) => ({ item, order, score: scoreOf(search, item) }))
     .filter(({ score }) => score > -Infinity)
     .sort((a, b) => b.score - a.score || a.order - b.order)
-    .slice(0, MOST_SHOWN)
+    .slice(0, MAX_RESULTS)
     .map(({ item }) => item);
 }
 

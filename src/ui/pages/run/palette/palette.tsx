@@ -5,9 +5,9 @@ import { setView } from "../../../run/state/view-store.ts";
 import { branchItems } from "./branch-items.ts";
 import { commandItems } from "./commands.ts";
 import { faultItems } from "./fault-items.ts";
-import { itemsFor, type PaletteItem } from "./item.ts";
+import { searchPaletteItems, type PaletteItem } from "./item.ts";
 import { pageItems } from "./page-items.ts";
-import { placeItems, runItems } from "./run-items.ts";
+import { positionItems, runItems } from "./run-items.ts";
 import { shareItems } from "./share-items.ts";
 import "../../../shared/components/dialog.css";
 import "./palette.css";
@@ -15,7 +15,7 @@ import "./palette.css";
 /** Command palette with fuzzy search over all commands and destinations. */
 export function Palette(): ReactNode {
   const [opener] = useState(() => document.activeElement);
-  const giveFocusBack = (event: Event): void => {
+  const restoreFocus = (event: Event): void => {
     event.preventDefault();
     if (opener instanceof HTMLElement || opener instanceof SVGElement) opener.focus();
   };
@@ -23,7 +23,7 @@ export function Palette(): ReactNode {
     <Dialog.Root open onOpenChange={() => setView({ isPaletteOpen: false })}>
       <Dialog.Portal>
         <Dialog.Overlay className="dialog-ground" />
-        <Dialog.Content className="palette" aria-describedby={undefined} onCloseAutoFocus={giveFocusBack}>
+        <Dialog.Content className="palette" aria-describedby={undefined} onCloseAutoFocus={restoreFocus}>
           <Dialog.Title className="visually-hidden">Find</Dialog.Title>
           <Search />
         </Dialog.Content>
@@ -49,7 +49,7 @@ function Search(): ReactNode {
     ],
     [isPhone],
   );
-  const items = useMemo(() => [...placeItems(search), ...itemsFor(search, all)], [search, all]);
+  const items = useMemo(() => [...positionItems(search), ...searchPaletteItems(search, all)], [search, all]);
   const at = Math.min(chosen, items.length - 1);
   const onKeyDown = (event: KeyboardEvent): void => {
     const by = { ArrowDown: 1, ArrowUp: -1, PageDown: 8, PageUp: -8 }[event.key];
@@ -60,7 +60,7 @@ function Search(): ReactNode {
     const item = event.key === "Enter" ? items[at] : undefined;
     if (item === undefined) return;
     event.preventDefault();
-    take(item);
+    runItem(item);
   };
   return (
     <>
@@ -83,19 +83,19 @@ function Search(): ReactNode {
         }}
         onKeyDown={onKeyDown}
       />
-      <Found items={items} at={at} listId={listId} />
+      <ResultList items={items} at={at} listId={listId} />
       {items.length === 0 && <p className="palette-none">Nothing found in this run or on this page.</p>}
     </>
   );
 }
 
-interface FoundProps {
+interface ResultListProps {
   readonly items: readonly PaletteItem[];
   readonly at: number;
   readonly listId: string;
 }
 
-function Found({ items, at, listId }: FoundProps): ReactNode {
+function ResultList({ items, at, listId }: ResultListProps): ReactNode {
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => {
     list.current?.children[at]?.scrollIntoView({ block: "nearest" });
@@ -113,7 +113,7 @@ function Found({ items, at, listId }: FoundProps): ReactNode {
           role="option"
           tabIndex={-1}
           aria-selected={index === at}
-          onClick={() => take(item)}
+          onClick={() => runItem(item)}
         >
           <span className="palette-title">{item.title}</span>
           {item.detail !== undefined && item.detail !== "" && (
@@ -127,7 +127,7 @@ function Found({ items, at, listId }: FoundProps): ReactNode {
 }
 
 /** Closes the palette before running the command, which may open a dialog or move the focus. */
-function take(item: PaletteItem): void {
+function runItem(item: PaletteItem): void {
   setView({ isPaletteOpen: false });
   requestAnimationFrame(item.run);
 }

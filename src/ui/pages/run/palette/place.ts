@@ -1,10 +1,10 @@
 import { parseDuration } from "../../../../base/index.ts";
 
 /** A position in the run, as typed by the user. */
-export type Place = { readonly timeUs: number } | { readonly event: number };
+export type TypedPosition = { readonly timeUs: number } | { readonly event: number };
 
 /** Parses a time (`2.1s`, `2.1`, `120ms`) or an event number (`#12,431`). Returns undefined for any other text. */
-export function placeOf(text: string): Place | undefined {
+export function parseTypedPosition(text: string): TypedPosition | undefined {
   const typed = text.trim();
   const number = /^#\s*(\d[\d,]*)$/.exec(typed)?.[1];
   if (number !== undefined) return { event: Number(number.replaceAll(",", "")) };

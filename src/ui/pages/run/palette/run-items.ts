@@ -1,46 +1,53 @@
 import type { RunInfo } from "../../../../session/index.ts";
-import { countText, secondsText } from "../../../shared/format/time.ts";
-import { phaseText } from "../../../views/common/role-look.ts";
-import { goToMark } from "../../../views/bookmarks/go-to-mark.ts";
-import { useMarks } from "../../../run/state/marks-store.ts";
+import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
+import { formatPhase } from "../../../views/common/role-look.ts";
+import { goToBookmark } from "../../../views/bookmarks/go-to-mark.ts";
+import { useBookmarks } from "../../../run/state/marks-store.ts";
 import {
-  MOMENT_KINDS,
-  STORY_KINDS,
-  type Moment,
-  type MomentKind,
-  type Moments,
+  KEY_EVENT_KINDS,
+  NARRATED_KINDS,
+  type KeyEvent,
+  type KeyEventKind,
+  type KeyEventIndex,
 } from "../../../run/data/moments.ts";
-import { Operations, operationText, outcomeAt, type Operation } from "../../../run/data/operations.ts";
+import {
+  Operations,
+  formatClientOperation,
+  outcomeAt,
+  type Operation,
+} from "../../../run/data/operations.ts";
 import { goToEvent } from "../../../run/state/go-to.ts";
 import { playheadNow } from "../../../run/state/playhead-store.ts";
 import { pause, seek } from "../../../run/state/player.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import type { PaletteItem } from "./item.ts";
-import { placeOf } from "./place.ts";
+import { parseTypedPosition } from "./place.ts";
 
 /**
  * Limits on the items per kind, which keep the search fast enough for every keystroke. Only the most recently played
  * items are included, and rare kinds have the higher limit.
  */
-const MOST_OF_A_KIND = 2_000;
-const MOST_ORDINARY = 500;
+const MAX_NOTABLE_ITEMS = 2_000;
+const MAX_ORDINARY_ITEMS = 500;
 
 /** Returns an item that seeks to the typed position, if it lies within the run. */
-export function placeItems(search: string): PaletteItem[] {
-  const place = placeOf(search);
+export function positionItems(search: string): PaletteItem[] {
+  const position = parseTypedPosition(search);
   const { info, data } = runNow();
-  if (place === undefined || info === undefined || data === undefined) return [];
-  if ("event" in place) {
-    if (place.event >= data.columns.length) return [];
-    return [go("event", `Event ${countText(place.event)}`, "", () => goToEvent(place.event))];
+  if (position === undefined || info === undefined || data === undefined) return [];
+  if ("event" in position) {
+    if (position.event >= data.columns.length) return [];
+    return [
+      createItem("event", `Event ${formatInteger(position.event)}`, "", () => goToEvent(position.event)),
+    ];
   }
-  if (place.timeUs > info.untilUs) return [];
-  const title = `Go to ${secondsText(place.timeUs, 6)} s`;
+  if (position.timeUs > info.untilUs) return [];
+  const title = `Go to ${formatSeconds(position.timeUs, 6)} s`;
   return [
-    go("time", title, "", () => {
+    createItem("time", title, "", () => {
       pause();
-      seek(place.timeUs);
+      seek(position.timeUs);
     }),
   ];
 }
@@ -51,16 +58,22 @@ export function runItems(): PaletteItem[] {
   if (info === undefined || data === undefined) return [];
   const { event, seenEvent } = playheadNow();
   const nodes = info.nodes.map(({ name }, node) =>
-    go("node", name, phaseText(data.nodes.at(node, event)), () => select({ kind: "node", node })),
+    createItem("node", name, formatPhase(data.nodes.at(node, event)), () => select({ kind: "node", node })),
   );
-  const marks = useMarks
+  const marks = useBookmarks
     .getState()
-    .marks.map((mark) => go("mark", mark.name, secondsText(mark.timeUs), () => goToMark(mark)));
-  const moments = MOMENT_KINDS.filter((kind) => kind !== "operation")
+    .marks.map((mark) => createItem("mark", mark.name, formatSeconds(mark.timeUs), () => goToBookmark(mark)));
+  const moments = KEY_EVENT_KINDS.filter((kind) => kind !== "operation")
     .flatMap((kind) => newest(data.moments, kind, seenEvent))
     .sort((a, b) => b.event - a.event)
     .map((moment) =>
-      go("moment", moment.text, secondsText(moment.timeUs), () => goToEvent(moment.event), moment.event),
+      createItem(
+        "moment",
+        moment.text,
+        formatSeconds(moment.timeUs),
+        () => goToEvent(moment.event),
+        moment.event,
+      ),
     );
   return [
     ...nodes,
@@ -72,37 +85,39 @@ export function runItems(): PaletteItem[] {
 }
 
 /** Maximum number of nodes for which links are listed. In a larger cluster, the user selects a link from its node. */
-const MOST_LINKED = 12;
+const MAX_NODES_FOR_LINKS = 12;
 
 function linkItems(nodes: RunInfo["nodes"]): PaletteItem[] {
-  if (nodes.length > MOST_LINKED) return [];
+  if (nodes.length > MAX_NODES_FOR_LINKS) return [];
   return nodes.flatMap(({ name }, from) =>
     nodes
       .slice(from + 1)
       .map((other, index) =>
-        go("link", `${name} – ${other.name}`, "", () => select({ kind: "link", from, to: from + 1 + index })),
+        createItem("link", `${name} – ${other.name}`, "", () =>
+          select({ kind: "link", from, to: from + 1 + index }),
+        ),
       ),
   );
 }
 
-function newest(moments: Moments, kind: MomentKind, seenEvent: number): Moment[] {
+function newest(moments: KeyEventIndex, kind: KeyEventKind, seenEvent: number): KeyEvent[] {
   const end = moments.rankFrom(kind, seenEvent + 1);
-  const first = Math.max(0, end - (STORY_KINDS.includes(kind) ? MOST_OF_A_KIND : MOST_ORDINARY));
+  const first = Math.max(0, end - (NARRATED_KINDS.includes(kind) ? MAX_NOTABLE_ITEMS : MAX_ORDINARY_ITEMS));
   return Array.from({ length: end - first }, (_, index) => moments.at(kind, first + index)!);
 }
 
 function operationItems(all: readonly Operation[], seenEvent: number): PaletteItem[] {
   const end = Operations.countUntil(all, seenEvent);
   return all
-    .slice(Math.max(0, end - MOST_ORDINARY), end)
+    .slice(Math.max(0, end - MAX_ORDINARY_ITEMS), end)
     .reverse()
     .map((operation) => {
       const outcome = outcomeAt(operation, seenEvent);
-      const detail = `${outcome === "open" ? "waits" : outcome}, ${secondsText(operation.invokeUs)}`;
+      const detail = `${outcome === "open" ? "waits" : outcome}, ${formatSeconds(operation.invokeUs)}`;
       const { index, invokeEvent } = operation;
-      return go(
+      return createItem(
         "operation",
-        operationText(operation, outcome),
+        formatClientOperation(operation, outcome),
         detail,
         () => goToEvent(invokeEvent, { kind: "operation", index }),
         index,
@@ -110,6 +125,6 @@ function operationItems(all: readonly Operation[], seenEvent: number): PaletteIt
     });
 }
 
-function go(kind: string, title: string, detail: string, run: () => void, at?: number): PaletteItem {
+function createItem(kind: string, title: string, detail: string, run: () => void, at?: number): PaletteItem {
   return { id: `${kind} ${at ?? title}`, kind, title, detail, run };
 }

@@ -1,16 +1,16 @@
 import type { RunInfo } from "../../../../session/index.ts";
 import { anotherSeed, runWithSeed } from "../../../views/editor/run-with-seed.ts";
 import { chooseFiles } from "../../../views/file-import/opened-file.ts";
-import { runFileName, runFileText } from "../../../run/link/run-file.ts";
-import { addressOf, stateNow } from "../../../run/link/state-now.ts";
-import { LONGEST_LINK } from "../../../run/link/write-link.ts";
+import { runFileName, serializeRunFile } from "../../../run/link/run-file.ts";
+import { shortestHashFor, captureLinkState } from "../../../run/link/state-now.ts";
+import { MAX_LINK_LENGTH } from "../../../run/link/write-link.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { copyText } from "../../../shared/components/copy-text.ts";
 import { saveFile } from "../../../shared/components/save-file.ts";
 import { isFile } from "../../../shared/navigation/is-file.ts";
 import { saveScenario } from "../../../views/share/save-scenario.ts";
 import { setShareOpen } from "../../../views/share/share-store.ts";
-import { absolute } from "../../../views/share/use-shared.ts";
+import { toAbsoluteUrl } from "../../../views/share/use-shared.ts";
 import { pause } from "../../../run/state/player.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import type { PaletteItem } from "./item.ts";
@@ -20,7 +20,7 @@ export function shareItems(): PaletteItem[] {
   const { info, fingerprint } = runNow();
   const lines: readonly (readonly [title: string, detail: string, run: () => void])[] = [
     ["Open a file", "scenario, run or trace", chooseFiles],
-    ...(info === undefined ? [] : ofRun(info)),
+    ...(info === undefined ? [] : runActions(info)),
     ...(fingerprint === undefined
       ? []
       : [["Copy fingerprint", fingerprint, () => copy(fingerprint, "fingerprint")] as const]),
@@ -34,7 +34,7 @@ export function shareItems(): PaletteItem[] {
   }));
 }
 
-function ofRun(info: RunInfo): (readonly [title: string, detail: string, run: () => void])[] {
+function runActions(info: RunInfo): (readonly [title: string, detail: string, run: () => void])[] {
   const { seed, command, fileName } = info;
   return [
     ["Copy link to this moment", "", () => void copyLink()],
@@ -56,15 +56,15 @@ function copy(text: string, what: string): void {
  */
 async function copyLink(): Promise<void> {
   pause();
-  const state = await stateNow();
-  const link = state === undefined ? "" : absolute(await addressOf(state));
-  if (isFile() || link === "" || link.length > LONGEST_LINK) setShareOpen(true);
+  const state = await captureLinkState();
+  const link = state === undefined ? "" : toAbsoluteUrl(await shortestHashFor(state));
+  if (isFile() || link === "" || link.length > MAX_LINK_LENGTH) setShareOpen(true);
   else copy(link, "link");
 }
 
 async function downloadRun(info: RunInfo): Promise<void> {
   pause();
-  const state = await stateNow();
+  const state = await captureLinkState();
   if (state === undefined) setShareOpen(true);
-  else saveFile(runFileName(info), new Blob([runFileText(state)], { type: "text/yaml" }));
+  else saveFile(runFileName(info), new Blob([serializeRunFile(state)], { type: "text/yaml" }));
 }

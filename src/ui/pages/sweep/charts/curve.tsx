@@ -3,18 +3,18 @@ import type { PreparedSweep, Variations } from "../../../../experiments/index.ts
 import { linearScale, type LinearScale } from "../../../shared/components/linear-scale.ts";
 import { useSize } from "../../../shared/components/use-size.ts";
 import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
-import { isPartial, tellCell, worstTenth, type Measure, type Told } from "../measure.ts";
+import { isPartial, getCellEstimate, worstDecile, type Measure, type CellEstimate } from "../measure.ts";
 import {
   axisTitle,
-  figureText,
-  isShare,
+  formatMeasureNumber,
+  isProportionMeasure,
   measureTitle,
-  setText,
+  formatCombination,
   shortPaths,
   shortValue,
-  toldText,
+  formatCellEstimate,
 } from "../measure-words.ts";
-import { cellAt, hasNumbers, needsLogScale, placesOf, sharesOf } from "./layout.ts";
+import { cellAt, isNumericAxis, needsLogScale, valueIndicesOf, axisPositions } from "./layout.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 
 interface Props {
@@ -31,9 +31,9 @@ interface Props {
 
 const RIGHT = 24;
 /** Minimum gap between two x-axis labels, in pixels. */
-const BETWEEN = 12;
+const MIN_LABEL_GAP = 12;
 /** Maximum number of values for which a missing point is labeled with a word instead of a dash. */
-const MOST_WORDS = 8;
+const MAX_WORD_LABELS = 8;
 
 /** Plots a measure against one parameter, with a 95% confidence band for the mean. */
 export function Curve(props: Props): ReactNode {
@@ -44,23 +44,23 @@ export function Curve(props: Props): ReactNode {
   const bottom = bottomMargin(textSize);
   const [, values] = vary[axis]!;
   const name = shortPaths(vary.map(([path]) => path))[axis]!;
-  const places = placesOf(vary, selected);
-  const here = places[axis]!;
-  const cells = values.map((_, place) => cellAt(vary, places.with(axis, place)));
+  const indices = valueIndicesOf(vary, selected);
+  const here = indices[axis]!;
+  const cells = values.map((_, valueIndex) => cellAt(vary, indices.with(axis, valueIndex)));
   const summaries = cells.map((cell) => runs.summaryOf(cell));
-  const told = summaries.map((summary) => tellCell(summary, measure));
-  const isOrdered = hasNumbers(values);
-  const isOfAll = isShare(measure, units);
-  const tenths = cells.map((cell) =>
-    isOfAll || !isOrdered ? undefined : worstTenth(runs.rowsOf(cell), measure),
+  const told = summaries.map((summary) => getCellEstimate(summary, measure));
+  const isOrdered = isNumericAxis(values);
+  const isProportionScale = isProportionMeasure(measure, units);
+  const deciles = cells.map((cell) =>
+    isProportionScale || !isOrdered ? undefined : worstDecile(runs.rowsOf(cell), measure),
   );
-  const y = scaleOver(told, tenths, isOfAll, [height - bottom, textSize]);
+  const y = estimateScale(told, deciles, isProportionScale, [height - bottom, textSize]);
   const ticks = y.ticks(4);
   const left = leftMargin(
-    ticks.map((tick) => figureText(tick, measure, units)),
+    ticks.map((tick) => formatMeasureNumber(tick, measure, units)),
     textSize,
   );
-  const xs = sharesOf(values).map((share) => left + share * Math.max(0, width - left - RIGHT));
+  const xs = axisPositions(values).map((fraction) => left + fraction * Math.max(0, width - left - RIGHT));
   const points = told.flatMap(({ value }, index) =>
     value === undefined ? [] : [{ index, x: xs[index]!, y: y(value) }],
   );
@@ -69,7 +69,7 @@ export function Curve(props: Props): ReactNode {
       <input
         type="range"
         aria-label={`${measureTitle(measure, units)}, by ${name}`}
-        aria-valuetext={`${setText([[name, values[here]!]])}: ${toldText(told[here]!, measure, units, summaries[here]!.runs)}`}
+        aria-valuetext={`${formatCombination([[name, values[here]!]])}: ${formatCellEstimate(told[here]!, measure, units, summaries[here]!.runs)}`}
         min={0}
         max={values.length - 1}
         value={here}
@@ -81,7 +81,7 @@ export function Curve(props: Props): ReactNode {
             <g key={tick}>
               <path className="grid" d={`M${left} ${y(tick)}H${width - RIGHT}`} />
               <text className="t2 end" x={left - LABEL_GAP} y={y(tick) + textSize / 3}>
-                {figureText(tick, measure, units)}
+                {formatMeasureNumber(tick, measure, units)}
               </text>
             </g>
           ))}
@@ -89,7 +89,7 @@ export function Curve(props: Props): ReactNode {
           <path
             className="tenth"
             d={lineOf(
-              tenths.flatMap((tenth, index) => (tenth === undefined ? [] : [[xs[index]!, y(tenth)]])),
+              deciles.flatMap((tenth, index) => (tenth === undefined ? [] : [[xs[index]!, y(tenth)]])),
             )}
           />
           {isOrdered && <path className="mean" d={lineOf(points.map((one) => [one.x, one.y]))} />}
@@ -108,7 +108,7 @@ export function Curve(props: Props): ReactNode {
               summaries[index]!.runs > 0 && (
                 // oxlint-disable-next-line react/no-array-index-key
                 <text key={index} className="t2 mid" x={xs[index]} y={height - bottom - 6}>
-                  {values.length <= MOST_WORDS ? "none" : "–"}
+                  {values.length <= MAX_WORD_LABELS ? "none" : "–"}
                 </text>
               ),
           )}
@@ -148,22 +148,22 @@ function lineOf(points: readonly (readonly number[])[]): string {
 /**
  * Returns the y-axis scale. It includes 0 so that heights are proportional to values, and ends at 1 for proportions.
  */
-export function scaleOver(
-  told: readonly Told[],
-  tenths: readonly (number | undefined)[],
-  isOfAll: boolean,
+export function estimateScale(
+  estimates: readonly CellEstimate[],
+  deciles: readonly (number | undefined)[],
+  isProportionScale: boolean,
   range: readonly [number, number],
 ): LinearScale {
-  const means = told.flatMap(({ value }) => value ?? []);
-  const tops = [...told.map(({ high }) => high), ...tenths].flatMap((end) => end ?? []);
-  const high = isOfAll ? 1 : Math.max(0, ...means, ...tops);
+  const means = estimates.flatMap(({ value }) => value ?? []);
+  const tops = [...estimates.map(({ high }) => high), ...deciles].flatMap((end) => end ?? []);
+  const high = isProportionScale ? 1 : Math.max(0, ...means, ...tops);
   // Ignore the lower confidence bounds, which may be below the possible range.
   const low = Math.min(0, ...means);
   return linearScale([low, high === low ? low + 1 : high], range);
 }
 
 interface BandProps {
-  readonly told: readonly Told[];
+  readonly told: readonly CellEstimate[];
   readonly xs: readonly number[];
   readonly toY: LinearScale;
 }
@@ -207,7 +207,7 @@ export function AxisValues({ values, xs, here, width, textSize, y }: AxisValuesP
   const order = [here, 0, values.length - 1, ...values.keys()];
   const shown = new Map<number, number>();
   for (const index of order) {
-    const half = (labelWidth(shortValue(values[index]!), textSize) + BETWEEN) / 2;
+    const half = (labelWidth(shortValue(values[index]!), textSize) + MIN_LABEL_GAP) / 2;
     const x = Math.max(half, Math.min(width - half, xs[index]!));
     const [from, to] = [x - half, x + half];
     if (shown.has(index) || taken.some((other) => from < other[1] && to > other[0])) continue;

@@ -1,13 +1,13 @@
 import { memo, type KeyboardEvent, type ReactNode } from "react";
 import type { PreparedSweep, SweepSet } from "../../../../experiments/index.ts";
 import { HEAT_STEPS } from "./heat-scale.ts";
-import type { Measure, Told } from "../measure.ts";
-import { figureText, setText, toldText } from "../measure-words.ts";
+import type { Measure, CellEstimate } from "../measure.ts";
+import { formatMeasureNumber, formatCombination, formatCellEstimate } from "../measure-words.ts";
 
 interface Props {
   readonly cell: number;
   readonly set: SweepSet;
-  readonly told: Told;
+  readonly told: CellEstimate;
   /** Number of completed runs in this cell. */
   readonly all: number;
   readonly measure: Measure;
@@ -30,13 +30,13 @@ export const HeatCell = memo(function HeatCell(props: Props): ReactNode {
       data-cell={cell}
       aria-pressed={isSelected}
       tabIndex={isFirst ? 0 : -1}
-      aria-label={`${setText(set)}: ${toldText(told, measure, units, all)}`}
+      aria-label={`${formatCombination(set)}: ${formatCellEstimate(told, measure, units, all)}`}
       className={step !== undefined && step < HEAT_STEPS / 2 ? "deep" : ""}
       style={step === undefined ? undefined : { background: `var(--q-${step})` }}
       onClick={() => onSelect(cell)}
       onKeyDown={onKeyDown}
     >
-      {told.value === undefined ? "–" : figureText(told.value, measure, units)}
+      {told.value === undefined ? "–" : formatMeasureNumber(told.value, measure, units)}
       {told.value !== undefined && told.runs! < all && "*"}
     </button>
   );

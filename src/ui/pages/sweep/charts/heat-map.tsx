@@ -2,9 +2,9 @@ import { useCallback, useRef, type KeyboardEvent, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
 import { HeatCell } from "./heat-cell.tsx";
 import type { HeatScale } from "./heat-scale.ts";
-import { tellCell, type Measure } from "../measure.ts";
+import { getCellEstimate, type Measure } from "../measure.ts";
 import { measureTitle, shortPaths, shortValue } from "../measure-words.ts";
-import { cellAt, placesOf } from "./layout.ts";
+import { cellAt, valueIndicesOf } from "./layout.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
@@ -21,11 +21,11 @@ interface Props {
 }
 
 /** Column sizing in pixels: minimum width, width per character, and maximum width. */
-const LEAST_CELL = 40;
-const LETTER = 8;
-const MOST_CELL = 96;
+const MIN_CELL_WIDTH = 40;
+const CHAR_WIDTH = 8;
+const MAX_CELL_WIDTH = 96;
 /** Width of the row headers, which show the second parameter's values. */
-const UP = 72;
+const ROW_HEADER_WIDTH = 72;
 
 /**
  * Renders a heat map with the first parameter increasing to the right and the second upward. The arrow keys move
@@ -37,17 +37,17 @@ export function HeatMap(props: Props): ReactNode {
   const [[, columns], [, rows]] = vary as [Variations[number], Variations[number]];
   const [across, up] = shortPaths(vary.map(([path]) => path)) as [string, string];
   const letters = Math.max(...columns.map((value) => shortValue(value).length));
-  const columnWidth = Math.min(MOST_CELL, Math.max(LEAST_CELL, LETTER * (letters + 1)));
-  const [x, y, ...others] = placesOf(vary, selected) as [number, number, ...number[]];
-  const isHere = others.every((place, index) => place === rest[index]);
+  const columnWidth = Math.min(MAX_CELL_WIDTH, Math.max(MIN_CELL_WIDTH, CHAR_WIDTH * (letters + 1)));
+  const [x, y, ...others] = valueIndicesOf(vary, selected) as [number, number, ...number[]];
+  const isHere = others.every((valueIndex, index) => valueIndex === rest[index]);
   const move = useCallback(
     (event: KeyboardEvent<HTMLElement>): void => {
       const step = STEPS[event.key];
       if (step === undefined) return;
       event.preventDefault();
-      const from = placesOf(vary, Number(event.currentTarget.dataset["cell"]));
-      const next = from.map((place, at) =>
-        Math.max(0, Math.min(vary[at]![1].length - 1, place + (step[at] ?? 0))),
+      const from = valueIndicesOf(vary, Number(event.currentTarget.dataset["cell"]));
+      const next = from.map((valueIndex, at) =>
+        Math.max(0, Math.min(vary[at]![1].length - 1, valueIndex + (step[at] ?? 0))),
       );
       const cell = cellAt(vary, next);
       onSelect(cell);
@@ -60,7 +60,7 @@ export function HeatMap(props: Props): ReactNode {
     <table
       ref={table}
       className="heat-map"
-      style={{ minWidth: UP + columnWidth * columns.length }}
+      style={{ minWidth: ROW_HEADER_WIDTH + columnWidth * columns.length }}
       aria-label={`${measureTitle(measure, units)}, by ${across} and ${up}`}
     >
       <thead>
@@ -73,8 +73,8 @@ export function HeatMap(props: Props): ReactNode {
           </th>
         </tr>
         <tr>
-          {columns.map((value, place) => (
-            <th key={uniqueKey(value)} scope="col" className={isHere && place === x ? "here" : ""}>
+          {columns.map((value, valueIndex) => (
+            <th key={uniqueKey(value)} scope="col" className={isHere && valueIndex === x ? "here" : ""}>
               {shortValue(value)}
             </th>
           ))}
@@ -82,15 +82,15 @@ export function HeatMap(props: Props): ReactNode {
       </thead>
       <tbody>
         {rows
-          .map((value, place) => (
+          .map((value, valueIndex) => (
             <tr key={uniqueKey(value)}>
-              <th scope="row" className={isHere && place === y ? "here" : ""}>
+              <th scope="row" className={isHere && valueIndex === y ? "here" : ""}>
                 {shortValue(value)}
               </th>
               {columns.map((other, column) => {
-                const cell = cellAt(vary, [column, place, ...rest]);
+                const cell = cellAt(vary, [column, valueIndex, ...rest]);
                 const summary = runs.summaryOf(cell);
-                const told = tellCell(summary, measure);
+                const told = getCellEstimate(summary, measure);
                 const isSelected = cell === selected;
                 return (
                   <td key={uniqueKey(other)}>
@@ -99,7 +99,7 @@ export function HeatMap(props: Props): ReactNode {
                       set={runs.points[cell]!}
                       all={summary.runs}
                       step={told.value === undefined ? undefined : scale.stepOf(told.value)}
-                      isFirst={isSelected || (!isHere && column === 0 && place === 0)}
+                      isFirst={isSelected || (!isHere && column === 0 && valueIndex === 0)}
                       onKeyDown={move}
                     />
                   </td>

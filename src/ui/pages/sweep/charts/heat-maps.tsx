@@ -2,9 +2,14 @@ import type { ReactNode } from "react";
 import { combinationsOf, countCombinations } from "../../../../experiments/index.ts";
 import { HEAT_STEPS, heatScale } from "./heat-scale.ts";
 import { HeatMap } from "./heat-map.tsx";
-import { isPartial, tellCell } from "../measure.ts";
-import { figureText, isShare, measureTitle, setText } from "../measure-words.ts";
-import { placesOf } from "./layout.ts";
+import { isPartial, getCellEstimate } from "../measure.ts";
+import {
+  formatMeasureNumber,
+  isProportionMeasure,
+  measureTitle,
+  formatCombination,
+} from "../measure-words.ts";
+import { valueIndicesOf } from "./layout.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
 type MapProps = Parameters<typeof HeatMap>[0];
@@ -15,10 +20,12 @@ type MapProps = Parameters<typeof HeatMap>[0];
  */
 export function HeatMaps(props: Omit<MapProps, "scale" | "rest">): ReactNode {
   const { vary, runs, measure, units } = props;
-  const values = runs.points.flatMap((_, cell) => tellCell(runs.summaryOf(cell), measure).value ?? []);
-  const scale = heatScale(values, isShare(measure, units));
+  const values = runs.points.flatMap((_, cell) => getCellEstimate(runs.summaryOf(cell), measure).value ?? []);
+  const scale = heatScale(values, isProportionMeasure(measure, units));
   const others = vary.slice(2);
-  const rests = Array.from({ length: countCombinations(others) }, (_, index) => placesOf(others, index));
+  const rests = Array.from({ length: countCombinations(others) }, (_, index) =>
+    valueIndicesOf(others, index),
+  );
   return (
     <figure className={others.length > 0 ? "heat-maps several" : "heat-maps"}>
       <figcaption>
@@ -30,21 +37,21 @@ export function HeatMaps(props: Omit<MapProps, "scale" | "rest">): ReactNode {
       </figcaption>
       <div className={others.length > 0 ? "multiples" : undefined}>
         {combinationsOf(others).map((set, index) => (
-          <div key={setText(set)}>
-            {set.length > 0 && <p className="multiple-of">{setText(set)}</p>}
+          <div key={formatCombination(set)}>
+            {set.length > 0 && <p className="multiple-of">{formatCombination(set)}</p>}
             <div className="heat-scroll">
               <HeatMap {...props} scale={scale} rest={rests[index]!} />
             </div>
           </div>
         ))}
       </div>
-      <HeatKey {...{ scale, measure, units }} />
+      <HeatLegend {...{ scale, measure, units }} />
     </figure>
   );
 }
 
 /** Renders the legend of the color scale. */
-function HeatKey({ scale, measure, units }: Pick<MapProps, "scale" | "measure" | "units">): ReactNode {
+function HeatLegend({ scale, measure, units }: Pick<MapProps, "scale" | "measure" | "units">): ReactNode {
   if (!scale.bounds.every(Number.isFinite)) return null;
   const isFlat = scale.bounds[0] === scale.bounds.at(-1);
   if (isFlat) return null;
@@ -58,7 +65,7 @@ function HeatKey({ scale, measure, units }: Pick<MapProps, "scale" | "measure" |
         .filter((_, index) => index % 2 === 0)
         .map((bound, index, shown) => (
           <span key={uniqueKey(bound)} style={{ left: `${(100 * index) / (shown.length - 1)}%` }}>
-            {figureText(bound, measure, units)}
+            {formatMeasureNumber(bound, measure, units)}
           </span>
         ))}
     </div>

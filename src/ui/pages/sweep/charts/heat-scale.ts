@@ -10,12 +10,12 @@ export interface HeatScale {
 export const HEAT_STEPS = 8;
 
 /** Returns a logarithmic scale if all values are positive and are not proportions, and a linear scale otherwise. */
-export function heatScale(values: readonly number[], isShare: boolean): HeatScale {
-  const low = isShare ? 0 : Math.min(...values);
-  const high = isShare ? 1 : Math.max(...values);
-  const isLogarithmic = !isShare && low > 0;
+export function heatScale(values: readonly number[], isProportion: boolean): HeatScale {
+  const low = isProportion ? 0 : Math.min(...values);
+  const high = isProportion ? 1 : Math.max(...values);
+  const isLogarithmic = !isProportion && low > 0;
   const toLine = isLogarithmic ? Math.log : (value: number): number => value;
-  const fromLine = isLogarithmic ? Math.exp : (place: number): number => place;
+  const fromLine = isLogarithmic ? Math.exp : (position: number): number => position;
   const [from, to] = [toLine(low), toLine(high)];
   return {
     isLogarithmic,

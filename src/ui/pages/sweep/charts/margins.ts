@@ -1,4 +1,4 @@
-import { LETTER } from "../../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../../shared/components/short-name.ts";
 import { useTheme } from "../../../shared/theme/theme-store.ts";
 
 /** Gap between a y-axis label and the plot, in pixels. */
@@ -13,7 +13,7 @@ export function useTextSize(): number {
 
 /** Returns the estimated width of a label, in pixels. */
 export function labelWidth(label: string, textSize: number): number {
-  return label.length * LETTER * textSize;
+  return label.length * CHAR_WIDTH_EM * textSize;
 }
 
 /** Returns a left margin that fits the longest y-axis label, in pixels. */

@@ -3,9 +3,9 @@ import type { PreparedSweep } from "../../../../experiments/index.ts";
 import { linearScale, type LinearScale } from "../../../shared/components/linear-scale.ts";
 import { useSize } from "../../../shared/components/use-size.ts";
 import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
-import { isMoreBetter, tellCell, type Measure } from "../measure.ts";
-import { figureText, measureTitle, setText } from "../measure-words.ts";
-import { paretoFront, type Weighed } from "./pareto-front.ts";
+import { isMoreBetter, getCellEstimate, type Measure } from "../measure.ts";
+import { formatMeasureNumber, measureTitle, formatCombination } from "../measure-words.ts";
+import { paretoFront, type TradeOffPoint } from "./pareto-front.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 
 interface Props {
@@ -27,25 +27,28 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
   const { width } = useSize(frame);
   const textSize = useTextSize();
   const bottom = bottomMargin(textSize);
-  const points = runs.points.flatMap((_, cell): Weighed[] => {
+  const points = runs.points.flatMap((_, cell): TradeOffPoint[] => {
     const summary = runs.summaryOf(cell);
-    const [{ value: x }, { value: y }] = [tellCell(summary, against), tellCell(summary, measure)];
+    const [{ value: x }, { value: y }] = [
+      getCellEstimate(summary, against),
+      getCellEstimate(summary, measure),
+    ];
     return x === undefined || y === undefined ? [] : [{ cell, x, y }];
   });
   const front = paretoFront(points, { x: isMoreBetter(against), y: isMoreBetter(measure) });
-  const toY = linearScale(endsOf(points.map(({ y }) => y)), [HEIGHT - bottom, textSize]);
+  const toY = linearScale(paddedDomain(points.map(({ y }) => y)), [HEIGHT - bottom, textSize]);
   const left = leftMargin(
-    toY.ticks(Y_TICKS).map((tick) => figureText(tick, measure, units)),
+    toY.ticks(Y_TICKS).map((tick) => formatMeasureNumber(tick, measure, units)),
     textSize,
   );
-  const xEnds = endsOf(points.map(({ x }) => x));
+  const xEnds = paddedDomain(points.map(({ x }) => x));
   // The last x-axis label may be centered on the right edge of the plot.
-  const right = Math.max(MIN_RIGHT, labelWidth(figureText(xEnds[1], against, units), textSize) / 2);
+  const right = Math.max(MIN_RIGHT, labelWidth(formatMeasureNumber(xEnds[1], against, units), textSize) / 2);
   const toX = linearScale(xEnds, [left, Math.max(left, width - right)]);
   const order = points.toSorted((a, b) => a.x - b.x || a.y - b.y);
   const here = order.findIndex(({ cell }) => cell === selected);
-  const wordsOf = ({ cell, x, y }: Weighed): string =>
-    `${setText(runs.points[cell]!)}: ${figureText(x, against, units)} and ${figureText(y, measure, units)}`;
+  const formatPoint = ({ cell, x, y }: TradeOffPoint): string =>
+    `${formatCombination(runs.points[cell]!)}: ${formatMeasureNumber(x, against, units)} and ${formatMeasureNumber(y, measure, units)}`;
   return (
     <figure>
       <figcaption>
@@ -59,7 +62,7 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
           <input
             type="range"
             aria-label={`${measureTitle(measure, units)}, against ${against.name}`}
-            aria-valuetext={here < 0 ? "none" : wordsOf(order[here]!)}
+            aria-valuetext={here < 0 ? "none" : formatPoint(order[here]!)}
             min={0}
             max={order.length - 1}
             value={Math.max(0, here)}
@@ -75,7 +78,7 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
             />
             {points.map((point) => (
               <g key={point.cell} onClick={() => onSelect(point.cell)}>
-                <title>{wordsOf(point)}</title>
+                <title>{formatPoint(point)}</title>
                 <circle className="room" cx={toX(point.x)} cy={toY(point.y)} r="12" />
                 <circle
                   className={point.cell === selected ? "here" : front.includes(point) ? "" : "beaten"}
@@ -107,13 +110,13 @@ function Axes({ toX, toY, measure, against, units, width, textSize }: AxesProps)
         <g key={tick}>
           <path className="grid" d={`M${left} ${toY(tick)}H${end}`} />
           <text className="t2 end" x={left - LABEL_GAP} y={toY(tick) + textSize / 3}>
-            {figureText(tick, measure, units)}
+            {formatMeasureNumber(tick, measure, units)}
           </text>
         </g>
       ))}
       {toX.ticks(Math.max(2, width / (10 * textSize))).map((tick) => (
         <text key={tick} className="t2 mid" x={toX(tick)} y={toY.range[0] + labelOffset(textSize)}>
-          {figureText(tick, against, units)}
+          {formatMeasureNumber(tick, against, units)}
         </text>
       ))}
       <text className="t3 mid" x={(left + end) / 2} y={HEIGHT - textSize / 3}>
@@ -124,9 +127,9 @@ function Axes({ toX, toY, measure, against, units, width, textSize }: AxesProps)
 }
 
 /** Returns a padded axis domain. It starts at 0 if the smallest value is close to 0. */
-function endsOf(values: readonly number[]): [number, number] {
+function paddedDomain(values: readonly number[]): [number, number] {
   if (values.length === 0) return [0, 1];
   const [low, high] = [Math.min(...values), Math.max(...values)];
-  const room = (high - low) * 0.06 || Math.abs(high) * 0.1 || 1;
-  return [low >= 0 && low < (high - low) / 2 ? 0 : low - room, high + room];
+  const padding = (high - low) * 0.06 || Math.abs(high) * 0.1 || 1;
+  return [low >= 0 && low < (high - low) / 2 ? 0 : low - padding, high + padding];
 }

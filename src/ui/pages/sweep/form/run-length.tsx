@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
 import { formatDuration } from "../../../../base/index.ts";
-import { fixedDurationUs, type Sweepable } from "../../../../experiments/index.ts";
+import { fixedDurationUs, type SweepFormInfo } from "../../../../experiments/index.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
 
 interface Props {
-  readonly document: Pick<Sweepable, "params" | "untilUs">;
+  readonly document: Pick<SweepFormInfo, "params" | "untilUs">;
   readonly vary: Settings;
 }
 

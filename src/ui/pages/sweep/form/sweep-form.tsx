@@ -1,19 +1,19 @@
 import { useId, type ReactNode } from "react";
 import { countCombinations, type Variations } from "../../../../experiments/index.ts";
-import { crewSize } from "../../../run/worker-pool/crew.ts";
-import { countText } from "../../../shared/format/time.ts";
+import { workerPoolSize } from "../../../run/worker-pool/crew.ts";
+import { formatInteger } from "../../../shared/format/time.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
-import { forecastText } from "../time-left.ts";
-import { AskCheapest } from "../optimize/ask-cheapest.tsx";
-import { canVaryMore, MOST_RUNS, MOST_VARIED, readVary } from "./read-plan.ts";
+import { formatTimeEstimate } from "../time-left.ts";
+import { OptimizeForm } from "../optimize/ask-cheapest.tsx";
+import { canVaryMore, MAX_SWEEP_RUNS, MAX_VARIED_PARAMS, parseVariedValues } from "./read-plan.ts";
 import { ChooseSample } from "../sample/choose-sample.tsx";
-import { readFactors, readSample, valuesOfFactor } from "../sample/read-sample.ts";
+import { parseVariedFactors, parseSamplePlan, valuesOfFactor } from "../sample/read-sample.ts";
 import { useVariations } from "../sample/use-variations.ts";
-import type { SweepAddress } from "../../../views/experiments/sweep-address.ts";
+import type { SweepUrl } from "../../../views/experiments/sweep-address.ts";
 import { sweepCommand } from "../sweep-command.ts";
-import type { SweptDocument } from "../use-document.ts";
+import type { SweepScenario } from "../use-document.ts";
 import { usePreview, type Preview } from "./use-preview.ts";
-import { firstValues } from "./values-form.ts";
+import { initialParamValues } from "./values-form.ts";
 import { VaryField } from "./vary-field.tsx";
 
 /** State of the sweep form before the runs start. */
@@ -32,10 +32,10 @@ export function metricsOf({ metrics }: Pick<Draft, "metrics">): readonly string[
 }
 
 interface Props {
-  readonly document: SweptDocument;
+  readonly document: SweepScenario;
   readonly draft: Draft;
   /** The previous optimization constraint and cost. */
-  readonly asked: Pick<SweepAddress, "keep" | "cost">;
+  readonly asked: Pick<SweepUrl, "keep" | "cost">;
   readonly onChange: (draft: Draft) => void;
   readonly onRun: (variations: Variations) => void;
   /** Starts a sensitivity analysis. */
@@ -59,7 +59,7 @@ export function SweepForm({
   const id = useId();
   const { vary, seeds, sample } = draft;
   const { params, paths, metrics } = document;
-  const read = sample === undefined ? readVary(vary) : readFactors(vary).map(valuesOfFactor);
+  const read = sample === undefined ? parseVariedValues(vary) : parseVariedFactors(vary).map(valuesOfFactor);
   const { variations: plan, error } = useVariations(document.from.source, vary, seeds, sample);
   const preview = usePreview(document.from.source, plan, metricsOf(draft));
   const free = params.find(({ name }) => !vary.some(([other]) => other === name));
@@ -100,7 +100,8 @@ export function SweepForm({
           type="button"
           className="textual"
           onClick={() => {
-            const next = free === undefined ? (["", ""] as const) : ([free.name, firstValues(free)] as const);
+            const next =
+              free === undefined ? (["", ""] as const) : ([free.name, initialParamValues(free)] as const);
             onChange({ ...draft, vary: [...vary, next] });
           }}
         >
@@ -121,7 +122,7 @@ export function SweepForm({
         <input
           type="number"
           min={1}
-          max={MOST_RUNS}
+          max={MAX_SWEEP_RUNS}
           required
           value={seeds === 0 ? "" : seeds}
           onChange={(event) =>
@@ -167,7 +168,7 @@ export function SweepForm({
         )}
       </p>
       {vary.length > 0 && (
-        <AskCheapest
+        <OptimizeForm
           {...asked}
           example={vary[0]![0]}
           isReady={isReady && sample === undefined}
@@ -187,9 +188,9 @@ interface ForecastProps extends Pick<Props, "document" | "draft"> {
 /** Shows the number of runs and their estimated duration, or the reason the sweep cannot start. */
 function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps): ReactNode {
   const { vary, seeds, sample } = draft;
-  const points = sample === undefined ? undefined : (readSample(sample)?.points ?? 0);
+  const points = sample === undefined ? undefined : (parseSamplePlan(sample)?.points ?? 0);
   if (!isReadable || seeds < 1 || points === 0) return null;
-  if (vary.length > MOST_VARIED && points === undefined)
+  if (vary.length > MAX_VARIED_PARAMS && points === undefined)
     return (
       <p className="sweep-forecast">
         No picture shows all combinations of {vary.length} settings. Take a sample of them, or find out first
@@ -198,16 +199,16 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
     );
   const lengths =
     points === undefined
-      ? readVary(vary).map((values) => (values.ok ? values.value.length : 0))
+      ? parseVariedValues(vary).map((values) => (values.ok ? values.value.length : 0))
       : // A sample may contain duplicate points.
         [plan === undefined ? points : countCombinations(plan)];
   const runs = lengths.reduce((product, length) => product * length, seeds);
-  if (runs > MOST_RUNS) {
+  if (runs > MAX_SWEEP_RUNS) {
     return (
       <div className="sweep-forecast refused" role="alert">
         <p>
-          That would be {countText(runs)} runs; a page takes up to {countText(MOST_RUNS)}. Choose fewer values
-          or seeds, or run it from a terminal:
+          That would be {formatInteger(runs)} runs; a page takes up to {formatInteger(MAX_SWEEP_RUNS)}. Choose
+          fewer values or seeds, or run it from a terminal:
         </p>
         <code>
           {sweepCommand(document.from.source, { ...draft, metrics: metricsOf(draft) }, document.params)}
@@ -219,29 +220,29 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
   if (error !== undefined || prepared?.ok === false)
     return (
       <p className="sweep-forecast refused" role="alert">
-        {error ?? refusalWords(prepared!)}
+        {error ?? formatRejection(prepared!)}
       </p>
     );
-  const parts = [...lengths, seeds].map(countText).join(" × ");
+  const parts = [...lengths, seeds].map(formatInteger).join(" × ");
   return (
     <p className="sweep-forecast" aria-live="polite">
       {lengths.length > 0 && `${parts} = `}
       <b>
-        {countText(runs)} {runs === 1 ? "run" : "runs"}
+        {formatInteger(runs)} {runs === 1 ? "run" : "runs"}
       </b>
       {runMs === undefined
         ? ", trying how long they take…"
-        : `, ${forecastText((runs * runMs) / crewSize())}`}
+        : `, ${formatTimeEstimate((runs * runMs) / workerPoolSize())}`}
     </p>
   );
 }
 
-function refusalWords(prepared: NonNullable<Preview["prepared"]>): string {
+function formatRejection(prepared: NonNullable<Preview["prepared"]>): string {
   if (prepared.ok) return "";
   const { errors, refused, tried } = prepared.error;
   const [{ problem, accepted = [], nearest }] = errors as [(typeof errors)[number]];
   const count =
-    refused === tried ? "" : `${countText(refused)} of ${countText(tried)} combinations cannot run: `;
+    refused === tried ? "" : `${formatInteger(refused)} of ${formatInteger(tried)} combinations cannot run: `;
   const help =
     nearest !== undefined
       ? `; did you mean ${nearest}?`

@@ -1,13 +1,13 @@
 import { useEffect, useState } from "react";
 import type { Result } from "../../../../base/index.ts";
-import type { PreparedSweep, RefusedSweep, SweepSource, Variations } from "../../../../experiments/index.ts";
-import { startCrew } from "../../../run/worker-pool/crew.ts";
+import type { PreparedSweep, InvalidSweep, SweepSource, Variations } from "../../../../experiments/index.ts";
+import { startWorkerPool } from "../../../run/worker-pool/crew.ts";
 import { timeRuns } from "../run-sweep.ts";
 import { SweepRuns } from "../sweep-runs.ts";
 
 /** Validation result and time estimate for a sweep that has not started. */
 export interface Preview {
-  readonly prepared?: Result<PreparedSweep, RefusedSweep>;
+  readonly prepared?: Result<PreparedSweep, InvalidSweep>;
   /** Wall-clock time per run. */
   readonly runMs?: number;
   /** Set if the trial runs failed. */
@@ -15,7 +15,7 @@ export interface Preview {
 }
 
 /** Debounce delay for typing. */
-const QUIET_MS = 250;
+const DEBOUNCE_MS = 250;
 
 /** Validates the combinations and times a few trial runs. Does nothing while `vary` is undefined. */
 export function usePreview(
@@ -28,27 +28,27 @@ export function usePreview(
   useEffect(() => {
     if (source === undefined || vary === undefined) return;
     const setPreview = (found: Preview): void => setFound({ of: key, preview: found });
-    let crew: ReturnType<typeof startCrew> | undefined;
-    const look = async (own: ReturnType<typeof startCrew>): Promise<void> => {
-      const [answer] = await own.doAll([vary], async (api, some) => ({
+    let pool: ReturnType<typeof startWorkerPool> | undefined;
+    const computePreview = async (activePool: ReturnType<typeof startWorkerPool>): Promise<void> => {
+      const [answer] = await activePool.doAll([vary], async (api, some) => ({
         prepared: await api.prepareSweep(source, some, metrics),
       }));
       const { prepared } = answer!;
       setPreview({ prepared });
       if (!prepared.ok) return;
       const runs = new SweepRuns({ vary, seeds: 1 }, prepared.value.columns);
-      const runMs = await timeRuns(own, prepared.value.source, runs);
+      const runMs = await timeRuns(activePool, prepared.value.source, runs);
       setPreview({ prepared, runMs });
     };
     const timer = setTimeout(() => {
-      const own = (crew = startCrew(1));
-      look(own)
+      const activePool = (pool = startWorkerPool(1));
+      computePreview(activePool)
         .catch((error: unknown) => setPreview({ error: String(error) }))
-        .finally(() => own.stop());
-    }, QUIET_MS);
+        .finally(() => activePool.stop());
+    }, DEBOUNCE_MS);
     return () => {
       clearTimeout(timer);
-      crew?.stop();
+      pool?.stop();
     };
     // Depend on the contents of the arrays instead of their identity.
     // oxlint-disable-next-line react/exhaustive-deps

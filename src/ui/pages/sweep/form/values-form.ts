@@ -1,5 +1,5 @@
 import type { Param } from "../../../../scenario/index.ts";
-import { quantity } from "../../../views/inspector/parameters/parameter-scale.ts";
+import { parseSliderQuantity } from "../../../views/inspector/parameters/parameter-scale.ts";
 
 /** Form state for the values of a parameter. */
 export type ValuesForm =
@@ -13,7 +13,7 @@ export type ValuesForm =
 
 const SERIES = /^(linear|log)\s*\(\s*(.*?)\s*\.\.\s*(.*?)\s*,\s*(\d*)\s*\)$/s;
 
-/** Converts text in the syntax of `readValues` to form state. Anything other than a single series becomes a list. */
+/** Converts text in the syntax of `parseValueList` to form state. Anything other than a single series becomes a list. */
 export function toValuesForm(text: string): ValuesForm {
   const [, kind, low = "", high = "", count = ""] = SERIES.exec(text.trim()) ?? [];
   return kind === "linear" || kind === "log" ? { kind, low, high, count } : { kind: "list", text };
@@ -37,33 +37,37 @@ export function changeForm(
     return { kind, text: values.length > 0 && values.length <= 20 ? values.join(", ") : "" };
   if (form.kind !== "list") return { ...form, kind };
   // A series cannot contain distributions or non-numeric values.
-  const numbers = values.filter((value) => quantity(value) !== undefined);
+  const numbers = values.filter((value) => parseSliderQuantity(value) !== undefined);
   const [low = "", high = ""] = [numbers[0], numbers.at(-1)];
   return { kind, low, high, count: String(Math.max(2, values.length)) };
 }
 
 /** Minimum ratio of a range's upper to lower bound for logarithmic steps. */
-const LOGARITHMIC_FROM = 50;
+const MIN_LOG_RATIO = 50;
 
 /**
  * Returns the initial values for a parameter: all of its choices, a series over its range, or its value in the
  * scenario.
  */
-export function firstValues({ range, choices, value }: Pick<Param, "range" | "choices" | "value">): string {
+export function initialParamValues({
+  range,
+  choices,
+  value,
+}: Pick<Param, "range" | "choices" | "value">): string {
   if (choices !== undefined) return choices.join(", ");
   if (range === undefined) return value;
   const [low, high] = range;
-  const [from, to] = [quantity(low), quantity(high)];
-  const isWhole = [from, to].every((end) => end?.unit === "" && Number.isInteger(end.value));
+  const [from, to] = [parseSliderQuantity(low), parseSliderQuantity(high)];
+  const isIntegerRange = [from, to].every((end) => end?.unit === "" && Number.isInteger(end.value));
   const steps = (to?.value ?? 0) - (from?.value ?? 0);
-  if (isWhole && steps >= 2 && steps < 10)
+  if (isIntegerRange && steps >= 2 && steps < 10)
     return Array.from({ length: steps + 1 }, (_, index) => from!.value + index).join(", ");
-  if (isWhole && steps >= 10) return `linear(${low}..${high}, ${wholeCount(steps)})`;
-  const isWide = from !== undefined && from.value > 0 && to!.value / from.value >= LOGARITHMIC_FROM;
+  if (isIntegerRange && steps >= 10) return `linear(${low}..${high}, ${countForIntegerSteps(steps)})`;
+  const isWide = from !== undefined && from.value > 0 && to!.value / from.value >= MIN_LOG_RATIO;
   return `${isWide ? "log" : "linear"}(${low}..${high}, 5)`;
 }
 
 /** Returns a number of values that gives integer steps, or 2 if no small count does. */
-function wholeCount(steps: number): number {
+function countForIntegerSteps(steps: number): number {
   return [5, 4, 6, 7, 8, 3].find((count) => steps % (count - 1) === 0) ?? 2;
 }

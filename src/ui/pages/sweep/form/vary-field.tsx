@@ -1,9 +1,15 @@
 import { useId, type ReactNode } from "react";
 import type { Result } from "../../../../base/index.ts";
 import type { Param } from "../../../../scenario/index.ts";
-import { countText } from "../../../shared/format/time.ts";
+import { formatInteger } from "../../../shared/format/time.ts";
 import { shortValue } from "../measure-words.ts";
-import { changeForm, firstValues, fromValuesForm, toValuesForm, type ValuesForm } from "./values-form.ts";
+import {
+  changeForm,
+  initialParamValues,
+  fromValuesForm,
+  toValuesForm,
+  type ValuesForm,
+} from "./values-form.ts";
 
 interface Props {
   /** A parameter name or a path in the scenario. */
@@ -43,7 +49,7 @@ export function VaryField({
   const write = (next: ValuesForm): void => onChange([name, fromValuesForm(next)]);
   const rename = (next: string): void => {
     const chosen = params.find((one) => one.name === next);
-    onChange([next, chosen === undefined || chosen === param ? text : firstValues(chosen)]);
+    onChange([next, chosen === undefined || chosen === param ? text : initialParamValues(chosen)]);
   };
   return (
     <fieldset className="vary-field" aria-describedby={`${id}-values`}>
@@ -109,26 +115,27 @@ export function VaryField({
         {values.ok
           ? isSampled && form.kind !== "list"
             ? "Any value between"
-            : valuesWords(values.value, form.kind)
-          : problemWords(values.error, form)}
+            : formatValuesSummary(values.value, form.kind)
+          : formatFieldError(values.error, form)}
       </p>
     </fieldset>
   );
 }
 
 /** Formats a validation error. An incomplete form gets a prompt instead. */
-function problemWords(error: string, form: ValuesForm): string {
+function formatFieldError(error: string, form: ValuesForm): string {
   if (form.kind === "list" && form.text.trim() === "") return "Which values?";
-  const isOpen = form.kind !== "list" && [form.low, form.high, form.count].some((part) => part.trim() === "");
-  return isOpen ? "From where to where, and how many values?" : error;
+  const isIncomplete =
+    form.kind !== "list" && [form.low, form.high, form.count].some((part) => part.trim() === "");
+  return isIncomplete ? "From where to where, and how many values?" : error;
 }
 
-const MOST_NAMED = 6;
+const MAX_LISTED_VALUES = 6;
 
 /** Summarizes the values: a count for a list, or the values of a series, abbreviated if there are many. */
-function valuesWords(values: readonly string[], kind: ValuesForm["kind"]): string {
-  if (kind === "list") return values.length === 1 ? "1 value" : `${countText(values.length)} values`;
-  const short = values.length <= MOST_NAMED ? values : values.slice(0, 3);
+function formatValuesSummary(values: readonly string[], kind: ValuesForm["kind"]): string {
+  if (kind === "list") return values.length === 1 ? "1 value" : `${formatInteger(values.length)} values`;
+  const short = values.length <= MAX_LISTED_VALUES ? values : values.slice(0, 3);
   const named = short.map(shortValue).join(", ");
   return short === values ? named : `${named} … ${shortValue(values.at(-1)!)}`;
 }

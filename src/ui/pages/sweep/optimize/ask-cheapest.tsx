@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
-import type { SweepAddress } from "../../../views/experiments/sweep-address.ts";
+import type { SweepUrl } from "../../../views/experiments/sweep-address.ts";
 
-interface Props extends Pick<SweepAddress, "keep" | "cost"> {
+interface Props extends Pick<SweepUrl, "keep" | "cost"> {
   /** Name of a varied parameter, shown as an example of a cost. */
   readonly example: string;
   readonly isReady: boolean;
@@ -9,10 +9,10 @@ interface Props extends Pick<SweepAddress, "keep" | "cost"> {
 }
 
 /** Form for finding the lowest-cost combination that meets a constraint. */
-export function AskCheapest({ example, isReady, onAsk, ...first }: Props): ReactNode {
+export function OptimizeForm({ example, isReady, onAsk, ...first }: Props): ReactNode {
   const [keep, setKeep] = useState(first.keep ?? "");
   const [cost, setCost] = useState(first.cost ?? "");
-  const isAsked = keep.trim() !== "" && cost.trim() !== "";
+  const isComplete = keep.trim() !== "" && cost.trim() !== "";
   return (
     <details className="sweep-cheapest" open={first.keep !== undefined}>
       <summary>The cheapest that is good enough</summary>
@@ -41,7 +41,7 @@ export function AskCheapest({ example, isReady, onAsk, ...first }: Props): React
       <button
         type="button"
         className="outline"
-        disabled={!isReady || !isAsked}
+        disabled={!isReady || !isComplete}
         onClick={() => onAsk({ keep: keep.trim(), cost: cost.trim() })}
       >
         Find it

@@ -1,48 +1,55 @@
 import type { ReactNode } from "react";
-import { shellWord } from "../../../../base/index.ts";
+import { shellQuote } from "../../../../base/index.ts";
 import {
   COUNTING_NOTE,
-  formatCheapest,
+  formatOptimizeResult,
   formatCostNote,
-  formatHeld,
-  readCondition,
-  type TriedSetting,
+  formatPassCount,
+  parseSearchCondition,
+  type EvaluatedSetting,
   type Variations,
 } from "../../../../experiments/index.ts";
-import { countText } from "../../../shared/format/time.ts";
+import { formatInteger } from "../../../shared/format/time.ts";
 import { CopyButton } from "../../../shared/components/copy-button.tsx";
 import { VerdictMark } from "../../../shared/components/verdict-mark.tsx";
 import { goTo } from "../../../shared/navigation/address.ts";
-import { setText } from "../measure-words.ts";
-import type { SweepAddress } from "../../../views/experiments/sweep-address.ts";
+import { formatCombination } from "../measure-words.ts";
+import type { SweepUrl } from "../../../views/experiments/sweep-address.ts";
 import { sweepCommand } from "../sweep-command.ts";
-import type { SweptDocument } from "../use-document.ts";
-import { useWork } from "../use-work.ts";
+import type { SweepScenario } from "../use-document.ts";
+import { useExperiment } from "../use-work.ts";
 import { Warnings } from "../warnings.tsx";
-import { WorkProgress } from "../work-progress.tsx";
-import { findCheapest, MOST_OF_ONE, NOTHING_TRIED, type Cheapest } from "./find-cheapest.ts";
+import { ExperimentProgress } from "../work-progress.tsx";
+import {
+  runOptimization,
+  MAX_RUNS_PER_COMBINATION,
+  INITIAL_OPTIMIZATION_STATE,
+  type OptimizationState,
+} from "./find-cheapest.ts";
 
 interface Props {
-  readonly document: SweptDocument;
-  readonly address: SweepAddress;
+  readonly document: SweepScenario;
+  readonly address: SweepUrl;
   readonly vary: Variations;
   /** Returns to the form. */
   readonly onChange: () => void;
 }
 
 /** Finds and shows the lowest-cost combination that meets a constraint in at least 95% of runs. */
-export function CheapestView({ document, address, vary, onChange }: Props): ReactNode {
+export function OptimizeView({ document, address, vary, onChange }: Props): ReactNode {
   const { keep = "", cost = "" } = address;
   const { source } = document.from;
-  const work = useWork(NOTHING_TRIED, (crew, tell) => findCheapest(crew, source, { vary, keep, cost }, tell));
+  const work = useExperiment(INITIAL_OPTIMIZATION_STATE, (pool, onProgress) =>
+    runOptimization(pool, source, { vary, keep, cost }, onProgress),
+  );
   const { result } = work.found;
-  const asked = [
-    `--constraint ${shellWord(keep)}`,
-    `--minimize ${shellWord(cost)}`,
-    `--max-runs ${MOST_OF_ONE}`,
+  const flags = [
+    `--constraint ${shellQuote(keep)}`,
+    `--minimize ${shellQuote(cost)}`,
+    `--max-runs ${MAX_RUNS_PER_COMBINATION}`,
   ];
   const sweep = sweepCommand(source, { vary: address.vary }, document.params);
-  const command = [sweep.replace("lightcone sweep", "lightcone optimize"), ...asked].join(" ");
+  const command = [sweep.replace("lightcone sweep", "lightcone optimize"), ...flags].join(" ");
   return (
     <>
       <aside aria-label="What was run">
@@ -51,7 +58,7 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
         <p>{keep}</p>
         <h3>At the lowest</h3>
         <p>{cost}</p>
-        <WorkProgress work={work} />
+        <ExperimentProgress work={work} />
         <p className="sweep-actions">
           <button type="button" className="outline" onClick={onChange}>
             Change
@@ -70,10 +77,10 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
           </p>
         ) : (
           <>
-            <p className="sweep-answer">{formatCheapest(result, setText)}</p>
+            <p className="sweep-answer">{formatOptimizeResult(result, formatCombination)}</p>
             {result.best?.evidence !== undefined && <p>In one example run, {result.best.evidence}.</p>}
-            <Tried {...{ document }} found={work.found} />
-            {readCondition(keep).kind === "expression" && <p>{COUNTING_NOTE}</p>}
+            <CandidateTable {...{ document }} found={work.found} />
+            {parseSearchCondition(keep).kind === "expression" && <p>{COUNTING_NOTE}</p>}
           </>
         )}
       </main>
@@ -81,23 +88,31 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
   );
 }
 
-function costText(cost: number): string {
+function formatCostValue(cost: number): string {
   if (Number.isNaN(cost)) return "–";
   if (cost === Infinity) return "unbounded";
-  return Math.abs(cost) >= 1_000 ? countText(cost) : String(Number(cost.toPrecision(4)));
+  return Math.abs(cost) >= 1_000 ? formatInteger(cost) : String(Number(cost.toPrecision(4)));
 }
 
 /** Maximum number of table rows, centered on the best combination. */
-const MOST_ROWS = 12;
+const MAX_ROWS = 12;
 const VERDICTS = { holds: "valid", fails: "invalid", open: "unknown", undecided: "unknown" } as const;
-const WORDS = { holds: "kept", fails: "not kept", open: "not sure", undecided: "undecided" } as const;
+const VERDICT_LABELS = {
+  holds: "kept",
+  fails: "not kept",
+  open: "not sure",
+  undecided: "undecided",
+} as const;
 
-function Tried({ document, found }: Pick<Props, "document"> & { readonly found: Cheapest }): ReactNode {
+function CandidateTable({
+  document,
+  found,
+}: Pick<Props, "document"> & { readonly found: OptimizationState }): ReactNode {
   const { result, failed } = found;
   const tried = (result?.tried ?? []).filter(({ runs }) => runs > 0);
   const best = tried.findIndex(({ set }) => set === result?.best?.set);
-  const from = Math.max(0, Math.min(best - MOST_ROWS / 2, tried.length - MOST_ROWS));
-  const open = ({ set }: TriedSetting): void =>
+  const from = Math.max(0, Math.min(best - MAX_ROWS / 2, tried.length - MAX_ROWS));
+  const open = ({ set }: EvaluatedSetting): void =>
     void document.from.hashOf(set, failed.get(JSON.stringify(set)) ?? "1").then(goTo);
   return (
     <div className="sweep-runs sweep-runs-frame">
@@ -118,11 +133,11 @@ function Tried({ document, found }: Pick<Props, "document"> & { readonly found: 
           </tr>
         </thead>
         <tbody>
-          {tried.slice(from, from + MOST_ROWS).map((one) => (
-            <tr key={setText(one.set)} className={one.set === result?.best?.set ? "best" : ""}>
-              <th scope="row">{setText(one.set)}</th>
+          {tried.slice(from, from + MAX_ROWS).map((one) => (
+            <tr key={formatCombination(one.set)} className={one.set === result?.best?.set ? "best" : ""}>
+              <th scope="row">{formatCombination(one.set)}</th>
               <td className="number">
-                {costText(one.cost)}
+                {formatCostValue(one.cost)}
                 {formatCostNote(one) !== "" && (
                   <div>
                     <small>{formatCostNote(one)}</small>
@@ -130,13 +145,13 @@ function Tried({ document, found }: Pick<Props, "document"> & { readonly found: 
                 )}
               </td>
               <td>
-                <VerdictMark verdict={VERDICTS[one.verdict]} word={WORDS[one.verdict]} />
+                <VerdictMark verdict={VERDICTS[one.verdict]} word={VERDICT_LABELS[one.verdict]} />
               </td>
-              <td className="number wide-only">{formatHeld(one)}</td>
+              <td className="number wide-only">{formatPassCount(one)}</td>
               <td>
                 <button type="button" className="textual" onClick={() => open(one)}>
                   {failed.has(JSON.stringify(one.set)) ? "Open one that failed" : "Open one"}
-                  <span className="visually-hidden">, with {setText(one.set)}</span>
+                  <span className="visually-hidden">, with {formatCombination(one.set)}</span>
                 </button>
               </td>
             </tr>

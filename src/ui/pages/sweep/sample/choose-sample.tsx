@@ -1,13 +1,13 @@
 import type { ReactNode } from "react";
 import type { SampleMethod } from "../../../../experiments/index.ts";
-import { readSample, sampleText, USUAL_SAMPLE } from "./read-sample.ts";
+import { parseSamplePlan, formatSamplePlan, DEFAULT_SAMPLE_PLAN } from "./read-sample.ts";
 
 interface Props {
   readonly sample: string | undefined;
   readonly onChange: (sample: string | undefined) => void;
 }
 
-export const METHOD_WORDS = {
+export const SAMPLE_METHOD_LABELS = {
   sobol: "Sobol sequence",
   latin: "Latin hypercube",
   random: "at random",
@@ -15,7 +15,8 @@ export const METHOD_WORDS = {
 
 /** Selects between running every combination and sampling the parameter space. */
 export function ChooseSample({ sample, onChange }: Props): ReactNode {
-  const known = sample === undefined ? undefined : (readSample(sample) ?? { ...USUAL_SAMPLE, points: 0 });
+  const known =
+    sample === undefined ? undefined : (parseSamplePlan(sample) ?? { ...DEFAULT_SAMPLE_PLAN, points: 0 });
   return (
     <>
       <label className="sweep-metrics">
@@ -24,14 +25,14 @@ export function ChooseSample({ sample, onChange }: Props): ReactNode {
           value={known?.method ?? ""}
           onChange={(event) => {
             const method = event.currentTarget.value as SampleMethod | "";
-            const points = known?.points || USUAL_SAMPLE.points;
-            onChange(method === "" ? undefined : sampleText({ method, points }));
+            const points = known?.points || DEFAULT_SAMPLE_PLAN.points;
+            onChange(method === "" ? undefined : formatSamplePlan({ method, points }));
           }}
         >
           <option value="">all of them</option>
-          {Object.entries(METHOD_WORDS).map(([method, words]) => (
+          {Object.entries(SAMPLE_METHOD_LABELS).map(([method, label]) => (
             <option key={method} value={method}>
-              a sample: {words}
+              a sample: {label}
             </option>
           ))}
         </select>
@@ -46,7 +47,7 @@ export function ChooseSample({ sample, onChange }: Props): ReactNode {
             value={known.points === 0 ? "" : known.points}
             onChange={(event) => {
               const points = Math.floor(event.currentTarget.valueAsNumber) || 0;
-              onChange(sampleText({ method: known.method, points }));
+              onChange(formatSamplePlan({ method: known.method, points }));
             }}
           />
         </label>

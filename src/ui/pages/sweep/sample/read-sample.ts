@@ -1,6 +1,6 @@
 import {
   factorValue,
-  readFactor,
+  parseFactorValues,
   SAMPLE_METHODS,
   type Factor,
   type SampleMethod,
@@ -9,17 +9,17 @@ import {
 import { ok, type Result } from "../../../../base/index.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
 import { toFactorTexts } from "../sensitivity/factor-text.ts";
-import { readEach } from "../form/read-plan.ts";
+import { parseEachParam } from "../form/read-plan.ts";
 
-export const USUAL_SAMPLE: SamplePlan = { method: "sobol", points: 64 };
+export const DEFAULT_SAMPLE_PLAN: SamplePlan = { method: "sobol", points: 64 };
 
 /** Formats a sampling plan in command-line syntax, such as `sobol:64`. */
-export function sampleText({ method, points }: SamplePlan): string {
+export function formatSamplePlan({ method, points }: SamplePlan): string {
   return `${method}:${points}`;
 }
 
 /** Parses a sampling plan such as `sobol:64`. Returns undefined if it is malformed or has fewer than two points. */
-export function readSample(text: string): SamplePlan | undefined {
+export function parseSamplePlan(text: string): SamplePlan | undefined {
   const [, method, count] = /^([a-z]+):(\d{1,6})$/.exec(text) ?? [];
   const points = Number(count);
   return (SAMPLE_METHODS as readonly (string | undefined)[]).includes(method) && points >= 2
@@ -28,8 +28,8 @@ export function readSample(text: string): SamplePlan | undefined {
 }
 
 /** Parses each varied parameter as a range or a list. For sampling, a series stands for its whole range. */
-export function readFactors(vary: Settings): readonly Result<Factor, string>[] {
-  return readEach(toFactorTexts(vary), readFactor);
+export function parseVariedFactors(vary: Settings): readonly Result<Factor, string>[] {
+  return parseEachParam(toFactorTexts(vary), parseFactorValues);
 }
 
 /** Returns the values of a list, or the bounds of a range. */

@@ -1,11 +1,18 @@
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
 import { useSize } from "../../../shared/components/use-size.ts";
-import { AxisValues, scaleOver } from "../charts/curve.tsx";
+import { AxisValues, estimateScale } from "../charts/curve.tsx";
 import { bottomMargin, LABEL_GAP, labelOffset, leftMargin, useTextSize } from "../charts/margins.ts";
-import { isPartial, tellCell, type Measure } from "../measure.ts";
-import { axisTitle, figureText, measureTitle, setText, shortPaths, toldText } from "../measure-words.ts";
-import { ascending, sharesOf } from "../charts/layout.ts";
+import { isPartial, getCellEstimate, type Measure } from "../measure.ts";
+import {
+  axisTitle,
+  formatMeasureNumber,
+  measureTitle,
+  formatCombination,
+  shortPaths,
+  formatCellEstimate,
+} from "../measure-words.ts";
+import { sortedUniqueValues, axisPositions } from "../charts/layout.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 
 interface Props {
@@ -72,28 +79,28 @@ function Scatter({
   const { width } = useSize(frame);
   const textSize = useTextSize();
   const bottom = bottomMargin(textSize);
-  const known = ascending(values);
-  const shares = sharesOf(known, isLogarithmic);
-  const told = values.map((_, cell) => tellCell(runs.summaryOf(cell), measure));
-  const means = told.map(({ value }) => (value === undefined ? {} : { value }));
-  const toY = scaleOver(means, [], false, [HEIGHT - bottom, textSize]);
+  const known = sortedUniqueValues(values);
+  const positions = axisPositions(known, isLogarithmic);
+  const estimates = values.map((_, cell) => getCellEstimate(runs.summaryOf(cell), measure));
+  const means = estimates.map(({ value }) => (value === undefined ? {} : { value }));
+  const toY = estimateScale(means, [], false, [HEIGHT - bottom, textSize]);
   const ticks = toY.ticks(3);
   const left = leftMargin(
-    ticks.map((tick) => figureText(tick, measure, units)),
+    ticks.map((tick) => formatMeasureNumber(tick, measure, units)),
     textSize,
   );
-  const toX = (share: number): number => left + share * Math.max(0, width - left - RIGHT);
-  const placeOf = new Map(known.map((value, place) => [value, place]));
-  const places = values.map((value) => placeOf.get(value)!);
-  const order = Array.from(values.keys()).sort((one, other) => places[one]! - places[other]!);
-  const wordsOf = (cell: number): string =>
-    `${setText(runs.points[cell]!)}: ${toldText(told[cell]!, measure, units, runs.summaryOf(cell).runs)}`;
+  const toX = (position: number): number => left + position * Math.max(0, width - left - RIGHT);
+  const rankByValue = new Map(known.map((value, rank) => [value, rank]));
+  const ranks = values.map((value) => rankByValue.get(value)!);
+  const order = Array.from(values.keys()).sort((one, other) => ranks[one]! - ranks[other]!);
+  const formatPoint = (cell: number): string =>
+    `${formatCombination(runs.points[cell]!)}: ${formatCellEstimate(estimates[cell]!, measure, units, runs.summaryOf(cell).runs)}`;
   return (
     <div ref={frame} className="sweep-curve" style={{ height: HEIGHT }}>
       <input
         type="range"
         aria-label={`${measureTitle(measure, units)}, by ${name}`}
-        aria-valuetext={wordsOf(selected)}
+        aria-valuetext={formatPoint(selected)}
         min={0}
         max={values.length - 1}
         value={order.indexOf(selected)}
@@ -105,18 +112,18 @@ function Scatter({
             <g key={tick}>
               <path className="grid" d={`M${left} ${toY(tick)}H${width - RIGHT}`} />
               <text className="t2 end" x={left - LABEL_GAP} y={toY(tick) + textSize / 3}>
-                {figureText(tick, measure, units)}
+                {formatMeasureNumber(tick, measure, units)}
               </text>
             </g>
           ))}
           {order.flatMap((cell) => {
-            const { value } = told[cell]!;
+            const { value } = estimates[cell]!;
             if (value === undefined) return [];
-            const at = { cx: toX(shares[places[cell]!]!), cy: toY(value) };
+            const at = { cx: toX(positions[ranks[cell]!]!), cy: toY(value) };
             const partial = isPartial(runs.summaryOf(cell), measure) ? "partial" : "";
             return (
               <g key={cell} onClick={() => onSelect(cell)}>
-                <title>{wordsOf(cell)}</title>
+                <title>{formatPoint(cell)}</title>
                 <circle className="room" {...at} r="8" />
                 <circle
                   className={`${cell === selected ? "here" : ""} ${partial}`}
@@ -129,8 +136,8 @@ function Scatter({
           <AxisValues
             {...{ width, textSize }}
             values={known}
-            xs={shares.map(toX)}
-            here={places[selected]!}
+            xs={positions.map(toX)}
+            here={ranks[selected]!}
             y={HEIGHT - bottom + labelOffset(textSize)}
           />
           <text className="t3 mid" x={(left + width - RIGHT) / 2} y={HEIGHT - textSize / 3}>

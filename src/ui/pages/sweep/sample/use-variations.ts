@@ -6,11 +6,11 @@ import {
   type SweepSource,
   type Variations,
 } from "../../../../experiments/index.ts";
-import { startCrew } from "../../../run/worker-pool/crew.ts";
+import { startWorkerPool } from "../../../run/worker-pool/crew.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
-import { inWords } from "../sensitivity/find-matter.ts";
-import { MOST_RUNS, readPlan } from "../form/read-plan.ts";
-import { readFactors, readSample } from "./read-sample.ts";
+import { formatErrorLines } from "../sensitivity/find-matter.ts";
+import { MAX_SWEEP_RUNS, parseSweepPlan } from "../form/read-plan.ts";
+import { parseVariedFactors, parseSamplePlan } from "./read-sample.ts";
 
 interface Planned {
   /** Undefined if the plan is invalid, too large, or still pending. */
@@ -19,7 +19,7 @@ interface Planned {
   readonly error?: string;
 }
 
-interface Answer extends Planned {
+interface VariationsState extends Planned {
   /** Whether the result is still being computed. */
   readonly isPending: boolean;
   /** Caches variations that were already computed for the next inputs. */
@@ -27,7 +27,7 @@ interface Answer extends Planned {
 }
 
 /** Debounce delay for typing. */
-const QUIET_MS = 250;
+const DEBOUNCE_MS = 250;
 
 const keyOf = (vary: Settings, sample: string | undefined): string => JSON.stringify([vary, sample]);
 
@@ -40,54 +40,55 @@ export function useVariations(
   vary: Settings,
   seeds: number,
   sample: string | undefined,
-): Answer {
+): VariationsState {
   const [found, setFound] = useState<Planned & { readonly of: string }>({ of: "" });
   const key = keyOf(vary, sample);
   const all = useMemo(
-    () => (sample === undefined ? readPlan(vary, seeds) : undefined),
+    () => (sample === undefined ? parseSweepPlan(vary, seeds) : undefined),
     [vary, seeds, sample],
   );
-  const asked = useMemo(() => readSampled(vary, sample), [vary, sample]);
+  const request = useMemo(() => parseSampleRequest(vary, sample), [vary, sample]);
   useEffect(() => {
-    if (asked === undefined || found.of === key) return;
-    let crew: ReturnType<typeof startCrew> | undefined;
+    if (request === undefined || found.of === key) return;
+    let pool: ReturnType<typeof startWorkerPool> | undefined;
     const timer = setTimeout(() => {
-      const own = (crew = startCrew(1));
-      own
-        .doAll([asked.factors], async (api, factors) => ({
+      const activePool = (pool = startWorkerPool(1));
+      activePool
+        .doAll([request.factors], async (api, factors) => ({
           settled: await api.settleFactors(source, factors),
         }))
         .then(([answer]) => {
           const { settled } = answer!;
-          if (!settled.ok) return setFound({ of: key, error: inWords(settled.error) });
-          setFound({ of: key, variations: sampleVariations(settled.value, asked.plan) });
+          if (!settled.ok) return setFound({ of: key, error: formatErrorLines(settled.error) });
+          setFound({ of: key, variations: sampleVariations(settled.value, request.plan) });
         })
         .catch((error: unknown) => setFound({ of: key, error: String(error) }))
-        .finally(() => own.stop());
-    }, QUIET_MS);
+        .finally(() => activePool.stop());
+    }, DEBOUNCE_MS);
     return () => {
       clearTimeout(timer);
-      crew?.stop();
+      pool?.stop();
     };
     // Depend on the contents of the array instead of its identity.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [source, key]);
-  const accept: Answer["accept"] = (next, points, variations) =>
+  const accept: VariationsState["accept"] = (next, points, variations) =>
     setFound({ of: keyOf(next, points), variations });
   if (sample === undefined)
     return { ...(all === undefined ? {} : { variations: all }), isPending: false, accept };
-  if (asked === undefined || asked.plan.points * seeds > MOST_RUNS) return { isPending: false, accept };
+  if (request === undefined || request.plan.points * seeds > MAX_SWEEP_RUNS)
+    return { isPending: false, accept };
   return found.of === key ? { ...found, isPending: false, accept } : { isPending: true, accept };
 }
 
-interface Sampled {
+interface SampleRequest {
   readonly plan: SamplePlan;
   readonly factors: readonly Factor[];
 }
 
-function readSampled(vary: Settings, sample: string | undefined): Sampled | undefined {
-  const plan = readSample(sample ?? "");
-  const factors = readFactors(vary).flatMap((factor) => (factor.ok ? [factor.value] : []));
+function parseSampleRequest(vary: Settings, sample: string | undefined): SampleRequest | undefined {
+  const plan = parseSamplePlan(sample ?? "");
+  const factors = parseVariedFactors(vary).flatMap((factor) => (factor.ok ? [factor.value] : []));
   return plan === undefined || vary.length === 0 || factors.length < vary.length
     ? undefined
     : { plan, factors };

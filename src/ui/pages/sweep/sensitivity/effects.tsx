@@ -9,26 +9,26 @@ import {
   type SensitivityResult,
 } from "../../../../experiments/index.ts";
 import type { Measure } from "../measure.ts";
-import { formatEnds, measureTitle, valueText } from "../measure-words.ts";
-import type { Matter } from "./find-matter.ts";
+import { formatEnds, measureTitle, formatMeasureValue } from "../measure-words.ts";
+import type { SensitivityState } from "./find-matter.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
 interface Props {
   readonly factors: readonly Factor[];
   readonly result: SensitivityResult;
   readonly metric: string;
-  readonly units: Matter["units"];
+  readonly units: SensitivityState["units"];
 }
 
 /** Shows how much each setting changes a metric, which settings interact, and what limits these results. */
 export function Effects({ factors, result, metric, units }: Props): ReactNode {
   const measure: Measure = { kind: "metric", name: metric };
-  const format = (value: number): string => valueText(value, measure, units);
+  const format = (value: number): string => formatMeasureValue(value, measure, units);
   const rows = rankFactors(factors, result, metric, format);
-  const hasShares = result.metrics[metric]!.variance !== undefined;
+  const hasSobolIndices = result.metrics[metric]!.variance !== undefined;
   const scale = 100 / (Math.max(...rows.map(({ size }) => size?.high ?? 0)) || 1);
   const pairs = detectedPairs(factors, result, metric).map(
-    ({ name, share }) => `${name}: ${shareText(share)}`,
+    ({ name, share }) => `${name}: ${formatVarianceFraction(share)}`,
   );
   const uniqueKey = createUniqueKeys();
   return (
@@ -42,7 +42,7 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
             <th scope="col" className="wide-only">
               direction
             </th>
-            {hasShares && (
+            {hasSobolIndices && (
               <>
                 <th scope="col" className="number wide-only">
                   explains alone
@@ -73,17 +73,17 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
                 )}
               </td>
               <td className="wide-only">{size === undefined ? "" : finding}</td>
-              {hasShares && (
+              {hasSobolIndices && (
                 <>
-                  <td className="number wide-only">{shareText(alone)}</td>
-                  <td className="number wide-only">{shareText(total)}</td>
+                  <td className="number wide-only">{formatVarianceFraction(alone)}</td>
+                  <td className="number wide-only">{formatVarianceFraction(total)}</td>
                 </>
               )}
             </tr>
           ))}
         </tbody>
       </table>
-      {hasShares && (
+      {hasSobolIndices && (
         <p className="sweep-told">
           {pairs.length === 0
             ? "No interaction of two settings was detected."
@@ -96,14 +96,14 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
         </p>
       ))}
       <p className="quiet">
-        Method: Morris screening{hasShares && " and Sobol indices"}, with 95% intervals that include the
+        Method: Morris screening{hasSobolIndices && " and Sobol indices"}, with 95% intervals that include the
         variation between seeds.
       </p>
     </div>
   );
 }
 
-function shareText(share: Estimate | undefined): string {
+function formatVarianceFraction(share: Estimate | undefined): string {
   return share === undefined
     ? "–"
     : `${toPercent(share.low, 0, Math.floor)} to ${toPercent(share.high, 0, Math.ceil)}%`;

@@ -1,21 +1,26 @@
 import { useId, useState, type ReactNode } from "react";
-import { shellWord } from "../../../../base/index.ts";
-import { heldSettings, rankFactors } from "../../../../experiments/index.ts";
+import { shellQuote } from "../../../../base/index.ts";
+import { constantSettings, rankFactors } from "../../../../experiments/index.ts";
 import { CopyButton } from "../../../shared/components/copy-button.tsx";
 import type { Settings } from "../../../shared/navigation/route.ts";
 import { RunLength } from "../form/run-length.tsx";
-import type { SweepAddress } from "../../../views/experiments/sweep-address.ts";
-import type { SweptDocument } from "../use-document.ts";
-import { useWork } from "../use-work.ts";
+import type { SweepUrl } from "../../../views/experiments/sweep-address.ts";
+import type { SweepScenario } from "../use-document.ts";
+import { useExperiment } from "../use-work.ts";
 import { Warnings } from "../warnings.tsx";
-import { WorkProgress } from "../work-progress.tsx";
+import { ExperimentProgress } from "../work-progress.tsx";
 import { Effects } from "./effects.tsx";
 import { toFactorTexts } from "./factor-text.ts";
-import { findMatter, NOTHING_YET, POINTS, WALKS } from "./find-matter.ts";
+import {
+  runSensitivityAnalysis,
+  INITIAL_SENSITIVITY_STATE,
+  SOBOL_SAMPLES,
+  MORRIS_TRAJECTORIES,
+} from "./find-matter.ts";
 
 interface Props {
-  readonly document: SweptDocument;
-  readonly address: SweepAddress;
+  readonly document: SweepScenario;
+  readonly address: SweepUrl;
   /** Opens the form with these parameters to vary. */
   readonly onVary: (vary: Settings) => void;
 }
@@ -24,7 +29,7 @@ interface Props {
 const TOP = 2;
 
 /** Ranks parameters by their effect on each metric, for when a full sweep would take too long. */
-export function MatterView(props: Props): ReactNode {
+export function SensitivityView(props: Props): ReactNode {
   const [effort, setEffort] = useState(1);
   const [shown, setShown] = useState(props.address.show);
   return (
@@ -50,7 +55,9 @@ function Analysis({ document, address, onVary, effort, shown, onShow, onMore }: 
   const id = useId();
   const { vary, metrics = [] } = address;
   const { source } = document.from;
-  const work = useWork(NOTHING_YET, (crew, tell) => findMatter(crew, source, vary, metrics, effort, tell));
+  const work = useExperiment(INITIAL_SENSITIVITY_STATE, (pool, onProgress) =>
+    runSensitivityAnalysis(pool, source, vary, metrics, effort, onProgress),
+  );
   const { result, factors, units } = work.found;
   const names = Object.keys(result?.metrics ?? {});
   const metric = names.find((name) => name === shown) ?? names[0];
@@ -74,7 +81,7 @@ function Analysis({ document, address, onVary, effort, shown, onShow, onMore }: 
           ))}
         </dl>
         <RunLength {...{ document, vary }} />
-        <WorkProgress work={work} />
+        <ExperimentProgress work={work} />
         <p className="sweep-actions">
           <button type="button" className="outline" onClick={() => onVary(vary)}>
             Change
@@ -125,15 +132,15 @@ function Command({
   const { file, set } = document.from.source;
   const { vary, metrics = [] } = address;
   const command = [
-    `npx lightcone sensitivity ${shellWord(file)}`,
-    ...heldSettings(
+    `npx lightcone sensitivity ${shellQuote(file)}`,
+    ...constantSettings(
       set,
       document.params,
       vary.map(([name]) => name),
-    ).map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
-    ...toFactorTexts(vary).map(([name, text]) => `--vary ${shellWord(`${name}=${text}`)}`),
-    ...metrics.map((metric) => `--metric ${shellWord(metric)}`),
-    `--trajectories ${WALKS * effort} --samples ${POINTS * effort}`,
+    ).map(([path, value]) => `--set ${shellQuote(`${path}=${value}`)}`),
+    ...toFactorTexts(vary).map(([name, text]) => `--vary ${shellQuote(`${name}=${text}`)}`),
+    ...metrics.map((metric) => `--metric ${shellQuote(metric)}`),
+    `--trajectories ${MORRIS_TRAJECTORIES * effort} --samples ${SOBOL_SAMPLES * effort}`,
   ].join(" ");
   return (
     <>

@@ -4,7 +4,7 @@ import type { PlacedBar } from "./witness-layout.ts";
 
 export const BAR_HEIGHT = 10;
 /** Gap between a bar and the baseline of its label. Leaves space for the selection outline. */
-export const WORDS_GAP = 7;
+export const BAR_LABEL_GAP = 7;
 
 /** A cubic Bézier curve: start point, two control points, end point. */
 type Curve = readonly [
@@ -25,7 +25,7 @@ export interface Arrow {
 }
 
 /** Length of an arrowhead, in pixels. */
-const HEAD = 14;
+const ARROWHEAD_LENGTH = 14;
 
 export function pathOf([x0, y0, x1, y1, x2, y2, x3, y3]: Curve): string {
   return `M${x0} ${y0}C${x1} ${y1} ${x2} ${y2} ${x3} ${y3}`;
@@ -40,23 +40,23 @@ export function pointsOf([x0, y0, x1, y1, x2, y2, x3, y3]: Curve): (readonly [x:
   });
 }
 
-interface Sheet {
+interface Viewport {
   readonly textSize: number;
   readonly width: number;
 }
 
-export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Sheet): Arrow {
-  if (from.y === to.y) return arrowBeside(from, to, textSize);
+export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewport): Arrow {
+  if (from.y === to.y) return arcWithinRow(from, to, textSize);
   const edge = (from.y < to.y ? 1 : -1) * (BAR_HEIGHT / 2);
   // Directly below the upper row, because the lower row has labels above it.
   const middle = Math.min(from.y, to.y) + BAR_HEIGHT / 2 + textSize + 1;
   // Labels are above the bars, so a downward arrow enters at a bar's left end and an upward arrow leaves from there.
-  const outX = Math.max(from.x + 4, Math.min(from.x + from.width - 5, to.x - HEAD));
+  const outX = Math.max(from.x + 4, Math.min(from.x + from.width - 5, to.x - ARROWHEAD_LENGTH));
   if (edge > 0 && outX + 8 < to.x)
     return {
       curve: [outX, from.y + edge, outX, to.y, (outX + to.x) / 2, to.y, to.x - 1, to.y],
       at: [
-        [Math.min(to.x, to.wordsX) - 10, "end", to.y - BAR_HEIGHT / 2 - WORDS_GAP],
+        [Math.min(to.x, to.wordsX) - 10, "end", to.y - BAR_HEIGHT / 2 - BAR_LABEL_GAP],
         [outX + 8, "begin", from.y + BAR_HEIGHT / 2 + textSize + 1],
         [outX - 8, "end", middle],
       ],
@@ -72,10 +72,10 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Sheet
       ],
     };
   const [fromEnd, toEnd] = [from.x + from.width, to.x + to.width];
-  const isTogether = from.x < toEnd && to.x < fromEnd;
-  const bend = Math.max(fromEnd, toEnd, from.wordsEnd) + HEAD;
-  if (edge < 0 && isTogether && bend <= width) return arcToTheRight(from, to, bend, middle);
-  const inX = Math.max(to.x + 4, Math.min(to.x + to.width - 5, from.x - 2.5 * HEAD));
+  const overlaps = from.x < toEnd && to.x < fromEnd;
+  const bend = Math.max(fromEnd, toEnd, from.wordsEnd) + ARROWHEAD_LENGTH;
+  if (edge < 0 && overlaps && bend <= width) return arcToTheRight(from, to, bend, middle);
+  const inX = Math.max(to.x + 4, Math.min(to.x + to.width - 5, from.x - 2.5 * ARROWHEAD_LENGTH));
   if (edge < 0 && inX + 8 < from.x)
     return {
       curve: [from.x, from.y, (inX + from.x) / 2, from.y, inX, from.y, inX, to.y - edge],
@@ -92,7 +92,7 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Sheet
   return {
     curve: [x1, from.y + edge, x1, half, x2, half, x2, to.y - edge],
     at: [
-      [x1 + 8, "begin", from.y + edge - WORDS_GAP],
+      [x1 + 8, "begin", from.y + edge - BAR_LABEL_GAP],
       [(x1 + x2) / 2, "middle", middle],
     ],
   };
@@ -100,7 +100,7 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Sheet
 
 /** Returns a downward arc to a bar that starts no later. It joins the left ends to avoid the label. */
 function arcToTheLeft(from: PlacedBar, to: PlacedBar, base: number): Arrow {
-  const bend = Math.min(from.x, to.x) - HEAD;
+  const bend = Math.min(from.x, to.x) - ARROWHEAD_LENGTH;
   return {
     curve: [from.x, from.y, bend, from.y, bend, to.y, to.x - 1, to.y],
     at: [
@@ -123,7 +123,7 @@ function arcToTheRight(from: PlacedBar, to: PlacedBar, bend: number, middle: num
 }
 
 /** Returns an arc below two bars in the same row. */
-function arrowBeside(from: PlacedBar, to: PlacedBar, textSize: number): Arrow {
+function arcWithinRow(from: PlacedBar, to: PlacedBar, textSize: number): Arrow {
   const y = from.y + BAR_HEIGHT / 2;
   const [x1, x2] = [from.x + Math.max(2, from.width - 5), to.x + Math.min(5, to.width)];
   return {

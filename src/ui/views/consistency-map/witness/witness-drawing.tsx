@@ -2,14 +2,14 @@ import { useId, useRef, type ReactNode } from "react";
 import { useSize } from "../../../shared/components/use-size.ts";
 import type { Operation } from "../../../run/data/operations.ts";
 import { useTextWidth } from "../use-text-width.ts";
-import { BAR_HEIGHT, WORDS_GAP } from "./witness-arrow.ts";
+import { BAR_HEIGHT, BAR_LABEL_GAP } from "./witness-arrow.ts";
 import { layoutWitness, type PlacedBar, type PlacedJoin } from "./witness-layout.ts";
 import { clip } from "../clip.ts";
-import { barOf, drawnPart, type PageWitness } from "./witness-of.ts";
+import { barOf, drawnPart, type ResolvedWitness } from "./witness-of.ts";
 import "./witness.css";
 
 interface Props {
-  readonly witness: PageWitness;
+  readonly witness: ResolvedWitness;
   readonly callerOf: (operation: Operation) => string;
 }
 
@@ -103,7 +103,7 @@ function Bar({
         height={BAR_HEIGHT}
         rx={2}
       />
-      <text className={`halo ${isCulprit ? "tf tb" : ""}`} x={wordsX} y={y - BAR_HEIGHT / 2 - WORDS_GAP}>
+      <text className={`halo ${isCulprit ? "tf tb" : ""}`} x={wordsX} y={y - BAR_HEIGHT / 2 - BAR_LABEL_GAP}>
         {words}
       </text>
     </>

@@ -1,4 +1,4 @@
-import { arrow, BAR_HEIGHT, pathOf, pointsOf, WORDS_GAP, type Arrow } from "./witness-arrow.ts";
+import { arrow, BAR_HEIGHT, pathOf, pointsOf, BAR_LABEL_GAP, type Arrow } from "./witness-arrow.ts";
 
 /**
  * Layout of a witness: one lane per caller, one bar per operation, and arrows between them. The time axis is nonlinear
@@ -74,12 +74,12 @@ export function layoutWitness(
   const x = warpedTime(bars, left, width);
   const pitch = textSize * 4;
   const rows = rowsOf(bars, callers, (bar) => {
-    const from = wordsXOf(bar, x, measures);
+    const from = labelXOf(bar, x, measures);
     return [from, from + widthOf(bar.words)];
   });
   const placed = bars.map((bar, index): PlacedBar => {
     const barX = x(bar.fromUs);
-    const wordsX = wordsXOf(bar, x, measures);
+    const wordsX = labelXOf(bar, x, measures);
     return {
       x: barX,
       width: Math.max(3, x(bar.endUs) - barX),
@@ -91,8 +91,8 @@ export function layoutWitness(
   const lanesEnd = rows.count * pitch;
   const arrows = joins.filter(({ isBracket }) => !isBracket);
   const brackets = joins.filter(({ isBracket }) => isBracket);
-  const room = { ...measures, left };
-  const placedArrows = placeArrows(arrows, placed, room);
+  const space = { ...measures, left };
+  const placedArrows = placeArrows(arrows, placed, space);
   // Arrow labels may extend below the last lane.
   const arrowsEnd = Math.max(lanesEnd, ...placedArrows.map(({ wordsY }) => wordsY + textSize / 2));
   return {
@@ -103,7 +103,7 @@ export function layoutWitness(
     joins: [
       ...placedArrows,
       ...brackets.map((join, index) =>
-        placeBracket(join, placed, arrowsEnd + (index * 2.6 + 0.4) * textSize, room),
+        placeBracket(join, placed, arrowsEnd + (index * 2.6 + 0.4) * textSize, space),
       ),
     ],
   };
@@ -114,23 +114,23 @@ export function layoutWitness(
  * duration, within bounds.
  */
 function warpedTime(bars: readonly WitnessBar[], left: number, width: number): (us: number) => number {
-  const moments = bars.flatMap(({ fromUs, endUs }) => [fromUs, endUs]).filter(Number.isFinite);
-  const sorted = Array.from(new Set(moments)).sort((a, b) => a - b);
+  const times = bars.flatMap(({ fromUs, endUs }) => [fromUs, endUs]).filter(Number.isFinite);
+  const sorted = Array.from(new Set(times)).sort((a, b) => a - b);
   const gaps = sorted.slice(1).map((us, index) => us - sorted[index]!);
-  const usual = gaps.toSorted((a, b) => a - b)[gaps.length >> 1] ?? 1;
-  const shares = gaps.map((gap) => Math.min(3, Math.max(0.6, Math.sqrt(gap / usual))));
-  const whole = shares.reduce((sum, share) => sum + share, 0);
-  const room = width - left - OPEN_END;
-  const places = new Map<number, number>();
+  const medianGap = gaps.toSorted((a, b) => a - b)[gaps.length >> 1] ?? 1;
+  const weights = gaps.map((gap) => Math.min(3, Math.max(0.6, Math.sqrt(gap / medianGap))));
+  const whole = weights.reduce((sum, weight) => sum + weight, 0);
+  const space = width - left - OPEN_END;
+  const positions = new Map<number, number>();
   let at = left;
   sorted.forEach((us, index) => {
-    places.set(us, at);
-    at += ((shares[index] ?? 0) / (whole || 1)) * room;
+    positions.set(us, at);
+    at += ((weights[index] ?? 0) / (whole || 1)) * space;
   });
-  return (us) => places.get(us) ?? width;
+  return (us) => positions.get(us) ?? width;
 }
 
-function wordsXOf(bar: WitnessBar, x: (us: number) => number, { width, widthOf }: WitnessMeasures): number {
+function labelXOf(bar: WitnessBar, x: (us: number) => number, { width, widthOf }: WitnessMeasures): number {
   return Math.max(0, Math.min(x(bar.fromUs), width - widthOf(bar.words)));
 }
 
@@ -159,19 +159,24 @@ function rowsOf(
   return { rowOf, firstOf, count };
 }
 
-export interface Room extends WitnessMeasures {
+export interface WitnessViewport extends WitnessMeasures {
   readonly left: number;
 }
 
-function placeBracket(join: WitnessJoin, bars: readonly PlacedBar[], y: number, room: Room): PlacedJoin {
+function placeBracket(
+  join: WitnessJoin,
+  bars: readonly PlacedBar[],
+  y: number,
+  space: WitnessViewport,
+): PlacedJoin {
   const [from, to] = [bars[join.from]!, bars[join.to]!];
   const [x1, x2] = [from.x + from.width, to.x];
   return {
     path: `M${x1} ${y - 6}V${y}H${x2}V${y - 6}`,
     hangers: `M${x1} ${from.y + BAR_HEIGHT / 2}V${y - 6}M${x2} ${to.y + BAR_HEIGHT / 2}V${y - 6}`,
     words: join.words,
-    wordsX: inRoom((x1 + x2) / 2, join.words, room),
-    wordsY: y + room.textSize * 1.4,
+    wordsX: clampLabelX((x1 + x2) / 2, join.words, space),
+    wordsY: y + space.textSize * 1.4,
   };
 }
 
@@ -179,23 +184,23 @@ function placeBracket(join: WitnessJoin, bars: readonly PlacedBar[], y: number, 
 export function placeArrows(
   joins: readonly WitnessJoin[],
   bars: readonly PlacedBar[],
-  room: Room,
+  space: WitnessViewport,
 ): PlacedJoin[] {
-  const arrows = joins.map(({ from, to }) => arrow(bars[from]!, bars[to]!, room));
-  const taken: Box[] = [...bars.map(boxOfWords), ...arrows.map(boxOfHead)];
+  const arrows = joins.map(({ from, to }) => arrow(bars[from]!, bars[to]!, space));
+  const taken: Box[] = [...bars.map(labelBox), ...arrows.map(boxOfHead)];
   const curves = arrows.flatMap(({ curve }) => pointsOf(curve));
   return arrows.map(({ curve, at }, index): PlacedJoin => {
     const { words, isOptional = false } = joins[index]!;
     const path = pathOf(curve);
-    const { box, isFree } = placeWords(words, at, { taken, curves }, room);
+    const { box, isFree } = placeLabel(words, at, { taken, curves }, space);
     if (words === "" || (isOptional && !isFree)) return { path, words: "", wordsX: 0, wordsY: 0 };
     taken.push(box);
     return { path, words, wordsX: (box.left + box.right) / 2, wordsY: box.base };
   });
 }
 
-function boxOfWords({ wordsX, wordsEnd, y }: PlacedBar): Box {
-  return { left: wordsX, right: wordsEnd, base: y - BAR_HEIGHT / 2 - WORDS_GAP };
+function labelBox({ wordsX, wordsEnd, y }: PlacedBar): Box {
+  return { left: wordsX, right: wordsEnd, base: y - BAR_HEIGHT / 2 - BAR_LABEL_GAP };
 }
 
 /** Returns the box around an arrowhead, which labels must avoid. */
@@ -210,13 +215,13 @@ interface Box {
   readonly base: number;
 }
 
-interface Taken {
+interface Obstacles {
   readonly taken: readonly Box[];
   readonly curves: readonly (readonly [x: number, y: number])[];
 }
 
 /** Horizontal offsets to try, in pixels, alternating sides and nearest first. */
-const STEPS: readonly number[] = Array.from(
+const LABEL_OFFSETS: readonly number[] = Array.from(
   { length: 40 },
   (_, index) => (index % 2 === 0 ? 8 : -8) * (1 + (index >> 1)),
 );
@@ -225,41 +230,43 @@ const STEPS: readonly number[] = Array.from(
  * Positions a label at the first free candidate, or at the nearest free offset from one. Falls back to the first
  * candidate.
  */
-function placeWords(
+function placeLabel(
   words: string,
   at: Arrow["at"],
-  { taken, curves }: Taken,
-  room: Room,
+  { taken, curves }: Obstacles,
+  space: WitnessViewport,
 ): { readonly box: Box; readonly isFree: boolean } {
-  const width = room.widthOf(words);
-  const places = at.map(([x, align, base]): Box => {
+  const width = space.widthOf(words);
+  const positions = at.map(([x, align, base]): Box => {
     const left = align === "begin" ? x : align === "end" ? x - width : x - width / 2;
     return { left, right: left + width, base };
   });
-  const beside = STEPS.flatMap((step) =>
-    places.map((place) => ({ ...place, left: place.left + step, right: place.right + step })),
+  const beside = LABEL_OFFSETS.flatMap((step) =>
+    positions.map((place) => ({ ...place, left: place.left + step, right: place.right + step })),
   );
-  const free = [...places, ...beside].filter(
+  const free = [...positions, ...beside].filter(
     (box) =>
-      box.left >= room.left - 8 &&
-      box.right <= room.width &&
+      box.left >= space.left - 8 &&
+      box.right <= space.width &&
       taken.every(
         (other) =>
-          Math.abs(other.base - box.base) >= room.textSize ||
+          Math.abs(other.base - box.base) >= space.textSize ||
           box.left > other.right + 4 ||
           box.right < other.left - 4,
       ),
   );
   const isClear = ({ left, right, base }: Box): boolean =>
-    curves.every(([x, y]) => x < left - 2 || x > right + 2 || y < base - room.textSize * 0.8 || y > base + 3);
+    curves.every(
+      ([x, y]) => x < left - 2 || x > right + 2 || y < base - space.textSize * 0.8 || y > base + 3,
+    );
   const box = free.find(isClear) ?? free[0];
   if (box !== undefined) return { box, isFree: true };
-  const [first] = places as [Box];
-  const left = inRoom(first.left + width / 2, words, room) - width / 2;
+  const [first] = positions as [Box];
+  const left = clampLabelX(first.left + width / 2, words, space) - width / 2;
   return { box: { left, right: left + width, base: first.base }, isFree: false };
 }
 
-function inRoom(x: number, words: string, { width, left, widthOf }: Room): number {
+function clampLabelX(x: number, words: string, { width, left, widthOf }: WitnessViewport): number {
   const half = widthOf(words) / 2;
   return Math.max(left + half - 8, Math.min(width - half, x));
 }

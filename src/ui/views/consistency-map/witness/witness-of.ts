@@ -2,13 +2,13 @@ import { formatTime } from "../../../../base/index.ts";
 import type { LevelWitness } from "../../../../checkers/index.ts";
 import { writeJsonLines } from "../../../../history/index.ts";
 import type { Operation } from "../../../run/data/operations.ts";
-import { operationText } from "../../../run/data/operations.ts";
+import { formatClientOperation } from "../../../run/data/operations.ts";
 import type { RunData } from "../../../run/data/run-data.ts";
-import { relationWords } from "../relation-words.ts";
+import { formatRelation } from "../relation-words.ts";
 import type { WitnessBar, WitnessJoin } from "./witness-layout.ts";
 
 /** A witness resolved to the operations of the current run. */
-export interface PageWitness {
+export interface ResolvedWitness {
   readonly operations: readonly Operation[];
   readonly relations: LevelWitness["relations"];
   readonly pattern?: string;
@@ -18,7 +18,7 @@ export interface PageWitness {
 }
 
 /** Resolves a checker's witness to the operations of a run. */
-export function pageWitness(witness: LevelWitness, data: RunData): PageWitness {
+export function resolveWitness(witness: LevelWitness, data: RunData): ResolvedWitness {
   const operations = witness.operations.flatMap(
     ({ invokeEntry }) => data.operations.ofEntry(invokeEntry) ?? [],
   );
@@ -59,29 +59,29 @@ function keyOfStep(step: unknown): string {
 }
 
 /** Serializes the witness as a JSON Lines history for `lightcone check`. */
-export function witnessLines({ operations }: PageWitness, data: RunData): string {
+export function witnessLines({ operations }: ResolvedWitness, data: RunData): string {
   const entries = operations.flatMap(({ invokeEntry, completeEntry }) => [invokeEntry, completeEntry]);
   const inOrder = entries.filter((entry) => entry >= 0).sort((a, b) => a - b);
   return writeJsonLines(inOrder.flatMap((entry) => data.history[entry] ?? []));
 }
 
 /** Maximum number of bars in a drawing. */
-const MOST_BARS = 10;
+const MAX_BARS = 10;
 
-/** Returns the last `MOST_BARS` operations and the relations between them. */
-export function drawnPart({ operations, relations }: PageWitness): {
+/** Returns the last `MAX_BARS` operations and the relations between them. */
+export function drawnPart({ operations, relations }: ResolvedWitness): {
   readonly shown: readonly Operation[];
   readonly joins: readonly WitnessJoin[];
 } {
-  const first = Math.max(0, operations.length - MOST_BARS);
+  const first = Math.max(0, operations.length - MAX_BARS);
   const shown = operations.slice(first);
   const whole = relations.map(({ from, to, kind }) => ({ from: from - first, to: to - first, kind }));
   const joined = whole.filter(({ from, to }) => from >= 0 && to >= 0);
-  const joins = mostTelling(joined, shown).map(({ from, to, kind }): WitnessJoin => {
+  const joins = dropImpliedRelations(joined, shown).map(({ from, to, kind }): WitnessJoin => {
     const isBracket = kind === "real time";
     const words = isBracket
       ? `ended ${formatTime(shown[to]!.invokeUs - shown[from]!.completeUs)} before`
-      : relationWords(kind);
+      : formatRelation(kind);
     return { from, to, words, isBracket };
   });
   return { shown, joins };
@@ -97,7 +97,10 @@ interface Related {
  * Keeps, for each operation, only the real-time edge from the predecessor that completed last, which implies the
  * others.
  */
-function mostTelling(relations: readonly Related[], operations: readonly Operation[]): readonly Related[] {
+function dropImpliedRelations(
+  relations: readonly Related[],
+  operations: readonly Operation[],
+): readonly Related[] {
   return relations.filter(
     ({ from, to, kind }) =>
       kind !== "real time" ||
@@ -116,7 +119,7 @@ export function barOf(operation: Operation, caller: string): WitnessBar {
   const suffix = outcome === "fail" ? ": fail" : isKnown ? "" : ": unknown";
   return {
     caller,
-    words: operationText(operation, outcome) + suffix,
+    words: formatClientOperation(operation, outcome) + suffix,
     fromUs: invokeUs,
     endUs: isKnown ? completeUs : Infinity,
   };

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { showWindow } from "../../diagram/view.ts";
-import { countText, secondsText } from "../../../shared/format/time.ts";
+import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
 import { CopyButton } from "../../../shared/components/copy-button.tsx";
 import type { Operation } from "../../../run/data/operations.ts";
 import { goToEvent } from "../../../run/state/go-to.ts";
@@ -10,14 +10,14 @@ import { setView } from "../../../run/state/view-store.ts";
 import { findMapModel } from "../hierarchy.ts";
 import { leaveMapFor } from "../open-map.ts";
 import { WitnessDrawing } from "./witness-drawing.tsx";
-import { witnessLines, type PageWitness } from "./witness-of.ts";
+import { witnessLines, type ResolvedWitness } from "./witness-of.ts";
 
 /** Shows the minimal witness and its explanation, with buttons to view it in the run and copy it as a history. */
 export function WitnessSection({
   witness,
   why,
 }: {
-  readonly witness: PageWitness;
+  readonly witness: ResolvedWitness;
   readonly why: string;
 }): ReactNode {
   const data = useRun((state) => state.data);
@@ -25,12 +25,12 @@ export function WitnessSection({
   if (data === undefined || witness.operations.length === 0) return <p className="model-why">{why}</p>;
   const { operations, culprit, keys, pattern } = witness;
   const callerOf = ({ node, process }: Operation): string =>
-    `${nodes?.[node]?.name}${data.operations.hasSeveral(node) ? ` p${process}` : ""}`;
+    `${nodes?.[node]?.name}${data.operations.hasMultipleProcesses(node) ? ` p${process}` : ""}`;
   const noun = operations[0]!.f === "txn" ? "transactions" : "operations";
   return (
     <section>
       <h3>
-        Smallest witness: {operations.length} of {countText(data.operations.all.length)} {noun},{" "}
+        Smallest witness: {operations.length} of {formatInteger(data.operations.all.length)} {noun},{" "}
         {keys === 1 ? "one key" : `${keys} keys`}
         {pattern !== undefined && findMapModel(pattern) === undefined && `, known as ${pattern}`}
       </h3>
@@ -39,7 +39,7 @@ export function WitnessSection({
       <div className="model-go">
         {culprit !== undefined && (
           <button type="button" className="outline" onClick={() => show(witness, culprit)}>
-            Show in the run at {secondsText(culprit.completeUs)} s
+            Show in the run at {formatSeconds(culprit.completeUs)} s
           </button>
         )}
         <CopyButton text={witnessLines(witness, data)} what="witness" className="outline">
@@ -51,18 +51,21 @@ export function WitnessSection({
 }
 
 /** Returns a time window that covers the witness with a margin on each side. */
-function aroundOf(operations: readonly Operation[], culprit: Operation): { fromUs: number; toUs: number } {
+function windowAround(
+  operations: readonly Operation[],
+  culprit: Operation,
+): { fromUs: number; toUs: number } {
   const firstUs = Math.min(...operations.map(({ invokeUs }) => invokeUs));
   const marginUs = Math.max(5_000, (culprit.completeUs - firstUs) * 0.15);
   return { fromUs: firstUs - marginUs, toUs: culprit.completeUs + marginUs };
 }
 
 /** Navigates to the completion of the anomalous operation and highlights the witness. */
-function show({ operations }: PageWitness, culprit: Operation): void {
+function show({ operations }: ResolvedWitness, culprit: Operation): void {
   leaveMapFor(() => {
     showWitness(operations.map(({ index }) => index));
     setView({ tab: "space-time" });
     goToEvent(culprit.completeEvent, { kind: "operation", index: culprit.index });
-    showWindow(aroundOf(operations, culprit));
+    showWindow(windowAround(operations, culprit));
   });
 }

@@ -1,5 +1,5 @@
 import type { Family } from "../../../shared/components/glyphs.ts";
-import { densityNow } from "../density-now.ts";
+import { cachedDensity } from "../density-now.ts";
 import type { Density } from "../density.ts";
 import { drawLosses } from "./draw-losses.ts";
 import { drawRuns, stepOf } from "../runs.ts";
@@ -7,17 +7,17 @@ import { columnUs, countInWindow, seenX, type Scene } from "../scene.ts";
 import { timeColumns, type TimeColumns } from "../time-columns.ts";
 
 /** Up to this many visible records are drawn individually. At twice as many, only their density is drawn. */
-const EXACT = 800;
+const MAX_INDIVIDUAL_RECORDS = 800;
 /** Drawing order. Rare families are drawn over common ones. */
 const FAMILIES: readonly Family[] = ["append", "other", "client", "vote", "timer"];
 /** Number of intensity levels. Adjacent columns with the same level are drawn as one rectangle. */
 const STEPS = 8;
 /** Messages per pixel at which a flow reaches full intensity. */
-const FULL = 256;
+const FULL_INTENSITY_COUNT = 256;
 
 /** Returns the opacity of the density view, in [0, 1]. It cross-fades with the individual lines as the user zooms. */
-export function densityShare(scene: Scene): number {
-  return Math.min(1, Math.max(0, (countInWindow(scene) - EXACT) / EXACT));
+export function densityOpacity(scene: Scene): number {
+  return Math.min(1, Math.max(0, (countInWindow(scene) - MAX_INDIVIDUAL_RECORDS) / MAX_INDIVIDUAL_RECORDS));
 }
 
 /**
@@ -25,16 +25,16 @@ export function densityShare(scene: Scene): number {
  * messages as crosses. All are exact counts of played events.
  */
 export function drawDensity(scene: Scene): void {
-  const share = densityShare(scene);
+  const share = densityOpacity(scene);
   if (share === 0) return;
   const { data, info, lanes, cone, isHidden } = scene;
   const columns = timeColumns(data.columns, scene, columnUs(scene));
   const query = { classes: data.classes, info, lanes, columns, cone, isHidden };
-  const density = densityNow(data, query, scene.seenEvent);
+  const density = cachedDensity(data, query, scene.seenEvent);
   const edges = edgesOf(scene, columns);
   const all = { density, edges, widthPx: widthPxOf(scene, columns), share };
   for (const family of FAMILIES) drawFlows(scene, all, family);
-  drawSkylines(scene, all);
+  drawHistograms(scene, all);
   drawLosses(scene, density, edges, share);
   scene.context.globalAlpha = 1;
 }
@@ -72,7 +72,7 @@ function drawFlows(scene: Scene, { density, edges, widthPx, share }: Columns, fa
       const [top, bottom] = [lanes[gap]!.y, lanes[gap + 1]!.y];
       // Scaled so that one message per ten pixels is visible and hundreds per pixel are still distinguishable.
       const lookOf = (column: number): number =>
-        stepOf((counts[gap * count + column]! / widthPx) * 4, FULL * 4, STEPS);
+        stepOf((counts[gap * count + column]! / widthPx) * 4, FULL_INTENSITY_COUNT * 4, STEPS);
       drawRuns(edges, lookOf, (x, width, step) => {
         context.globalAlpha = strength * weightOf(family, step);
         context.fillRect(x, top, width, bottom - top);
@@ -87,17 +87,20 @@ function weightOf(family: Family, step: number): number {
   return (isSolid ? 0.04 : 0.25) + (isSolid ? 0.34 : 0.5) * (step / STEPS);
 }
 
-function drawSkylines(scene: Scene, { density, edges, widthPx, share }: Columns): void {
+function drawHistograms(scene: Scene, { density, edges, widthPx, share }: Columns): void {
   const { context, palette, lanes } = scene;
   const count = edges.length - 1;
   context.fillStyle = palette.ink2;
   context.globalAlpha = 0.4 * share;
   lanes.forEach((lane, index) => {
     if (lane.isClient) return;
-    const room = Math.min(12, (index === 0 ? lane.y - scene.plot.top : lane.y - lanes[index - 1]!.y) * 0.45);
-    const foot = Math.round(lane.y - Math.min(palette.lane / 2, room / 2));
+    const maxHeight = Math.min(
+      12,
+      (index === 0 ? lane.y - scene.plot.top : lane.y - lanes[index - 1]!.y) * 0.45,
+    );
+    const foot = Math.round(lane.y - Math.min(palette.lane / 2, maxHeight / 2));
     const heightOf = (column: number): number =>
-      stepOf(density.events[index * count + column]! / widthPx, FULL, Math.floor(room));
+      stepOf(density.events[index * count + column]! / widthPx, FULL_INTENSITY_COUNT, Math.floor(maxHeight));
     drawRuns(edges, heightOf, (x, width, height) => context.fillRect(x, foot - height, width, height));
   });
 }

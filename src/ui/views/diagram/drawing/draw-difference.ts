@@ -1,8 +1,8 @@
 import { seenX, type Scene } from "../scene.ts";
 
 /** Offset of the double line below a lane, and the gap between its two lines, in pixels. */
-const UNDER = 7;
-const APART = 3;
+const LINE_OFFSET = 7;
+const LINE_GAP = 3;
 
 /**
  * Marks differences from the compared run: a vertical line where the runs diverge, and a double line below each lane
@@ -19,8 +19,8 @@ export function drawDifference(scene: Scene): void {
     const from = Math.max(plot.left, scene.x(difference.lanesFromUs[node] ?? Infinity));
     const to = seenX(scene);
     if (from >= to) continue;
-    const top = Math.round(y + Math.min(UNDER, height * 0.3)) + 0.5;
-    for (const line of [top, top + APART]) {
+    const top = Math.round(y + Math.min(LINE_OFFSET, height * 0.3)) + 0.5;
+    for (const line of [top, top + LINE_GAP]) {
       context.beginPath();
       context.moveTo(from, line);
       context.lineTo(to, line);

@@ -1,5 +1,5 @@
 import { EventKind } from "../../../run/data/kinds.ts";
-import { densityShare } from "./draw-density.ts";
+import { densityOpacity } from "./draw-density.ts";
 import type { Scene } from "../scene.ts";
 
 /**
@@ -7,7 +7,7 @@ import type { Scene } from "../scene.ts";
  * connection. There is no line if the node detected it locally, through a refused connection or a timeout.
  */
 export function drawDisconnects(scene: Scene): void {
-  const strength = 1 - densityShare(scene);
+  const strength = 1 - densityOpacity(scene);
   if (strength === 0) return;
   const { context, palette } = scene;
   const { columns } = scene.data;
@@ -25,12 +25,12 @@ export function drawDisconnects(scene: Scene): void {
     context.lineTo(x, lane.y + 6);
     context.stroke();
     scene.hits.push({ x, y: lane.y, event: record });
-    drawTelling(scene, record, x, lane.y);
+    drawNotification(scene, record, x, lane.y);
   }
   context.globalAlpha = 1;
 }
 
-function drawTelling(
+function drawNotification(
   { context, data: { columns }, laneOf, x }: Scene,
   record: number,
   x1: number,

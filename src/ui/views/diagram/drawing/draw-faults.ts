@@ -4,7 +4,7 @@ import { seenX, type Scene } from "../scene.ts";
 
 const WALL = 10;
 /** With more faults than this, each gets a tick at the top edge instead of a full-height line. */
-const MOST_LINES = 16;
+const MAX_LINES = 16;
 
 /** Faults that the lane's own style already shows. */
 const STOPS: readonly string[] = ["crash", "pause"];
@@ -17,7 +17,7 @@ const BAND = 4;
  */
 export function drawFaults(scene: Scene): void {
   const spans = visibleFaults(scene);
-  const isCrowded = spans.length > MOST_LINES;
+  const isCrowded = spans.length > MAX_LINES;
   let lastX = -Infinity;
   for (const span of spans) {
     const x = scene.x(span.startUs);

@@ -1,11 +1,11 @@
-import { axisDigits, secondsText } from "../../../shared/format/time.ts";
-import { lookOfRole, phaseText } from "../../common/role-look.ts";
+import { axisDigits, formatSeconds } from "../../../shared/format/time.ts";
+import { styleOfRole, formatPhase } from "../../common/role-look.ts";
 import { shortName } from "../../../shared/components/short-name.ts";
 import { Operations, outcomeAt } from "../../../run/data/operations.ts";
 import { visibleFaults } from "./draw-faults.ts";
 import type { Lane } from "../lanes.ts";
 import { lettersIn } from "../name-room.ts";
-import { font, momentAtEnd, type Scene } from "../scene.ts";
+import { font, stateLabelTime, type Scene } from "../scene.ts";
 
 /** Draws the time axis and its grid lines. */
 export function drawAxis(scene: Scene): void {
@@ -46,7 +46,7 @@ function ticksOf({ context, x, plot, isPhone }: Scene): { ticks: number[]; digit
 
 /** Formats a time in seconds, grouping any digits beyond milliseconds: `2.173 004`. */
 function axisText(us: number, digits: number): string {
-  const text = secondsText(us, digits);
+  const text = formatSeconds(us, digits);
   return digits <= 3 ? text : `${text.slice(0, 3 - digits)}\u2009${text.slice(3 - digits)}`;
 }
 
@@ -57,11 +57,11 @@ function axisText(us: number, digits: number): string {
 export function drawLaneNames(scene: Scene): void {
   const { context, palette, textSize } = scene;
   const taken: number[] = [];
-  const { event } = momentAtEnd(scene);
+  const { event } = stateLabelTime(scene);
   const selectedNode = scene.selected >= 0 ? scene.data.columns.node[scene.selected]! : -1;
   const letters = lettersIn(scene.plot.left, textSize);
   drawGroupNames(scene, letters);
-  for (const { node, name, isClient, y, label } of byInterest(scene, event, selectedNode)) {
+  for (const { node, name, isClient, y, label } of lanesByPriority(scene, event, selectedNode)) {
     if (taken.some((other) => Math.abs(other - y) < textSize * 0.9)) continue;
     taken.push(y);
     const base = y + textSize * 0.34;
@@ -72,8 +72,8 @@ export function drawLaneNames(scene: Scene): void {
     context.fillText(shortName(label?.name ?? name, letters), x, base);
     context.textAlign = "left";
     const [text, color, isStrong] = isClient
-      ? clientWords(scene, node, event)
-      : roleWords(scene, node, event);
+      ? clientLabel(scene, node, event)
+      : roleLabel(scene, node, event);
     context.font = font(scene, isStrong);
     context.fillStyle = color;
     context.fillText(text, scene.plot.right + 12, base);
@@ -84,23 +84,23 @@ export function drawLaneNames(scene: Scene): void {
  * Returns the lanes eligible for a label. The selected node, leaders, candidates and stopped nodes come first, then the
  * rest from top to bottom.
  */
-function byInterest(
+function lanesByPriority(
   { lanes, data, plot, textSize }: Scene,
   event: number,
   selectedNode: number,
 ): readonly Lane[] {
-  const usual = Math.max(0, ...lanes.map(({ height }) => height));
+  const maxHeight = Math.max(0, ...lanes.map(({ height }) => height));
   // Lanes that the user has collapsed get no label.
   const named = lanes.filter(
-    ({ y, height }) => height >= Math.min(textSize * 0.8, usual / 2) && y >= plot.top && y <= plot.bottom,
+    ({ y, height }) => height >= Math.min(textSize * 0.8, maxHeight / 2) && y >= plot.top && y <= plot.bottom,
   );
-  if (usual >= textSize) return named;
-  const tells = ({ node, isClient }: Lane): boolean => {
+  if (maxHeight >= textSize) return named;
+  const isNotable = ({ node, isClient }: Lane): boolean => {
     if (node === selectedNode) return true;
     const { status, role } = data.nodes.at(node, event);
-    return !isClient && (status !== "up" || lookOfRole(role) !== "follower");
+    return !isClient && (status !== "up" || styleOfRole(role) !== "follower");
   };
-  return [...named.filter(tells), ...named.filter((lane) => !tells(lane))];
+  return [...named.filter(isNotable), ...named.filter((lane) => !isNotable(lane))];
 }
 
 /** Draws each group's name at its first lane. Node names go in a column next to it. */
@@ -122,31 +122,31 @@ function drawGroupNames(scene: Scene, letters: number): void {
 }
 
 /** Draws labels above the plot as space allows. The playhead takes priority, then the selection, then faults. */
-export function drawMoments(scene: Scene): void {
+export function drawTimeLabels(scene: Scene): void {
   const { palette, plot, data } = scene;
   const taken: [number, number][] = [];
   drawEndTime(scene, taken);
   const nowX = scene.x(scene.nowUs);
   if (nowX >= plot.left - 1 && nowX <= plot.right + 1) {
-    putLabel(scene, taken, `now ${secondsText(scene.nowUs)}`, nowX, palette.ink, true);
+    putLabel(scene, taken, `now ${formatSeconds(scene.nowUs)}`, nowX, palette.ink, true);
   }
   if (scene.selected >= 0) {
     const atUs = data.columns.timeUs[scene.selected]!;
-    putLabel(scene, taken, `selected ${secondsText(atUs)}`, scene.x(atUs), palette.accent, true);
+    putLabel(scene, taken, `selected ${formatSeconds(atUs)}`, scene.x(atUs), palette.accent, true);
   }
   const { difference } = scene;
   if (difference !== undefined && difference.atUs <= scene.seenUs)
     putLabel(
       scene,
       taken,
-      `parts ${secondsText(difference.atUs)}`,
+      `parts ${formatSeconds(difference.atUs)}`,
       scene.x(difference.atUs),
       palette.ink2,
       true,
     );
   for (const span of visibleFaults(scene)) {
     const x = scene.x(span.startUs);
-    const text = scene.isPhone ? span.kind : `${span.kind} ${secondsText(span.startUs)}`;
+    const text = scene.isPhone ? span.kind : `${span.kind} ${formatSeconds(span.startUs)}`;
     if (x >= plot.left)
       putLabel(scene, taken, text, x, span.kind === "operation" ? palette.ink2 : palette.faultInk, false);
   }
@@ -155,9 +155,9 @@ export function drawMoments(scene: Scene): void {
 /** Draws the time that the state labels on the right refer to, if it is not the playhead's time. */
 function drawEndTime(scene: Scene, taken: [number, number][]): void {
   const { context, palette, plot } = scene;
-  const { atUs, isNow } = momentAtEnd(scene);
+  const { atUs, isNow } = stateLabelTime(scene);
   if (isNow) return;
-  const text = `at ${secondsText(atUs, Math.max(3, axisDigits(scene.toUs - scene.fromUs)))} s`;
+  const text = `at ${formatSeconds(atUs, Math.max(3, axisDigits(scene.toUs - scene.fromUs)))} s`;
   const left = plot.right + 12;
   context.font = font(scene);
   context.textAlign = "left";
@@ -188,27 +188,27 @@ function putLabel(
 }
 
 /** Space to the right of the plot, in ems. */
-const ROOM_FOR_ROLE = 9.4;
-const ROOM_ON_PHONE = 5.8;
+const ROLE_WIDTH_EM = 9.4;
+const PHONE_ROLE_WIDTH_EM = 5.8;
 
-function roleWords(scene: Scene, node: number, event: number): [string, string, boolean] {
+function roleLabel(scene: Scene, node: number, event: number): [string, string, boolean] {
   const { palette } = scene;
   const phase = scene.data.nodes.at(node, event);
   scene.context.font = font(scene, true);
-  const room = (scene.isPhone ? ROOM_ON_PHONE : ROOM_FOR_ROLE) * scene.textSize;
-  const short = phaseText(phase, true);
-  const words = scene.isPhone ? [short] : [phaseText(phase), short];
+  const maxWidth = (scene.isPhone ? PHONE_ROLE_WIDTH_EM : ROLE_WIDTH_EM) * scene.textSize;
+  const short = formatPhase(phase, true);
+  const words = scene.isPhone ? [short] : [formatPhase(phase), short];
   // If no form fits, show only the role. The topology view has the full text.
   const text =
-    words.find((word) => scene.context.measureText(word).width <= room) ??
+    words.find((word) => scene.context.measureText(word).width <= maxWidth) ??
     (phase.status === "up" ? phase.role : short);
   if (phase.status !== "up") return [text, palette.faultInk, true];
-  const look = lookOfRole(phase.role);
+  const look = styleOfRole(phase.role);
   if (look === "leader") return [text, palette.leader, true];
   return look === "candidate" ? [text, palette.candidateInk, true] : [text, palette.ink2, false];
 }
 
-function clientWords(scene: Scene, node: number, event: number): [string, string, boolean] {
+function clientLabel(scene: Scene, node: number, event: number): [string, string, boolean] {
   const list = scene.data.operations.ofNode(node);
   const last = list[Operations.countUntil(list, event) - 1];
   const waits = last !== undefined && outcomeAt(last, event) === "open";

@@ -1,8 +1,8 @@
-import { lookOfRole } from "../../common/role-look.ts";
+import { styleOfRole } from "../../common/role-look.ts";
 import type { NodePhase } from "../../../run/data/node-history.ts";
 import { drawTerms } from "./draw-terms.ts";
 import type { Lane } from "../lanes.ts";
-import { coneParts, phasesInSight } from "../phases-in-sight.ts";
+import { coneParts, visiblePhases } from "../phases-in-sight.ts";
 import { seenX, type Scene } from "../scene.ts";
 
 /**
@@ -22,7 +22,7 @@ export function drawLanes(scene: Scene): void {
 }
 
 function drawPhases(scene: Scene, lane: Lane): void {
-  for (const { phase, startUs, endUs } of phasesInSight(scene, lane.node))
+  for (const { phase, startUs, endUs } of visiblePhases(scene, lane.node))
     drawPhase(scene, lane, phase, startUs, endUs);
 }
 
@@ -49,7 +49,7 @@ function strokeLane(scene: Scene, lane: Lane, phase: NodePhase | undefined, x0: 
   const { y, height: pitch } = lane;
   const height = Math.min(scene.isPhone ? palette.lane - 1 : palette.lane, pitch * 0.75);
   const box = [x0, y - height / 2, x1 - x0, height] as const;
-  const look = lookOfRole(phase?.role ?? "");
+  const look = styleOfRole(phase?.role ?? "");
   if (phase?.status === "down" || phase?.status === "paused") {
     context.fillStyle = palette.paper;
     context.fillRect(...box);

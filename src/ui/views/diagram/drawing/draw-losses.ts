@@ -2,21 +2,21 @@ import type { Density } from "../density.ts";
 import type { Scene } from "../scene.ts";
 
 /** Distance from the destination lane at which a dropped message ends, in pixels. */
-const BEFORE = 6;
+const LANE_OFFSET = 6;
 const CROSS = 2.5;
 
 /**
  * Draws dropped messages in the zoomed-out view. An isolated column gets a cross. Adjacent columns get ticks whose
  * length grows with the count.
  */
-export function drawLosses(scene: Scene, density: Density, edges: Float64Array, share: number): void {
+export function drawLosses(scene: Scene, density: Density, edges: Float64Array, opacity: number): void {
   const { context, palette, lanes } = scene;
-  context.globalAlpha = share;
+  context.globalAlpha = opacity;
   context.strokeStyle = palette.fault;
   context.lineWidth = 1;
   context.beginPath();
   lanes.forEach((lane, index) => {
-    const before = Math.min(BEFORE, pitchAt(scene, index) * 0.4);
+    const before = Math.min(LANE_OFFSET, pitchAt(scene, index) * 0.4);
     markLosses(scene, density.lostFromAbove, index, edges, lane.y - before);
     markLosses(scene, density.lostFromBelow, index, edges, lane.y + before);
   });
@@ -57,5 +57,5 @@ function cross(context: Scene["context"], x: number, y: number): void {
 
 function pitchAt(scene: Scene, index: number): number {
   const [lane, next] = [scene.lanes[index]!, scene.lanes[index + 1] ?? scene.lanes[index - 1]];
-  return next === undefined ? BEFORE * 3 : Math.abs(next.y - lane.y);
+  return next === undefined ? LANE_OFFSET * 3 : Math.abs(next.y - lane.y);
 }

@@ -2,7 +2,7 @@ import type { Family } from "../../../shared/components/glyphs.ts";
 import { flightOf, flightsAt, type Flight } from "../../../run/data/in-flight.ts";
 import { EventKind, isDrop, isMessage } from "../../../run/data/kinds.ts";
 import { isFlightInCone } from "../../../run/data/light-cone.ts";
-import { densityShare } from "./draw-density.ts";
+import { densityOpacity } from "./draw-density.ts";
 import { wallHeights } from "../lanes.ts";
 import type { Scene } from "../scene.ts";
 import { seenX } from "../scene.ts";
@@ -11,13 +11,13 @@ import { seenX } from "../scene.ts";
  * Maximum number of messages drawn that are still in flight at the window's right edge. The most recently sent take
  * priority.
  */
-const MOST_BEYOND = 400;
+const MAX_IN_FLIGHT = 400;
 
 /**
  * Messages drawn per batch. Paths that cover a large area are slow to fill, but each batch must set the canvas state
  * for each style.
  */
-const PORTION = 128;
+const BATCH_SIZE = 128;
 
 /** Paths with the same style, drawn with one stroke. */
 interface Batch {
@@ -31,7 +31,7 @@ interface Batch {
  * Draws each message that overlaps the window, from its send to its delivery, its drop, or the end of the played range.
  */
 export function drawMessages(scene: Scene): void {
-  const strength = 1 - densityShare(scene);
+  const strength = 1 - densityOpacity(scene);
   if (strength === 0) return;
   const { columns } = scene.data;
   const first = columns.lastAt(scene.fromUs - 1) + 1;
@@ -41,16 +41,16 @@ export function drawMessages(scene: Scene): void {
     if (isMessage(columns.kind[record]!)) flights.push(flightOf(columns, record));
   }
   const drawn = new Set<string>();
-  for (let start = 0; start < flights.length; start += PORTION) {
+  for (let start = 0; start < flights.length; start += BATCH_SIZE) {
     const batches = new Map<string, Batch>();
-    for (const flight of flights.slice(start, start + PORTION)) addFlight(scene, batches, flight, drawn);
+    for (const flight of flights.slice(start, start + BATCH_SIZE)) addFlight(scene, batches, flight, drawn);
     for (const [key, batch] of batches) strokeBatch(scene, key, batch, strength);
   }
 }
 
 /** Returns the messages still in flight at the window's right edge or at the end of the played range. */
 function flightsBeyond(scene: Scene, last: number): Flight[] {
-  return [...flightsAt(scene.data, last, MOST_BEYOND).newest];
+  return [...flightsAt(scene.data, last, MAX_IN_FLIGHT).newest];
 }
 
 /**
@@ -72,20 +72,20 @@ function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, dr
   const end = endOf(scene, flight, from.y, to.y);
   const limit = seenX(scene);
   const head = x1 > limit + 0.01 ? clip(x0, from.y, x1, to.y, limit) : undefined;
-  const isDead =
+  const isDropped =
     isDrop(flight.endKind) && (head === undefined || (head.y - end.y) * Math.sign(to.y - from.y) >= 0);
-  const stop = isDead ? end : (head ?? { x: x1, y: to.y });
-  const start = startInSight(scene.plot.left, { x: x0, y: from.y }, stop);
+  const stop = isDropped ? end : (head ?? { x: x1, y: to.y });
+  const start = clipLineStart(scene.plot.left, { x: x0, y: from.y }, stop);
   if (head === undefined && flight.record >= 0)
     scene.hits.push({ x: stop.x, y: stop.y, event: flight.record });
   const pixels = [start.x, start.y, stop.x, stop.y].map(Math.round).join();
-  const place = `${look} ${tag.reply} ${isDead} ${pixels}`;
-  if (drawn.has(place)) return;
-  drawn.add(place);
+  const lineKey = `${look} ${tag.reply} ${isDropped} ${pixels}`;
+  if (drawn.has(lineKey)) return;
+  drawn.add(lineKey);
   const batch = batchOf(scene, batches, look);
   batch.lines.moveTo(start.x, start.y);
   batch.lines.lineTo(stop.x, stop.y);
-  if (isDead) addCross(batch.crosses, stop.x, stop.y);
+  if (isDropped) addCross(batch.crosses, stop.x, stop.y);
   else
     addGlyph(
       tag.reply ? batch.hollow : batch.filled,
@@ -97,18 +97,18 @@ function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, dr
 }
 
 /** Common period of all dash patterns, in pixels. */
-const DASHES = 20;
+const DASH_PERIOD = 20;
 
 /**
  * Clips the start of a line near the left edge. A message may have been sent long before the window, and drawing
  * thousands of offscreen dashes takes seconds. Skips whole dash periods so that the visible dashes do not shift.
  */
-export function startInSight(left: number, from: Point, to: Point): Point {
+export function clipLineStart(left: number, from: Point, to: Point): Point {
   if (from.x >= left || to.x <= from.x) return from;
   const length = Math.hypot(to.x - from.x, to.y - from.y);
   const hidden = Math.min(length, (length * (left - from.x)) / (to.x - from.x));
-  const share = (Math.floor(hidden / DASHES) * DASHES) / length;
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+  const fraction = (Math.floor(hidden / DASH_PERIOD) * DASH_PERIOD) / length;
+  return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
 }
 
 interface Point {
@@ -126,8 +126,8 @@ function endOf(scene: Scene, flight: Flight, y0: number, y1: number): { x: numbe
   if (!isDrop(flight.endKind) || flight.endKind === EventKind.dropDown) return { x: x1, y: y1 };
   const wall = flight.endKind === EventKind.dropCut ? wallBetween(scene, flight, y0, y1) : undefined;
   const y = wall ?? y1 - Math.sign(y1 - y0) * Math.min(9, Math.abs(y1 - y0) / 2);
-  const share = y1 === y0 ? 1 : (y - y0) / (y1 - y0);
-  return { x: x0 + (x1 - x0) * share, y };
+  const fraction = y1 === y0 ? 1 : (y - y0) / (y1 - y0);
+  return { x: x0 + (x1 - x0) * fraction, y };
 }
 
 function wallBetween(scene: Scene, flight: Flight, y0: number, y1: number): number | undefined {
@@ -213,8 +213,8 @@ function addCross(path: Path2D, x: number, y: number): void {
 
 /** Returns the point on a message's line at the given `x`. */
 function clip(x0: number, y0: number, x1: number, y1: number, x: number): { x: number; y: number } {
-  const share = x1 === x0 ? 1 : Math.max(0, (x - x0) / (x1 - x0));
-  return { x: x0 + (x1 - x0) * share, y: y0 + (y1 - y0) * share };
+  const fraction = x1 === x0 ? 1 : Math.max(0, (x - x0) / (x1 - x0));
+  return { x: x0 + (x1 - x0) * fraction, y: y0 + (y1 - y0) * fraction };
 }
 
 function batchOf(scene: Scene, batches: Map<string, Batch>, key: string): Batch {

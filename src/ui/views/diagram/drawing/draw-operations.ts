@@ -1,6 +1,6 @@
 import { drawOutcomes } from "./draw-outcomes.ts";
 import {
-  operationText,
+  formatClientOperation,
   Operations,
   outcomeAt,
   type Operation,
@@ -13,7 +13,7 @@ const HEIGHT = 9;
 /** Padding between a witness operation's bar and its outline, in pixels. */
 const RING = 3;
 /** With more visible operations than this, a lane shows counts per time column. */
-const MOST_OPERATIONS = 160;
+const MAX_OPERATIONS = 160;
 /** Number of operations to scan past one that ends before the window, since a client may have several in flight. */
 const LOOK_BACK = 32;
 
@@ -23,8 +23,8 @@ export function drawOperations(scene: Scene): void {
     if (!lane.isClient) continue;
     const list = scene.data.operations.ofNode(lane.node);
     const end = Operations.countUntil(list, Math.min(scene.seenEvent, scene.data.columns.lastAt(scene.toUs)));
-    const first = firstInSight(scene, list, end);
-    if (end - first > MOST_OPERATIONS) drawOutcomes(scene, lane);
+    const first = firstVisibleIndex(scene, list, end);
+    if (end - first > MAX_OPERATIONS) drawOutcomes(scene, lane);
     else
       for (let index = first; index < end; index++)
         drawOperation(scene, lane, list[index]!, list[index + 1], index + 1 < end);
@@ -35,11 +35,11 @@ export function drawOperations(scene: Scene): void {
  * Returns the index of the first operation that overlaps the window. Stops early once there are too many to draw
  * individually.
  */
-function firstInSight(scene: Scene, list: readonly Operation[], end: number): number {
+function firstVisibleIndex(scene: Scene, list: readonly Operation[], end: number): number {
   let first = end;
   for (let index = end - 1; index >= 0 && first - index <= LOOK_BACK; index--) {
     if (list[index]!.completeUs >= scene.fromUs) first = index;
-    if (end - first > MOST_OPERATIONS) break;
+    if (end - first > MAX_OPERATIONS) break;
   }
   return first;
 }
@@ -72,12 +72,12 @@ function drawOperation(
   scene.hits.push({ x: x0, y: lane.y, event: operation.invokeEvent });
   if (seen !== "open") scene.hits.push({ x: x1, y: lane.y, event: operation.completeEvent });
   const free = next === undefined ? plot.right : Math.min(plot.right, scene.x(next.invokeUs));
-  const room = free - x0 - 8;
+  const space = free - x0 - 8;
   // Measuring text is slow, so skip it if no label can fit.
-  if (scene.isPhone || room < scene.textSize * 3 || !hasRoomForWords(scene, lane)) return;
+  if (scene.isPhone || space < scene.textSize * 3 || !hasSpaceForLabel(scene, lane)) return;
   context.font = font(scene);
-  const text = operationText(operation, outcome);
-  if (context.measureText(text).width > room) return;
+  const text = formatClientOperation(operation, outcome);
+  if (context.measureText(text).width > space) return;
   context.fillStyle = scene.palette.ink2;
   context.textAlign = "left";
   const away = HEIGHT / 2 + (scene.witness?.has(operation.index) === true ? RING : 0);
@@ -108,12 +108,11 @@ function drawBar(
 }
 
 /** Returns whether a label fits between a lane and the adjacent lane's bar or the edge of the plot. */
-function hasRoomForWords({ lanes, plot, textSize }: Scene, lane: Lane): boolean {
-  const neighbour = lanes[lanes.indexOf(lane) + (lane.isUnder ? 1 : -1)];
+function hasSpaceForLabel({ lanes, plot, textSize }: Scene, lane: Lane): boolean {
+  const neighbor = lanes[lanes.indexOf(lane) + (lane.isUnder ? 1 : -1)];
   const edge = lane.isUnder ? plot.bottom : plot.top;
-  const room =
-    neighbour === undefined ? Math.abs(edge - lane.y) : Math.abs(neighbour.y - lane.y) - HEIGHT / 2;
-  return room >= textSize + HEIGHT / 2 + 3;
+  const space = neighbor === undefined ? Math.abs(edge - lane.y) : Math.abs(neighbor.y - lane.y) - HEIGHT / 2;
+  return space >= textSize + HEIGHT / 2 + 3;
 }
 
 function strokeBar(scene: Scene, x0: number, x1: number, y: number, outcome: Outcome): void {

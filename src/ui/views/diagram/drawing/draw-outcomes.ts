@@ -6,7 +6,7 @@ import { timeColumns } from "../time-columns.ts";
 
 const HEIGHT = 9;
 /** Operations per pixel at which a bar reaches full intensity. */
-const FULL = 32;
+const FULL_INTENSITY_COUNT = 32;
 const STEPS = 5;
 /** Base for packing a bar's style into one number. Must exceed `HEIGHT`. */
 const RADIX = 16;
@@ -25,7 +25,7 @@ export function drawOutcomes(scene: Scene, lane: Lane): void {
   const lookOf = (column: number): number => {
     const [from, end] = [bounds[column]!, bounds[column + 1]!];
     const [ok, fail, info] = OUTCOMES.map((outcome) => outcomes.count(outcome, from, end)) as Counts;
-    return lookOfCounts(ok, fail, info, widthPx);
+    return packStyle(ok, fail, info, widthPx);
   };
   drawRuns(edgesOf(scene, columns), lookOf, (x, width, look) => drawBar(scene, lane.y, x, width, look));
   context.globalAlpha = 1;
@@ -35,12 +35,15 @@ const OUTCOMES = ["ok", "fail", "info"] as const;
 type Counts = [ok: number, fail: number, info: number];
 
 /** Packs a column's style into one number: its intensity, and the heights in pixels of its failed and unknown parts. */
-function lookOfCounts(ok: number, fail: number, info: number, widthPx: number): number {
+function packStyle(ok: number, fail: number, info: number, widthPx: number): number {
   const all = ok + fail + info;
   if (all === 0) return 0;
   // Give each nonzero part at least one pixel so that rare outcomes stay visible.
   const pixels = (part: number): number => (part === 0 ? 0 : Math.max(1, Math.round((part / all) * HEIGHT)));
-  return (stepOf(all / widthPx, FULL, STEPS) * RADIX + Math.min(HEIGHT, pixels(fail))) * RADIX + pixels(info);
+  return (
+    (stepOf(all / widthPx, FULL_INTENSITY_COUNT, STEPS) * RADIX + Math.min(HEIGHT, pixels(fail))) * RADIX +
+    pixels(info)
+  );
 }
 
 function drawBar(scene: Scene, y: number, x: number, width: number, look: number): void {

@@ -1,36 +1,37 @@
 import type { Lane } from "../lanes.ts";
-import { coneParts, phasesInSight } from "../phases-in-sight.ts";
+import { coneParts, visiblePhases } from "../phases-in-sight.ts";
 import { font, seenX, type Scene } from "../scene.ts";
 
 const HEIGHT = 2;
 /** Reduced so that roles stay more prominent than terms. */
-const STRENGTH = 0.8;
+const OPACITY = 0.8;
 /** Minimum lane heights, in pixels, for drawing term strips and term numbers. */
-const LOWEST = 14;
-const LOWEST_FIGURE = 30;
+const MIN_LANE_HEIGHT = 14;
+const MIN_NUMBERED_LANE_HEIGHT = 30;
 
 /**
  * Draws a node's terms as a strip below its lane. Colors repeat every five terms, and a notch and number mark the start
  * of each.
  */
 export function drawTerms(scene: Scene, lane: Lane): void {
-  if (lane.height < LOWEST) return;
+  if (lane.height < MIN_LANE_HEIGHT) return;
   const { palette, plot } = scene;
   const top = Math.round(lane.y + Math.min(palette.lane, lane.height * 0.75) / 2) + 1;
   const limit = seenX(scene);
   let figureEnd = -Infinity;
-  for (const { term, startUs, endUs } of termsInSight(scene, lane)) {
+  for (const { term, startUs, endUs } of visibleTerms(scene, lane)) {
     if (term <= 0) continue;
     for (const [fromUs, toUs, isFaded] of coneParts(scene, lane.node, startUs, endUs)) {
       const [from, to] = [Math.max(plot.left, scene.x(fromUs)), Math.min(limit, scene.x(toUs))];
-      scene.context.globalAlpha = STRENGTH * (isFaded ? palette.fade : 1);
+      scene.context.globalAlpha = OPACITY * (isFaded ? palette.fade : 1);
       if (to > from) drawStrip(scene, term, from, to, top);
     }
     scene.context.globalAlpha = 1;
     const [x0, x1] = [Math.max(plot.left, scene.x(startUs)), Math.min(limit, scene.x(endUs))];
     if (x1 <= x0) continue;
     drawNotch(scene, x0, top);
-    if (lane.height >= LOWEST_FIGURE && x0 > figureEnd) figureEnd = drawFigure(scene, term, x0, x1, top);
+    if (lane.height >= MIN_NUMBERED_LANE_HEIGHT && x0 > figureEnd)
+      figureEnd = drawTermNumber(scene, term, x0, x1, top);
   }
 }
 
@@ -45,7 +46,7 @@ function drawNotch({ context, palette }: Scene, x: number, top: number): void {
 }
 
 /** Draws a term's number if it fits within the term. Returns the x coordinate of its right end. */
-function drawFigure(scene: Scene, term: number, x0: number, x1: number, top: number): number {
+function drawTermNumber(scene: Scene, term: number, x0: number, x1: number, top: number): number {
   const { context, palette, textSize } = scene;
   context.font = font(scene);
   const text = String(term);
@@ -58,9 +59,9 @@ function drawFigure(scene: Scene, term: number, x0: number, x1: number, top: num
 }
 
 /** Returns the visible intervals of a lane, one per term. */
-function termsInSight(scene: Scene, lane: Lane): { term: number; startUs: number; endUs: number }[] {
+function visibleTerms(scene: Scene, lane: Lane): { term: number; startUs: number; endUs: number }[] {
   const terms: { term: number; startUs: number; endUs: number }[] = [];
-  for (const { phase, startUs, endUs } of phasesInSight(scene, lane.node)) {
+  for (const { phase, startUs, endUs } of visiblePhases(scene, lane.node)) {
     const last = terms[terms.length - 1];
     const term = phase?.term ?? 0;
     if (last?.term === term) last.endUs = endUs;

@@ -1,14 +1,14 @@
 import { isDrop } from "../../../run/data/kinds.ts";
-import { densityShare } from "./draw-density.ts";
+import { densityOpacity } from "./draw-density.ts";
 import type { Lane } from "../lanes.ts";
 import { font, type Scene } from "../scene.ts";
 
 /** With more visible events than this, only the selected event is labeled. */
-const MOST_EVENTS = 600;
+const MAX_EVENTS = 600;
 /** Gap between two labels, in pixels. */
 const GAP = 6;
 /** Offset from an event to its label, in pixels. */
-const ASIDE = 5;
+const LABEL_OFFSET = 5;
 /** Offset from the selected event to its label, in pixels. Clears the selection ring. */
 const RING = 13;
 /** Time budget per frame for computing vector timestamps. The rest are drawn in a later frame. */
@@ -23,17 +23,17 @@ export function drawTimestamps(scene: Scene): boolean {
   scene.context.font = font(scene);
   scene.context.textAlign = "left";
   const selected = drawSelected(scene);
-  return densityShare(scene) > 0 || drawOthers(scene, selected);
+  return densityOpacity(scene) > 0 || drawOthers(scene, selected);
 }
 
 /** Extent of the selected event's label. */
-interface Taken {
+interface LabelExtent {
   readonly node: number;
   readonly from: number;
   readonly to: number;
 }
 
-function drawSelected(scene: Scene): Taken | undefined {
+function drawSelected(scene: Scene): LabelExtent | undefined {
   const { selected, data, plot } = scene;
   const atUs = data.columns.timeUs[selected];
   if (selected < 0 || atUs === undefined || atUs < scene.fromUs || atUs > scene.toUs) return undefined;
@@ -47,12 +47,12 @@ function drawSelected(scene: Scene): Taken | undefined {
   return { node: lane.node, from, to: from + width };
 }
 
-function drawOthers(scene: Scene, selected: Taken | undefined): boolean {
+function drawOthers(scene: Scene, selected: LabelExtent | undefined): boolean {
   const { data, plot } = scene;
   const { columns } = data;
   const first = columns.lastAt(scene.fromUs - 1) + 1;
   const last = Math.min(scene.seenEvent, columns.lastAt(scene.toUs));
-  if (last - first > MOST_EVENTS) return true;
+  if (last - first > MAX_EVENTS) return true;
   const ends = new Map<number, number>();
   const endMs = performance.now() + BUDGET_MS;
   for (let event = first; event <= last; event++) {
@@ -60,12 +60,12 @@ function drawOthers(scene: Scene, selected: Taken | undefined): boolean {
     const at = scene.x(columns.timeUs[event]!);
     if (event === scene.selected || lane === undefined) continue;
     const free = (ends.get(lane.node) ?? plot.left) + GAP;
-    if (at + ASIDE < free) continue;
+    if (at + LABEL_OFFSET < free) continue;
     if (performance.now() > endMs) return false;
     const text = scene.timestampOf?.(event) ?? "";
     const { width } = scene.context.measureText(text);
     // At the right edge, put the label on the left rather than omit it, since the inspector describes the newest event.
-    const from = at + ASIDE + width <= plot.right ? at + ASIDE : at - ASIDE - width;
+    const from = at + LABEL_OFFSET + width <= plot.right ? at + LABEL_OFFSET : at - LABEL_OFFSET - width;
     const isTaken =
       selected?.node === lane.node && from < selected.to + GAP && from + width > selected.from - GAP;
     if (text === "" || isTaken || from < free) continue;

@@ -1,8 +1,8 @@
-import { densityShare, drawDensity } from "./draw-density.ts";
+import { densityOpacity, drawDensity } from "./draw-density.ts";
 import { drawDifference } from "./draw-difference.ts";
 import { drawDisconnects } from "./draw-disconnects.ts";
 import { drawFaults } from "./draw-faults.ts";
-import { drawAxis, drawLaneNames, drawMoments } from "./draw-labels.ts";
+import { drawAxis, drawLaneNames, drawTimeLabels } from "./draw-labels.ts";
 import { drawLanes } from "./draw-lanes.ts";
 import { drawMessages } from "./draw-messages.ts";
 import { drawMatches } from "./draw-matches.ts";
@@ -46,22 +46,22 @@ export function drawDiagram(scene: Scene, width: number, height: number): boolea
   context.restore();
   drawLaneNames(scene);
   drawScrollBar(scene);
-  drawMoments(scene);
+  drawTimeLabels(scene);
   return isFinished && scene.isUnfinished !== true;
 }
 
 /** Draws a scroll indicator to the left of the lane names. */
 function drawScrollBar({ context, palette, plot, outOfSight }: Scene): void {
   if (outOfSight === undefined) return;
-  const room = plot.bottom - plot.top;
-  const share = room / (room + outOfSight.above + outOfSight.below);
+  const visibleHeight = plot.bottom - plot.top;
+  const visibleFraction = visibleHeight / (visibleHeight + outOfSight.above + outOfSight.below);
   context.fillStyle = palette.ink3;
-  context.fillRect(0, plot.top + outOfSight.above * share, 2, room * share);
+  context.fillRect(0, plot.top + outOfSight.above * visibleFraction, 2, visibleHeight * visibleFraction);
 }
 
 /** Registers hit targets for timer and disk events, which have no line but can be selected. */
 function drawTimerEvents(scene: Scene): void {
-  if (densityShare(scene) === 1) return;
+  if (densityOpacity(scene) === 1) return;
   const { columns } = scene.data;
   const first = columns.lastAt(scene.fromUs - 1) + 1;
   const last = Math.min(scene.seenEvent, columns.lastAt(scene.toUs));
@@ -105,8 +105,8 @@ function ring(scene: Scene, event: number, width: number): void {
   const { context, palette, data, plot } = scene;
   if (event < 0 || event >= data.columns.length) return;
   const x = scene.x(data.columns.timeUs[event]!);
-  const place = scene.hits.find((hit) => hit.event === event);
-  const y = place?.y ?? scene.laneOf[data.columns.node[event]!]?.y;
+  const target = scene.hits.find((hit) => hit.event === event);
+  const y = target?.y ?? scene.laneOf[data.columns.node[event]!]?.y;
   if (x < plot.left || x > plot.right || y === undefined) return;
   context.strokeStyle = palette.accent;
   if (width > 2) {
@@ -120,7 +120,7 @@ function ring(scene: Scene, event: number, width: number): void {
   }
   context.lineWidth = width;
   context.beginPath();
-  context.arc(place?.x ?? x, y, 9, 0, 2 * Math.PI);
+  context.arc(target?.x ?? x, y, 9, 0, 2 * Math.PI);
   context.stroke();
 }
 

@@ -2,7 +2,7 @@
  * Coalesces redraws. A change made during an animation frame, as in playback, is drawn in that frame to stay in sync
  * with the surrounding text. Other changes are drawn in the next frame.
  */
-export class DrawingFrame {
+export class DrawScheduler {
   readonly #paint: () => void;
   #request = 0;
   #isDue = false;
@@ -19,12 +19,12 @@ export class DrawingFrame {
     if (!this.#isStopped) this.#paint();
   }
 
-  atNext(): void {
+  drawInNextFrame(): void {
     if (this.#request === 0 && !this.#isDue) this.#request = requestAnimationFrame(() => this.draw());
   }
 
   /** Schedules a draw in a microtask, after the caller has finished its updates. */
-  inThis(): void {
+  drawInCurrentFrame(): void {
     if (this.#isDue) return;
     this.#isDue = true;
     queueMicrotask(() => this.draw());

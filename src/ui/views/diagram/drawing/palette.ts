@@ -32,7 +32,7 @@ export interface Palette {
   readonly candidateHatch: CanvasPattern | string;
 }
 
-let known: { readonly key: string; readonly palette: Palette } | undefined;
+let cached: { readonly key: string; readonly palette: Palette } | undefined;
 
 /** Factory for pattern fills: lines or dots spaced `pitch` pixels apart. */
 export interface Patterns {
@@ -42,8 +42,8 @@ export interface Patterns {
 
 /** Returns the palette of the current theme. Reads the tokens again only when the theme `key` changes. */
 export function paletteFor(context: CanvasRenderingContext2D, key: string): Palette {
-  if (known?.key !== key) known = { key, palette: readPalette(canvasPatterns(context)) };
-  return known.palette;
+  if (cached?.key !== key) cached = { key, palette: readPalette(canvasPatterns(context)) };
+  return cached.palette;
 }
 
 function canvasPatterns(context: CanvasRenderingContext2D): Patterns {

@@ -35,9 +35,10 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
   const isReadOnly = useIsHidden("changes");
   const commit = async (next: string): Promise<void> => {
     if (next === value) return setErrors([]);
-    const refused = await edit({ do: "set", path, value: next }, false);
-    setErrors(refused);
-    if (refused.length === 0) announce(`${label} is ${next}, it was ${value}: another run, at the same time`);
+    const validationErrors = await edit({ do: "set", path, value: next }, false);
+    setErrors(validationErrors);
+    if (validationErrors.length === 0)
+      announce(`${label} is ${next}, it was ${value}: another run, at the same time`);
   };
   const props = { id, setting, disabled: isReadOnly, commit: (next: string) => void commit(next) };
   return (
@@ -54,7 +55,7 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
           vary
         </button>
       )}
-      {errors.length > 0 && <Refused id={`${id}-refused`} error={errors[0]!} />}
+      {errors.length > 0 && <ValidationError id={`${id}-refused`} error={errors[0]!} />}
       {opened !== value && (
         <p className="parameter-change">
           was <b>{opened === "" ? "not set" : opened}</b>
@@ -82,14 +83,14 @@ interface ControlProps {
 }
 
 /** Choices are shown as radio buttons if they fit within these limits on count and total length. */
-const MOST_RADIOS = 3;
-const MOST_LETTERS = 12;
+const MAX_RADIOS = 3;
+const MAX_RADIO_CHARS = 12;
 
 function Control(props: ControlProps): ReactNode {
   const { id, setting, disabled, commit } = props;
   const { choices, label, says } = setting;
   if (choices === undefined) return <QuantityControl {...props} />;
-  const isShort = choices.length <= MOST_RADIOS && choices.join("").length <= MOST_LETTERS;
+  const isShort = choices.length <= MAX_RADIOS && choices.join("").length <= MAX_RADIO_CHARS;
   if (isShort) return <Radios {...props} />;
   return (
     <>
@@ -130,7 +131,7 @@ function Radios({ id, setting: { label, says, value, choices }, disabled, commit
 
 function QuantityControl({ id, setting, disabled, commit }: ControlProps): ReactNode {
   const { label, value, says, example } = setting;
-  const [text, setText] = useTextOf(value);
+  const [text, setText] = useDraftText(value);
   const slider = sliderOf(setting);
   return (
     <>
@@ -169,7 +170,7 @@ function QuantityControl({ id, setting, disabled, commit }: ControlProps): React
 }
 
 /** Holds the text being typed, and resets it when `value` changes. */
-function useTextOf(value: string): [string, (text: string) => void] {
+function useDraftText(value: string): [string, (text: string) => void] {
   const [state, setState] = useState({ value, text: value });
   if (state.value !== value) setState({ value, text: value });
   return [state.value === value ? state.text : value, (text) => setState({ value, text })];
@@ -202,7 +203,7 @@ function Slider({ label, slider, text, disabled, onTurn, onLetGo }: SliderProps)
 }
 
 /** Explains why a value was rejected. The run is left unchanged. */
-function Refused({ id, error }: { readonly id: string; readonly error: InputError }): ReactNode {
+function ValidationError({ id, error }: { readonly id: string; readonly error: InputError }): ReactNode {
   const { problem, nearest, accepted = [] } = error;
   return (
     <p id={id} className="parameter-refused" role="alert">

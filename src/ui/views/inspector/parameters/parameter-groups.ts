@@ -1,7 +1,7 @@
 import { declaredAt } from "../../editor/declared-at.ts";
 import { replicasOf } from "../../editor/names.ts";
 import { schemasAt, type JsonSchema } from "../../../../session/index.ts";
-import { quantity } from "./parameter-scale.ts";
+import { parseSliderQuantity } from "./parameter-scale.ts";
 import type { Setting } from "./parameter-field.tsx";
 
 /** The scalar settings in one section of a scenario. */
@@ -12,7 +12,7 @@ export interface SettingGroup {
 
 type Path = readonly string[];
 
-interface Part {
+interface FormSection {
   readonly title: string;
   readonly path: Path;
 }
@@ -27,14 +27,14 @@ export function countOmittedGroups(data: unknown): number {
 }
 
 /** Returns the form's sections in display order. Each named system and client group gets its own. */
-function partsOf(data: unknown): readonly Part[] {
+function listSections(data: unknown): readonly FormSection[] {
   const keysOf = (path: Path): string[] => Object.keys(valueAt(data, path) ?? {}).slice(0, MAX_GROUPS);
-  const systems = keysOf(["services"]).flatMap((name): Part[] => [
+  const systems = keysOf(["services"]).flatMap((name): FormSection[] => [
     { title: name, path: ["services", name] },
     { title: `Program of ${name}`, path: ["services", name, "options"] },
   ]);
-  const clients = keysOf(["clients"]).map((name): Part => ({ title: name, path: ["clients", name] }));
-  const one: Part[] = [
+  const clients = keysOf(["clients"]).map((name): FormSection => ({ title: name, path: ["clients", name] }));
+  const one: FormSection[] = [
     { title: "Cluster", path: ["cluster"] },
     { title: "Program", path: ["cluster", "options"] },
   ];
@@ -47,7 +47,7 @@ function partsOf(data: unknown): readonly Part[] {
 }
 
 /** Keys that change the meaning of other keys. They can only be edited in the scenario text. */
-const LEFT_OUT = new Set(["program", "kind", "calls", "consumer"]);
+const EXCLUDED_KEYS = new Set(["program", "kind", "calls", "consumer"]);
 
 /**
  * Builds the settings form from the schema. Sections that do not apply to the scenario are omitted.
@@ -62,11 +62,11 @@ export function settingGroups(
   opened: unknown,
   shown: ReadonlySet<string>,
 ): readonly SettingGroup[] {
-  return partsOf(data).flatMap(({ title, path }) => {
+  return listSections(data).flatMap(({ title, path }) => {
     const keys = schemasAt(root, path, data).flatMap(({ properties = {} }) => Object.keys(properties));
     const settings = Array.from(new Set(keys)).flatMap((key): Setting[] => {
       const full = [...path, key];
-      if (LEFT_OUT.has(key) || shown.has(full.join("."))) return [];
+      if (EXCLUDED_KEYS.has(key) || shown.has(full.join("."))) return [];
       const setting = settingAt(root, full, data, opened);
       return setting === undefined ? [] : [setting];
     });
@@ -81,18 +81,18 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
   const scalar = forms.find(isScalarForm);
   const now = valueAt(data, path);
   if (scalar === undefined || (typeof now === "object" && now !== null)) return undefined;
-  const value = textOf(now ?? declared.default);
+  const value = formatValue(now ?? declared.default);
   const range = rangeOf(scalar, value);
   const choices = choicesOf(scalar, path, data);
   return {
     label: path.at(-1)!,
     path: path.join("."),
     value,
-    opened: textOf(valueAt(opened, path) ?? declared.default),
+    opened: formatValue(valueAt(opened, path) ?? declared.default),
     ...(declared.description === undefined ? {} : { says: declared.description }),
     ...(range === undefined ? {} : { range }),
     ...(choices === undefined ? {} : { choices }),
-    ...(scalar.examples?.[0] === undefined ? {} : { example: textOf(scalar.examples[0]) }),
+    ...(scalar.examples?.[0] === undefined ? {} : { example: formatValue(scalar.examples[0]) }),
   };
 }
 
@@ -109,7 +109,7 @@ function choicesOf(
   path: Path,
   data: unknown,
 ): readonly string[] | undefined {
-  if (values !== undefined) return values.map(textOf);
+  if (values !== undefined) return values.map(formatValue);
   if (type === "boolean") return ["false", "true"];
   return /\bthe replica\b/.test(description) ? replicasOf(data, path).map(({ name }) => name) : undefined;
 }
@@ -121,7 +121,7 @@ function choicesOf(
 function rangeOf(schema: JsonSchema, value: string): readonly [string, string] | undefined {
   const { title = "", type } = schema;
   if (title === "a probability") return ["0", Number(value) > 0.5 ? "1" : "0.5"];
-  const now = quantity(value);
+  const now = parseSliderQuantity(value);
   if (now === undefined || now.unit === "%") return undefined;
   if (type === "integer") return countRange(schema, now.value);
   if (type === "number" || now.value <= 0) return undefined;
@@ -139,7 +139,7 @@ function countRange(
 
 const tidy = (value: number): number => Number(value.toPrecision(3));
 
-function textOf(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value === undefined || value === null) return "";
   return typeof value === "string" ? value : JSON.stringify(value);
 }

@@ -9,9 +9,9 @@ export interface ParameterSlider {
 
 const STEPS = 100;
 /** A slider is logarithmic if the ratio of its bounds exceeds this value. */
-const LOGARITHMIC_FROM = 100;
+const LOG_SCALE_THRESHOLD = 100;
 const QUANTITY = /^\s*([+-]?\d*\.?\d+)\s*([a-zµ%/]*)\s*$/i;
-const US: Readonly<Record<string, number>> = {
+const US_PER_UNIT: Readonly<Record<string, number>> = {
   us: 1,
   µs: 1,
   ms: 1_000,
@@ -28,24 +28,25 @@ interface Quantity {
 
 /** Returns a slider for a range, or undefined unless the bounds are ascending quantities of the same kind. */
 export function sliderOf({ range }: Pick<ParamInfo, "range">): ParameterSlider | undefined {
-  const low = quantity(range?.[0]);
-  const high = quantity(range?.[1]);
+  const low = parseSliderQuantity(range?.[0]);
+  const high = parseSliderQuantity(range?.[1]);
   if (low === undefined || high === undefined || high.value <= low.value) return undefined;
   if (low.isTime !== high.isTime || (!low.isTime && low.unit !== high.unit)) return undefined;
-  return low.value > 0 && high.value / low.value > LOGARITHMIC_FROM
+  return low.value > 0 && high.value / low.value > LOG_SCALE_THRESHOLD
     ? logarithmic(low, high)
     : linear(low, high);
 }
 
 function linear(low: Quantity, high: Quantity): ParameterSlider {
   const { unit } = high;
-  const scale = US[unit] ?? 1;
+  const scale = US_PER_UNIT[unit] ?? 1;
   const span = (high.value - low.value) / scale;
-  const step = (isWhole(low, high) ? Math.max(1, roundStep(span / STEPS)) : roundStep(span / STEPS)) * scale;
+  const step =
+    (isCountRange(low, high) ? Math.max(1, roundStep(span / STEPS)) : roundStep(span / STEPS)) * scale;
   const steps = Math.round((high.value - low.value) / step);
   return {
     steps,
-    toStep: (text) => clamp(((quantity(text)?.value ?? low.value) - low.value) / step, steps),
+    toStep: (text) => clamp(((parseSliderQuantity(text)?.value ?? low.value) - low.value) / step, steps),
     fromStep: (at) => `${Number(((low.value + at * step) / scale).toPrecision(6))}${unit}`,
   };
 }
@@ -57,15 +58,15 @@ function logarithmic(low: Quantity, high: Quantity): ParameterSlider {
   const valueAt = (at: number): number => {
     if (at === 0 || at === steps) return at === 0 ? low.value : high.value;
     const value = Number((low.value * 10 ** ((at / steps) * decades)).toPrecision(2));
-    return isWhole(low, high) ? Math.round(value) : value;
+    return isCountRange(low, high) ? Math.round(value) : value;
   };
   return {
     steps,
     toStep: (text) => {
-      const value = quantity(text)?.value ?? low.value;
+      const value = parseSliderQuantity(text)?.value ?? low.value;
       return clamp((Math.log10(Math.max(value, low.value) / low.value) / decades) * steps, steps);
     },
-    fromStep: (at) => quantityText(valueAt(at), high),
+    fromStep: (at) => formatQuantity(valueAt(at), high),
   };
 }
 
@@ -77,7 +78,7 @@ function clamp(step: number, steps: number): number {
  * Returns whether the bounds describe a count: unitless integers at least 2 apart. The range 0 to 1 describes a
  * fraction.
  */
-function isWhole(low: Quantity, high: Quantity): boolean {
+function isCountRange(low: Quantity, high: Quantity): boolean {
   return (
     high.unit === "" &&
     Number.isInteger(low.value) &&
@@ -86,10 +87,10 @@ function isWhole(low: Quantity, high: Quantity): boolean {
   );
 }
 
-function quantityText(value: number, { isTime, unit }: Quantity): string {
+function formatQuantity(value: number, { isTime, unit }: Quantity): string {
   if (!isTime) return `${value}${unit}`;
   const best = value >= 1_000_000 ? "s" : value >= 1_000 ? "ms" : "us";
-  return `${Number((value / US[best]!).toPrecision(6))}${best}`;
+  return `${Number((value / US_PER_UNIT[best]!).toPrecision(6))}${best}`;
 }
 
 /**
@@ -103,10 +104,10 @@ function roundStep(wanted: number): number {
 /**
  * Parses a number with an optional unit, converting durations to microseconds. Returns undefined for any other text.
  */
-export function quantity(text: string | undefined): Quantity | undefined {
+export function parseSliderQuantity(text: string | undefined): Quantity | undefined {
   const match = QUANTITY.exec(text ?? "");
   if (match === null) return undefined;
   const unit = match[2] ?? "";
-  const isTime = unit in US;
-  return { value: Number(match[1]) * (US[unit] ?? 1), unit, isTime };
+  const isTime = unit in US_PER_UNIT;
+  return { value: Number(match[1]) * (US_PER_UNIT[unit] ?? 1), unit, isTime };
 }

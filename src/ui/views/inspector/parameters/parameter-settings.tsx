@@ -1,8 +1,8 @@
 import { useEffect, useMemo, type ReactNode } from "react";
 import { parse } from "yaml";
-import { counted } from "../../../../base/index.ts";
-import { loadFormat, useFormat } from "../../editor/format.ts";
-import { TELLING_SETTINGS, useIsSealed } from "../../exercises/sealed.ts";
+import { pluralize } from "../../../../base/index.ts";
+import { loadScenarioSchema, useScenarioSchema } from "../../editor/format.ts";
+import { REVEALING_SETTINGS, useIsUnsolvedExercise } from "../../exercises/sealed.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { baselineOf } from "../baseline.ts";
 import { ParameterField } from "./parameter-field.tsx";
@@ -10,16 +10,16 @@ import { countOmittedGroups, settingGroups } from "./parameter-groups.ts";
 
 /** Form for editing the scenario, generated from the schema. */
 export function ParameterSettings(): ReactNode {
-  const root = useFormat();
+  const root = useScenarioSchema();
   const text = useRun((state) => state.info?.text ?? "");
   const params = useRun((state) => state.info?.params);
   const source = useRun(
     (state) => (state.info?.isLessonDetached === true ? baselineOf(state) : state.source)?.text ?? text,
   );
-  const isSealed = useIsSealed();
-  useEffect(loadFormat, []);
+  const isSealed = useIsUnsolvedExercise();
+  useEffect(loadScenarioSchema, []);
   // Defer parsing until the schema has loaded. Playback restarts a slow first render, which would then never commit.
-  const data = useMemo(() => root && read(text), [root, text]);
+  const data = useMemo(() => root && parseScenarioText(text), [root, text]);
   const groups = useMemo(
     () =>
       root === undefined
@@ -27,8 +27,8 @@ export function ParameterSettings(): ReactNode {
         : settingGroups(
             root,
             data,
-            source === text ? data : read(source),
-            new Set([...(params ?? []).map(({ path }) => path), ...(isSealed ? TELLING_SETTINGS : [])]),
+            source === text ? data : parseScenarioText(source),
+            new Set([...(params ?? []).map(({ path }) => path), ...(isSealed ? REVEALING_SETTINGS : [])]),
           ),
     [root, data, text, source, params, isSealed],
   );
@@ -46,7 +46,7 @@ export function ParameterSettings(): ReactNode {
     <>
       {omitted > 0 && (
         <p className="quiet">
-          This form omits {counted(omitted, "group")}. Use the Scenario tab to edit all groups.
+          This form omits {pluralize(omitted, "group")}. Use the Scenario tab to edit all groups.
         </p>
       )}
       {sections}
@@ -55,6 +55,6 @@ export function ParameterSettings(): ReactNode {
 }
 
 /** Parses the scenario text. The engine has already accepted it, so it is valid YAML. */
-function read(text: string): unknown {
+function parseScenarioText(text: string): unknown {
   return parse(text, { logLevel: "silent", uniqueKeys: false, maxAliasCount: 1_000 }) as unknown;
 }

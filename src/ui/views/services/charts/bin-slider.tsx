@@ -1,10 +1,10 @@
 import { useState, type KeyboardEvent, type ReactNode } from "react";
 import { binOf, type TimeBins } from "../../charts/time-bins.ts";
-import { secondsText } from "../../../shared/format/time.ts";
+import { formatSeconds } from "../../../shared/format/time.ts";
 import { pause, seek } from "../../../run/state/player.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
-import { PlotFrame, type PlotRoom } from "./plot-frame.tsx";
+import { PlotFrame, type PlotArea } from "./plot-frame.tsx";
 import type { RunLoad } from "../data/run-load.ts";
 
 interface Props {
@@ -21,7 +21,7 @@ interface Props {
    */
   readonly onChoose?: (bin: number, height?: number) => void;
   /** Renders the chart, given the bin under the cursor or at the playhead. */
-  readonly children: (bin: number, room: PlotRoom, isPointed: boolean) => ReactNode;
+  readonly children: (bin: number, room: PlotArea, isPointed: boolean) => ReactNode;
 }
 
 /** Makes a time series chart interactive. The pointer or arrow keys inspect a bin, and a click or Enter seeks to it. */
@@ -30,7 +30,7 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
   const nowBin = usePlayhead((state) => binOf(bins, state.timeUs - 1));
   const last = Math.max(0, shown - 1);
   const bin = Math.min(pointed.bin >= 0 ? pointed.bin : nowBin, last);
-  const go = (height?: number): void => {
+  const seekToBin = (height?: number): void => {
     pause();
     seek(Math.min(untilUs, (bin + 1) * bins.widthUs));
     onChoose?.(bin, height);
@@ -39,10 +39,10 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
     const by = { ArrowLeft: -1, ArrowRight: 1, PageUp: -10, PageDown: 10 }[event.key];
     if (by === undefined && event.key !== "Enter") return;
     event.preventDefault();
-    if (by === undefined) go();
+    if (by === undefined) seekToBin();
     else setPointed({ bin: Math.min(Math.max(0, bin + by), last), height: 0 });
   };
-  const at = secondsText(Math.min(untilUs, (bin + 1) * bins.widthUs), 1);
+  const at = formatSeconds(Math.min(untilUs, (bin + 1) * bins.widthUs), 1);
   return (
     // A native input cannot display curves. Arrow keys move along them.
     <div
@@ -57,14 +57,14 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
       aria-valuetext={`${at} s: ${shown === 0 ? "not played yet" : words(bin, pointed.bin >= 0)}`}
       onKeyDown={onKeyDown}
       onBlur={() => setPointed({ bin: -1, height: 0 })}
-      onClick={() => pointed.bin >= 0 && go(pointed.height)}
+      onClick={() => pointed.bin >= 0 && seekToBin(pointed.height)}
     >
       <PlotFrame
         {...{ bins, untilUs, shown }}
         pointed={pointed.bin}
         onPoint={(to, height) => setPointed({ bin: to, height })}
       >
-        {(room) => children(bin, room, pointed.bin >= 0)}
+        {(area) => children(bin, area, pointed.bin >= 0)}
       </PlotFrame>
     </div>
   );

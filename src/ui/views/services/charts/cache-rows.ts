@@ -1,6 +1,6 @@
 import { formatMean } from "../../../shared/format/time.ts";
-import { hitRatio, percentText, readsOf, type CacheLoad } from "../data/cache-load.ts";
-import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
+import { hitRatio, formatWholePercent, readsOf, type CacheLoad } from "../data/cache-load.ts";
+import { gaugeRow, type LoadRow, type Peaks } from "./load-rows.ts";
 
 /** Returns the chart rows for a cache. */
 export function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[] {
@@ -25,7 +25,7 @@ export function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly L
       detail: "share of reads",
       shapes: [{ look: "line", values: ratio }],
       top: 1,
-      says: (bin) => [percentText(ratio[bin]), ""],
+      says: (bin) => [formatWholePercent(ratio[bin]), ""],
     },
     {
       id: "misses",
@@ -39,7 +39,7 @@ export function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly L
     },
     row("stale"),
     row("evicted"),
-    levelRow(
+    gaugeRow(
       "entries",
       "entries",
       all.map((now) => now.entries),

@@ -6,7 +6,7 @@ import { binSpan, loadBins } from "../data/load-bins.ts";
 import { loadRowsOf, type LoadRow, type Peaks } from "./load-rows.ts";
 import { queueLoad } from "../data/queue-load.ts";
 import { queueRowsOf } from "./queue-rows.ts";
-import { MEAN_US, type ChartedLevel, type RunLoad } from "../data/run-load.ts";
+import { RATE_WINDOW_US, type ChartedGauge, type RunLoad } from "../data/run-load.ts";
 import { clientsOf, servicePoint } from "../data/service-point.ts";
 import { streamLoad } from "../data/stream-load.ts";
 import { streamRowsOf } from "./stream-rows.ts";
@@ -22,22 +22,28 @@ export interface Chart {
   extend(computedUs: number): void;
   rows(): readonly LoadRow[];
   /**
-   * Returns each row's values at a sample, by row ID. Rates and peaks cover `MEAN_US`, like rates elsewhere in the UI.
+   * Returns each row's values at a sample, by row ID. Rates and peaks cover `RATE_WINDOW_US`, like rates elsewhere in the UI.
    * Gauges are unknown if the sample is stale.
    */
   valuesAt(row: number, isStale?: boolean): RowValues;
 }
 
-export function chartOf(load: RunLoad, group: CallGroup, untilUs: number, isCounted: boolean): Chart {
+export function createLoadChart(load: RunLoad, group: CallGroup, untilUs: number, isCounted: boolean): Chart {
   if (group.kind === "cache")
-    return binned(load, group, untilUs, (row, us) => cacheLoad(load, group, row, us), cacheRowsOf);
+    return createBinnedChart(load, group, untilUs, (row, us) => cacheLoad(load, group, row, us), cacheRowsOf);
   if (group.kind === "queue")
-    return binned(load, group, untilUs, (row, us) => queueLoad(load, group, row, us), queueRowsOf);
+    return createBinnedChart(load, group, untilUs, (row, us) => queueLoad(load, group, row, us), queueRowsOf);
   if (group.kind === "stream")
-    return binned(load, group, untilUs, (row, us) => streamLoad(load, group, row, us), streamRowsOf);
+    return createBinnedChart(
+      load,
+      group,
+      untilUs,
+      (row, us) => streamLoad(load, group, row, us),
+      streamRowsOf,
+    );
   const clients = clientsOf(load, group.name);
   const hasTimeout = clients.every((one) => load.hasTimeout(one));
-  return binned(
+  return createBinnedChart(
     load,
     group,
     untilUs,
@@ -46,7 +52,7 @@ export function chartOf(load: RunLoad, group: CallGroup, untilUs: number, isCoun
   );
 }
 
-function binned<T>(
+function createBinnedChart<T>(
   load: RunLoad,
   { nodes }: CallGroup,
   untilUs: number,
@@ -58,7 +64,7 @@ function binned<T>(
   const peaks: Peaks["byBin"][number][] = [];
   const isReplicated = nodes.length > 1;
   const peaksAt = (row: number, spanUs: number): Peaks["byBin"][number] => {
-    const of = (measure: ChartedLevel): number => load.peakOf(measure, nodes, row, spanUs);
+    const of = (measure: ChartedGauge): number => load.peakOf(measure, nodes, row, spanUs);
     return {
       queued: of("queued"),
       "consumer-lag": of("consumer-lag"),
@@ -82,8 +88,8 @@ function binned<T>(
     rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
     // The set of rows depends on the whole run, so append the sample to the existing bins.
     valuesAt: (row, isStale = false) => {
-      const rows = rowsOf([...all, at(row, MEAN_US)], {
-        byBin: [...peaks, peaksAt(row, MEAN_US)],
+      const rows = rowsOf([...all, at(row, RATE_WINDOW_US)], {
+        byBin: [...peaks, peaksAt(row, RATE_WINDOW_US)],
         isReplicated,
       });
       return new Map(

@@ -1,6 +1,6 @@
 import { useMemo, type ReactNode } from "react";
 import { formatTime, percentile } from "../../../../base/index.ts";
-import { isAnswered, type Operation } from "../../../run/data/operations.ts";
+import { hasValidResponse, type Operation } from "../../../run/data/operations.ts";
 import { runNow, useRun } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import { BinSlider, useKnownBins } from "./bin-slider.tsx";
@@ -28,19 +28,19 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
   const known = useKnownBins(load, bins, untilUs);
   grid.extend(known.computedUs);
   const shown = Math.min(known.seen, grid.answers.length);
-  const took = (bin: number): readonly string[] => {
+  const latencyStats = (bin: number): readonly string[] => {
     const [from, to] = binSpan(bins, bin).map((us) => Math.round(us / BIN_US));
     const all = clients.flatMap(({ name }) => load.latencies(name).between(from!, to!)).sort((a, b) => a - b);
     if (all.length === 0) return ["no answers"];
-    const share = (part: number): string => formatTime(percentile(all, part));
+    const formatPercentile = (part: number): string => formatTime(percentile(all, part));
     return [
-      `p50 ${share(0.5)}`,
-      `p99 ${share(0.99)}`,
+      `p50 ${formatPercentile(0.5)}`,
+      `p99 ${formatPercentile(0.99)}`,
       formatCovered(all.length / (all.length + (grid.failed[bin] ?? 0))),
     ];
   };
   const words = (bin: number): string =>
-    `${took(bin).join(", ")}, ${grid.failed[bin] ?? 0} without an answer`;
+    `${latencyStats(bin).join(", ")}, ${grid.failed[bin] ?? 0} without an answer`;
   const ids = clients.flatMap(({ nodes }) => nodes);
   return (
     <BinSlider
@@ -49,21 +49,23 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
       onChoose={(bin, height) => {
         const [low, high] = grid.span(shown);
         const row = height === undefined ? undefined : rowAt(height, low, high);
-        selectOne(ids, bin * bins.widthUs, (bin + 1) * bins.widthUs, (operation) => {
+        selectFirstOperation(ids, bin * bins.widthUs, (bin + 1) * bins.widthUs, (operation) => {
           if (row === undefined) return true;
           return row > high
-            ? !isAnswered(operation)
-            : isAnswered(operation) && rowOf(operation.completeUs - operation.invokeUs) === row;
+            ? !hasValidResponse(operation)
+            : hasValidResponse(operation) && rowOf(operation.completeUs - operation.invokeUs) === row;
         });
       }}
     >
-      {(bin, room) => <LatencyPlot {...{ grid, shown, says: shown === 0 ? [] : took(bin), ...room }} />}
+      {(bin, area) => (
+        <LatencyPlot {...{ grid, shown, says: shown === 0 ? [] : latencyStats(bin), ...area }} />
+      )}
     </BinSlider>
   );
 }
 
 /** Selects the first matching operation of the given clients that completed within the time range. */
-function selectOne(
+function selectFirstOperation(
   clients: readonly number[],
   fromUs: number,
   toUs: number,

@@ -4,13 +4,13 @@ import { binSpan, type LoadBins } from "../data/load-bins.ts";
 import type { RunLoad } from "../data/run-load.ts";
 
 /** Number of logarithmic latency buckets per decade. Each is 10^(1/5) = 1.58 times as wide as the previous one. */
-const ROWS_A_DECADE = 5;
+const ROWS_PER_DECADE = 5;
 
 /** Returns the row for a latency in microseconds. */
-export const rowOf = (us: number): number => Math.floor(Math.log10(Math.max(1, us)) * ROWS_A_DECADE + 1e-9);
+export const rowOf = (us: number): number => Math.floor(Math.log10(Math.max(1, us)) * ROWS_PER_DECADE + 1e-9);
 
 /** Returns a row's lower bound, in microseconds. */
-export const leastOf = (row: number): number => 10 ** (row / ROWS_A_DECADE);
+export const rowLowerBoundUs = (row: number): number => 10 ** (row / ROWS_PER_DECADE);
 
 /**
  * A histogram of client responses by completion time and latency. It is built incrementally, and each bin is computed

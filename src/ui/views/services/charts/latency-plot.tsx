@@ -1,9 +1,9 @@
 import { memo, type ReactNode } from "react";
 import { formatTime } from "../../../../base/index.ts";
-import { heightInRows, leastOf, type LatencyGrid } from "./latency-grid.ts";
-import type { PlotRoom, Scale } from "./plot-frame.tsx";
+import { heightInRows, rowLowerBoundUs, type LatencyGrid } from "./latency-grid.ts";
+import type { PlotArea, Scale } from "./plot-frame.tsx";
 
-interface Props extends PlotRoom {
+interface Props extends PlotArea {
   readonly grid: LatencyGrid;
   /** Number of bins played so far. */
   readonly shown: number;
@@ -12,7 +12,7 @@ interface Props extends PlotRoom {
 }
 
 /** Minimum count for each color of the heat map. */
-const STEPS = [1, 3, 10, 30, 100, 300];
+const COLOR_THRESHOLDS = [1, 3, 10, 30, 100, 300];
 
 /** Draws a latency heat map, with time on the x-axis, latency on the y-axis, and counts as color. */
 export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
@@ -24,7 +24,7 @@ export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
   const decades = Array.from({ length: 8 }, (_, power) => 5 * power).filter(
     (row) => row >= low && row <= high + 1,
   );
-  const key = Math.min(size * 1.4, (room.bottom - top) / (STEPS.length + 6));
+  const key = Math.min(size * 1.4, (room.bottom - top) / (COLOR_THRESHOLDS.length + 6));
   return (
     <g style={{ fontSize: size }}>
       <Cells {...{ grid, shown, x, top, height, yOf }} />
@@ -39,14 +39,14 @@ export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
             y={yOf(row) + height + (isPhone ? -3 : size * 0.35)}
             className={isPhone ? "t2 halo" : "t2 end"}
           >
-            {formatTime(leastOf(row))}
+            {formatTime(rowLowerBoundUs(row))}
           </text>
         </g>
       ))}
       <text x={right + 10} y={top + size * 1.2} className="t2">
         in a cell
       </text>
-      {STEPS.map((count, step) => (
+      {COLOR_THRESHOLDS.map((count, step) => (
         <g key={count} transform={`translate(${right + 10} ${top + size * 1.6 + step * key})`}>
           <rect className={`heat-${step}`} width={size} height={key - 2} />
           <text x={size * 1.5} y={key / 2 + size * 0.3}>
@@ -80,9 +80,9 @@ interface CellsProps {
 /** Draws one path per color, so thousands of cells need only six elements. */
 const Cells = memo(
   function Cells({ grid, shown, x, top, height, yOf }: CellsProps): ReactNode {
-    const paths = STEPS.map(() => "");
+    const paths = COLOR_THRESHOLDS.map(() => "");
     const add = (bin: number, y: number, count: number): void => {
-      const step = STEPS.findLastIndex((least) => count >= least);
+      const step = COLOR_THRESHOLDS.findLastIndex((threshold) => count >= threshold);
       if (step < 0) return;
       const [x0, x1] = [x(bin * grid.bins.widthUs), x((bin + 1) * grid.bins.widthUs)];
       paths[step] +=

@@ -1,10 +1,10 @@
 import { useMemo, useState, type ReactNode } from "react";
-import { countText } from "../../../shared/format/time.ts";
+import { formatInteger } from "../../../shared/format/time.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { select, useSelection } from "../../../run/state/selection-store.ts";
 import { BinSlider, useKnownBins } from "./bin-slider.tsx";
 import { abridgeGroups, isMeasured, MAX_SHOWN_GROUPS, type CallGroup } from "../data/call-graph.ts";
-import { chartOf, type RowValues } from "./chart-of.ts";
+import { createLoadChart, type RowValues } from "./chart-of.ts";
 import { LatencyChart } from "./latency-chart.tsx";
 import { LoadPlot } from "./load-plot.tsx";
 import type { RunLoad } from "../data/run-load.ts";
@@ -74,7 +74,7 @@ function Services({
         </button>
       ))}
       {services.length > MAX_SHOWN_GROUPS && (
-        <span className="quiet">and {countText(services.length - MAX_SHOWN_GROUPS)} more</span>
+        <span className="quiet">and {formatInteger(services.length - MAX_SHOWN_GROUPS)} more</span>
       )}
     </fieldset>
   );
@@ -88,7 +88,10 @@ interface RowsProps {
 function Rows({ load, group }: RowsProps): ReactNode {
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const isCounted = useRun((state) => state.info?.isCounted) === true;
-  const chart = useMemo(() => chartOf(load, group, untilUs, isCounted), [load, group, untilUs, isCounted]);
+  const chart = useMemo(
+    () => createLoadChart(load, group, untilUs, isCounted),
+    [load, group, untilUs, isCounted],
+  );
   const { bins } = chart;
   const known = useKnownBins(load, bins, untilUs);
   chart.extend(known.computedUs);
@@ -108,8 +111,8 @@ function Rows({ load, group }: RowsProps): ReactNode {
   };
   return (
     <BinSlider label={`${group.name} over time`} {...{ bins, untilUs, shown, words }}>
-      {(bin, room, isPointed) => (
-        <LoadPlot {...{ rows, bins, shown, ...room }} values={valuesOf(bin, isPointed)} />
+      {(bin, area, isPointed) => (
+        <LoadPlot {...{ rows, bins, shown, ...area }} values={valuesOf(bin, isPointed)} />
       )}
     </BinSlider>
   );

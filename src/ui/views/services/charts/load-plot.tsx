@@ -3,10 +3,10 @@ import { memo, type ReactNode } from "react";
 import { isolatedBins, type TimeBins } from "../../charts/time-bins.ts";
 import type { RowValues } from "./chart-of.ts";
 import { topOf, type LoadRow, type Shape } from "./load-rows.ts";
-import type { PlotRoom, Scale } from "./plot-frame.tsx";
+import type { PlotArea, Scale } from "./plot-frame.tsx";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
-interface Props extends PlotRoom {
+interface Props extends PlotArea {
   readonly rows: readonly LoadRow[];
   readonly bins: TimeBins;
   /** Number of bins played so far. */

@@ -1,7 +1,7 @@
 import { formatTime } from "../../../../base/index.ts";
-import { countText, formatMean } from "../../../shared/format/time.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 import { formatCovered } from "../data/latencies.ts";
-import type { ChartedLevel } from "../data/run-load.ts";
+import type { ChartedGauge } from "../data/run-load.ts";
 import type { ServicePoint } from "../data/service-point.ts";
 
 type Values = readonly (number | undefined)[];
@@ -37,7 +37,7 @@ export interface LoadRow {
 
 /** The maximum of each gauge in each bin, at any single replica. */
 export interface Peaks {
-  readonly byBin: readonly Readonly<Record<ChartedLevel, number>>[];
+  readonly byBin: readonly Readonly<Record<ChartedGauge, number>>[];
   readonly isReplicated: boolean;
 }
 
@@ -46,15 +46,15 @@ export interface Peaks {
  *
  * @param current - The gauge's value for the whole system at the end of each bin.
  */
-export function levelRow(
+export function gaugeRow(
   title: string,
-  level: ChartedLevel,
+  level: ChartedGauge,
   current: readonly number[],
   { byBin, isReplicated }: Peaks,
 ): LoadRow {
   const values = byBin.map((peaks) => peaks[level]);
   const isAge = level === "age";
-  const format = (value = 0): string => (isAge && value > 0 ? formatTime(value) : countText(value));
+  const format = (value = 0): string => (isAge && value > 0 ? formatTime(value) : formatInteger(value));
   return {
     id: title,
     title,
@@ -80,16 +80,16 @@ export function loadRowsOf(
 ): readonly LoadRow[] {
   const of = <Name extends keyof ServicePoint>(name: Name): ServicePoint[Name][] =>
     points.map((point) => point[name]);
-  const [asked, again, done, inTime, waiting] = [
+  const [offered, retries, done, inTime, waiting] = [
     of("asked"),
     of("again"),
     of("done"),
     of("inTime"),
     of("waiting"),
   ];
-  const [capacity, p50, p99, stays] = [of("capacity"), of("p50"), of("p99"), of("stays")];
+  const [capacity, p50, p99, residenceUs] = [of("capacity"), of("p50"), of("p99"), of("stays")];
   const [attempts, burn, coverage] = [of("attempts"), of("burn"), of("coverage")];
-  const first = asked.map((all, bin) => all - again[bin]!);
+  const first = offered.map((all, bin) => all - retries[bin]!);
   const rate = (values: Values, bin: number): string => formatMean(values[bin] ?? 0);
   const time = (us: number | undefined): string => (us === undefined ? "–" : formatTime(us));
   const decades = burn.map(decadesOf);
@@ -101,10 +101,10 @@ export function loadRowsOf(
       detail: "a second",
       shapes: [
         { look: "flow", values: first },
-        { look: "again", values: asked, from: first },
+        { look: "again", values: offered, from: first },
         { look: "limit", values: capacity, label: "capacity" },
       ],
-      says: (bin) => [rate(asked, bin), `${rate(first, bin)} of them new`],
+      says: (bin) => [rate(offered, bin), `${rate(first, bin)} of them new`],
     },
     {
       id: "answered",
@@ -121,7 +121,7 @@ export function loadRowsOf(
           ? [`${rate(inTime, bin)} ${hasTimeout ? "in time" : "answered"}`, `${rate(done, bin)} done`]
           : [rate(done, bin), ""],
     },
-    levelRow("waiting", "queued", waiting, peaks),
+    gaugeRow("waiting", "queued", waiting, peaks),
   ];
   if (!hasClients) return rows;
   return [
@@ -131,8 +131,8 @@ export function loadRowsOf(
           id: "latency",
           title: "time inside",
           detail: "mean",
-          shapes: [{ look: "line", values: stays }],
-          says: (bin) => [time(stays[bin]), ""],
+          shapes: [{ look: "line", values: residenceUs }],
+          says: (bin) => [time(residenceUs[bin]), ""],
         }
       : {
           id: "latency",
@@ -142,15 +142,15 @@ export function loadRowsOf(
           shapes: [
             { look: "line", values: p50 },
             { look: "dashed", values: p99 },
-            { look: "unheard", values: stays },
+            { look: "unheard", values: residenceUs },
           ],
           says: (bin) =>
-            stays[bin] === undefined
+            residenceUs[bin] === undefined
               ? [
                   `${time(p50[bin])}, ${time(p99[bin])}`,
                   coverage[bin] === undefined ? "" : formatCovered(coverage[bin]),
                 ]
-              : [`${time(stays[bin])} inside`, inTime[bin] === 0 ? "none succeeded" : ""],
+              : [`${time(residenceUs[bin])} inside`, inTime[bin] === 0 ? "none succeeded" : ""],
         },
     {
       id: "attempts",
@@ -160,7 +160,7 @@ export function loadRowsOf(
       // Completed requests lag behind a stall; the ratio of all attempts to first attempts does not.
       says: (bin) => [
         attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} if completed`,
-        first[bin]! > 0 ? `${(asked[bin]! / first[bin]!).toFixed(1)} sent per new` : "",
+        first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)} sent per new` : "",
       ],
     },
     {
@@ -173,7 +173,7 @@ export function loadRowsOf(
         { look: "limit", values: allowed, label: "1×" },
       ],
       top: DECADES,
-      says: (bin) => [burnText(burn[bin]), ""],
+      says: (bin) => [formatBurnRate(burn[bin]), ""],
     },
   ];
 }
@@ -186,9 +186,9 @@ function decadesOf(burnRate: number | undefined): number | undefined {
   return burnRate && Math.min(DECADES, Math.max(0, Math.log10(burnRate) + ALLOWED));
 }
 
-function burnText(rate: number | undefined): string {
+function formatBurnRate(rate: number | undefined): string {
   if (rate === undefined) return "–";
-  return `${rate < 10 ? Number(rate.toFixed(1)) : countText(rate)}×`;
+  return `${rate < 10 ? Number(rate.toFixed(1)) : formatInteger(rate)}×`;
 }
 
 /** Returns the upper bound of a row's scale: its fixed `top`, or else the largest value shown. */

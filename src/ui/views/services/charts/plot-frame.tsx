@@ -1,9 +1,9 @@
 import { scaleLinear } from "d3";
 import { useEffect, useRef, type MouseEvent, type ReactNode } from "react";
-import { faultWords } from "../../../../base/index.ts";
+import { formatFaultLabel } from "../../../../base/index.ts";
 import { binOf, type TimeBins } from "../../charts/time-bins.ts";
-import { axisDigits, secondsText } from "../../../shared/format/time.ts";
-import { LETTER, shortName } from "../../../shared/components/short-name.ts";
+import { axisDigits, formatSeconds } from "../../../shared/format/time.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
 import { useIsPhone } from "../../../shared/components/use-media.ts";
 import { useSize } from "../../../shared/components/use-size.ts";
 import { isInstant } from "../../../run/data/fault-spans.ts";
@@ -14,7 +14,7 @@ import { useTheme } from "../../../shared/theme/theme-store.ts";
 export type Scale = ReturnType<typeof scaleLinear<number, number>>;
 
 /** The area available to a chart. */
-export interface PlotRoom {
+export interface PlotArea {
   readonly x: Scale;
   readonly top: number;
   readonly bottom: number;
@@ -33,7 +33,7 @@ interface Props {
   readonly pointed: number;
   /** Called when the pointer moves. `height` ranges from 0 at the bottom of the plot to 1 at the top. */
   readonly onPoint: (bin: number, height: number) => void;
-  readonly children: (room: PlotRoom) => ReactNode;
+  readonly children: (room: PlotArea) => ReactNode;
 }
 
 /** Draws the frame shared by all charts: the time axis, fault bands, the playhead, and margins for labels. */
@@ -64,12 +64,12 @@ export function PlotFrame({ bins, untilUs, shown, pointed, onPoint, children }: 
       {width > 0 && (
         <>
           <Faults x={x} top={top} bottom={bottom} textSize={textSize} />
-          <Times x={x} top={top} bottom={bottom} textSize={textSize} />
+          <TimeAxis x={x} top={top} bottom={bottom} textSize={textSize} />
           {children({ x, top, bottom, right, textSize, isPhone })}
           {pointed >= 0 && pointed < shown && (
             <path className="load-cursor" d={`M${x((pointed + 1) * bins.widthUs)} ${top}V${bottom}`} />
           )}
-          <Head x={x} top={top} bottom={bottom} textSize={textSize} />
+          <PlayheadLine x={x} top={top} bottom={bottom} textSize={textSize} />
         </>
       )}
     </svg>
@@ -83,7 +83,7 @@ interface FrameProps {
   readonly textSize: number;
 }
 
-function Times({ x, top, bottom, textSize }: FrameProps): ReactNode {
+function TimeAxis({ x, top, bottom, textSize }: FrameProps): ReactNode {
   const [from = 0, to = 0] = x.range();
   const times = x.ticks(Math.max(2, Math.floor((to - from) / (textSize * 5))));
   const digits = axisDigits((times[1] ?? 1e6) - (times[0] ?? 0));
@@ -91,7 +91,7 @@ function Times({ x, top, bottom, textSize }: FrameProps): ReactNode {
     <g key={us} style={{ fontSize: textSize }}>
       <path className="load-grid" d={`M${Math.round(x(us)) + 0.5} ${top}V${bottom}`} />
       <text className={index === 0 ? "t3" : "t3 mid"} x={x(us)} y={bottom + textSize * 1.25}>
-        {secondsText(us, digits)}
+        {formatSeconds(us, digits)}
         {index === 0 ? " s" : ""}
       </text>
     </g>
@@ -105,10 +105,10 @@ function Faults({ x, top, bottom, textSize }: FrameProps): ReactNode {
   const seenUs = usePlayhead((state) => Math.floor(state.seenUs / 100_000) * 100_000);
   const spans = (data?.faults.spans ?? []).filter((span) => span.startUs <= seenUs && !isInstant(span));
   const marks = spans.map(({ id, startUs, endUs = Infinity, text }) => {
-    const words = shortName(faultWords(text).replace(/ \[.*\]$/, ""), 30);
+    const words = shortName(formatFaultLabel(text).replace(/ \[.*\]$/, ""), 30);
     return { id, words, x0: x(startUs), x1: x(Math.min(endUs, seenUs)) };
   });
-  const labels = placeLabels(marks, x.range()[1] ?? 0, textSize * LETTER);
+  const labels = placeLabels(marks, x.range()[1] ?? 0, textSize * CHAR_WIDTH_EM);
   return marks.map(({ id, words, x0, x1 }, index) => (
     <g key={id}>
       <rect className="load-fault" x={x0} y={top} width={Math.max(1, x1 - x0)} height={bottom - top} />
@@ -152,7 +152,7 @@ function placeLabels(
 }
 
 /** Draws the playhead, updating the DOM directly to avoid rerendering the curves. */
-function Head({ x, top, bottom, textSize }: FrameProps): ReactNode {
+function PlayheadLine({ x, top, bottom, textSize }: FrameProps): ReactNode {
   const head = useRef<SVGGElement>(null);
   const [from = 0, to = 0] = x.range();
   useEffect(() => {

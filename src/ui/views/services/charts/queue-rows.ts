@@ -1,6 +1,6 @@
-import { countText, formatMean } from "../../../shared/format/time.ts";
-import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
-import { fullAt, type QueueLoad } from "../data/queue-load.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { gaugeRow, type LoadRow, type Peaks } from "./load-rows.ts";
+import { queueFullScale, type QueueLoad } from "../data/queue-load.ts";
 
 /** Returns the chart rows for a queue. */
 export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[] {
@@ -9,11 +9,13 @@ export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly L
   const done = valuesOf((now) => now.acknowledged);
   const waiting = valuesOf((now) => now.waiting);
   const ages = valuesOf((now) => now.ageUs);
-  const again = valuesOf((now) => now.redelivered);
-  const away = valuesOf((now) => now.refused + now.dropped);
-  const length = levelRow("waiting", "queued", waiting, peaks);
+  const redeliveries = valuesOf((now) => now.redelivered);
+  const rejectedOrDropped = valuesOf((now) => now.refused + now.dropped);
+  const length = gaugeRow("waiting", "queued", waiting, peaks);
   const longest = Math.max(0, ...peaks.byBin.map(({ queued }) => queued));
-  const bound = all.map(({ replicaRoom: room }) => (fullAt({ room }, longest).isBound ? room : undefined));
+  const bound = all.map(({ replicaRoom: room }) =>
+    queueFullScale({ room }, longest).isBound ? room : undefined,
+  );
   const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
   return [
     {
@@ -32,23 +34,23 @@ export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly L
       says(bin) {
         const [current, peak] = length.says(bin);
         // The per-replica peak label is longer and leaves no space for the in-flight count.
-        return [current, peaks.isReplicated ? peak : `${peak}, ${countText(all[bin]?.out ?? 0)} out`];
+        return [current, peaks.isReplicated ? peak : `${peak}, ${formatInteger(all[bin]?.out ?? 0)} out`];
       },
     },
-    levelRow("age", "age", ages, peaks),
+    gaugeRow("age", "age", ages, peaks),
     {
       id: "again",
       title: "delivered again",
       detail: "a second",
-      shapes: [{ look: "again", values: again }],
-      says: (bin) => [text(again, bin), `${countText(all[bin]?.dead ?? 0)} given up`],
+      shapes: [{ look: "again", values: redeliveries }],
+      says: (bin) => [text(redeliveries, bin), `${formatInteger(all[bin]?.dead ?? 0)} given up`],
     },
     {
       id: "away",
       title: "turned away",
       detail: "a second",
-      shapes: [{ look: "flow", values: away }],
-      says: (bin) => [text(away, bin), ""],
+      shapes: [{ look: "flow", values: rejectedOrDropped }],
+      says: (bin) => [text(rejectedOrDropped, bin), ""],
     },
   ];
 }

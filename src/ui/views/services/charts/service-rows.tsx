@@ -5,10 +5,10 @@ import type { Box } from "../graph/graph-layout.ts";
 import type { LoadNow } from "../data/use-load.ts";
 
 /** Beyond these limits, replicas are merged into rows and slots into cells. */
-const MOST_ROWS = 6;
-const MOST_CELLS = 16;
+const MAX_ROWS = 6;
+const MAX_CELLS = 16;
 /** Fraction of the width used for the queue. */
-export const QUEUE = 0.42;
+export const QUEUE_WIDTH_FRACTION = 0.42;
 
 interface RowsProps extends LoadNow {
   readonly group: CallGroup;
@@ -23,20 +23,21 @@ interface RowsProps extends LoadNow {
  * stale sample is an empty frame.
  */
 export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): ReactNode {
-  const waiting = merged(load.levels("queued", group.nodes, row));
-  const busy = merged(load.levels("active", group.nodes, row));
-  const slots = merged(load.levels("slots", group.nodes, row));
-  const running = merged(group.nodes.map((node) => Number(load.statusOf(node, timeUs) !== "down")));
-  const stale = merged(group.nodes.map((node) => Number(load.isStale([node], timeUs))));
-  const isEach = waiting.length === group.nodes.length;
+  const waiting = mergeReplicaRows(load.levels("queued", group.nodes, row));
+  const busy = mergeReplicaRows(load.levels("active", group.nodes, row));
+  const slots = mergeReplicaRows(load.levels("slots", group.nodes, row));
+  const running = mergeReplicaRows(group.nodes.map((node) => Number(load.statusOf(node, timeUs) !== "down")));
+  const stale = mergeReplicaRows(group.nodes.map((node) => Number(load.isStale([node], timeUs))));
+  const hasRowPerReplica = waiting.length === group.nodes.length;
   const height = (box.y1 - box.y0) / waiting.length;
   const inner = box.x1 - box.x0;
   const queueX = box.x0;
-  const slotsX = queueX + inner * QUEUE + 8;
+  const slotsX = queueX + inner * QUEUE_WIDTH_FRACTION + 8;
   // For an unbounded queue, scale the bar to the longest queue so far.
-  const bound = now.room > 0 ? now.room - now.slots : Math.max(now.slots, load.mostWaiting(group.name, row));
+  const bound =
+    now.room > 0 ? now.room - now.slots : Math.max(now.slots, load.maxQueueLength(group.name, row));
   const each = Math.max(1, bound / waiting.length);
-  const queueWidth = inner * QUEUE;
+  const queueWidth = inner * QUEUE_WIDTH_FRACTION;
   return (
     <g>
       {waiting.map((count, index) => {
@@ -47,7 +48,7 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
           // A row is identified by its index.
           // oxlint-disable-next-line react/no-array-index-key
           <g key={index} transform={`translate(0 ${y + (height - thick) / 2})`}>
-            {isEach && running[index] === 1 && load.isOut(group.nodes[index]!, row) && (
+            {hasRowPerReplica && running[index] === 1 && load.isEjected(group.nodes[index]!, row) && (
               <path className="taken-out" d={`M${slotsX - 6.5} ${thick / 2 - 2.5}l5 5m0-5l-5 5`} />
             )}
             {running[index] === 0 ? (
@@ -92,7 +93,7 @@ interface CellsProps {
 }
 
 function Cells({ x, width, height, busy, slots }: CellsProps): ReactNode {
-  const count = Math.min(MOST_CELLS, Math.max(1, Math.round(slots)));
+  const count = Math.min(MAX_CELLS, Math.max(1, Math.round(slots)));
   const pitch = width / count;
   const full = slots === 0 ? 0 : Math.round((busy / slots) * count);
   const cell = (index: number, inset: number): string => {
@@ -121,8 +122,8 @@ function Cells({ x, width, height, busy, slots }: CellsProps): ReactNode {
 }
 
 /** Sums adjacent values so that at most `MOST_ROWS` remain. */
-export function merged(values: readonly number[]): readonly number[] {
-  const each = Math.ceil(values.length / MOST_ROWS);
+export function mergeReplicaRows(values: readonly number[]): readonly number[] {
+  const each = Math.ceil(values.length / MAX_ROWS);
   const rows: number[] = [];
   values.forEach((value, index) => {
     const row = Math.floor(index / each);

@@ -1,5 +1,5 @@
 import { formatMean } from "../../../shared/format/time.ts";
-import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
+import { gaugeRow, type LoadRow, type Peaks } from "./load-rows.ts";
 import type { StreamLoad } from "../data/stream-load.ts";
 
 /** Returns the chart rows for a stream. */
@@ -17,8 +17,8 @@ export function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly
       ],
       says: (bin) => [text("arrived", bin), `${text("processed", bin)} processed`],
     },
-    levelRow("behind", "consumer-lag", valuesOf("lag"), peaks),
-    levelRow("age", "age", valuesOf("ageUs"), peaks),
+    gaugeRow("behind", "consumer-lag", valuesOf("lag"), peaks),
+    gaugeRow("age", "age", valuesOf("ageUs"), peaks),
     {
       id: "again",
       title: "delivered again",

@@ -1,6 +1,6 @@
 import {
-  AnswerSeries,
-  BurnWatch,
+  ResponseCountSeries,
+  BurnRateMonitor,
   isSuccess,
   priorRateOf,
   type ClientLoadPlan,
@@ -11,7 +11,7 @@ import type { Samples } from "../../../run/data/samples.ts";
 import type { GroupSeries } from "./group-series.ts";
 
 /** Formats an alert, such as `alert: 14.4× over 1 h`. */
-export function alertText({ alert }: Firing): string {
+export function formatAlertLabel({ alert }: Firing): string {
   return `alert: ${alert.burnRate}× over ${alert.name.replace(/\D/, " $&")}`;
 }
 
@@ -21,10 +21,10 @@ export class Alerts {
   firings: readonly Firing[] = [];
   readonly #groups: readonly {
     series: GroupSeries;
-    answers: AnswerSeries;
-    watch: BurnWatch;
+    answers: ResponseCountSeries;
+    watch: BurnRateMonitor;
   }[];
-  readonly #answersByNode = new Map<number, AnswerSeries>();
+  readonly #answersByNode = new Map<number, ResponseCountSeries>();
   #rows = 0;
   #entries = 0;
 
@@ -38,9 +38,9 @@ export class Alerts {
   ) {
     const all = clients.flatMap(({ loads }) => loads);
     this.#groups = clients.map(({ series, nodes, objective, loads }) => {
-      const answers = new AnswerSeries();
+      const answers = new ResponseCountSeries();
       for (const node of nodes) this.#answersByNode.set(node, answers);
-      return { series, answers, watch: new BurnWatch(answers, objective, priorRateOf(loads, all)) };
+      return { series, answers, watch: new BurnRateMonitor(answers, objective, priorRateOf(loads, all)) };
     });
   }
 

@@ -1,28 +1,28 @@
 import type { ReactNode } from "react";
-import { countText } from "../../../shared/format/time.ts";
-import { LETTER, shortName } from "../../../shared/components/short-name.ts";
+import { formatInteger } from "../../../shared/format/time.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { GroupButton } from "../group-button.tsx";
 import type { RunLoad } from "./run-load.ts";
-import type { Box, LoopPlaces } from "../graph/graph-layout.ts";
+import type { Box, CallLoopLayout } from "../graph/graph-layout.ts";
 
 interface Props {
   readonly load: RunLoad;
   readonly row: number;
-  readonly places: LoopPlaces;
+  readonly places: CallLoopLayout;
   readonly textSize: number;
 }
 
 /**
  * Position of the load balancer as a fraction of the request path, between the labels for new and arriving requests.
  */
-const ALONG = 0.52;
+const BALANCER_POSITION = 0.52;
 /** Minimum path length, in characters, at which the name is shown. */
-const LEAST_WAY = 52;
+const MIN_PATH_CHARS = 52;
 
 /** Returns the position of the load balancer between clients and the system that they call. */
 export function balancerX({ x0, x1 }: Box): number {
-  return x0 + (x1 - x0) * ALONG;
+  return x0 + (x1 - x0) * BALANCER_POSITION;
 }
 
 /** Draws load balancers as bars across the flows that they distribute. */
@@ -37,7 +37,7 @@ export function Balancers({ load, row, places, textSize }: Props): ReactNode {
       drawn.add(by);
       const isFirst = places.loop.clients === caller;
       const left = isFirst ? places.loop.box.x0 : (places.systems.get(caller.name)?.x1 ?? 0);
-      const isRoomy = target.x0 - left > LEAST_WAY * LETTER * textSize;
+      const isRoomy = target.x0 - left > MIN_PATH_CHARS * CHAR_WIDTH_EM * textSize;
       const x = isFirst ? balancerX(places.loop.box) : left + (target.x0 - left) * 0.4;
       const servers = named.get(to)!.nodes.length;
       return (
@@ -67,12 +67,13 @@ interface BarProps {
 
 function Bar({ group, load, row, servers, x, y0, y1, textSize: size, isRoomy }: BarProps): ReactNode {
   const alive = load.serversInUse(group.name, row);
-  const lacks = row >= 0 && alive < servers ? `${countText(alive)} of ${countText(servers)}` : "";
-  const half = isRoomy ? (Math.min(group.name.length, 14) * LETTER * size) / 2 + 4 : 12;
+  const degradedLabel =
+    row >= 0 && alive < servers ? `${formatInteger(alive)} of ${formatInteger(servers)}` : "";
+  const half = isRoomy ? (Math.min(group.name.length, 14) * CHAR_WIDTH_EM * size) / 2 + 4 : 12;
   return (
     <GroupButton
       group={group}
-      says={`spreads over ${lacks === "" ? countText(alive) : lacks}`}
+      says={`spreads over ${degradedLabel === "" ? formatInteger(alive) : degradedLabel}`}
       box={{ x0: x - half, x1: x + half, y0: y0 - size * 1.7, y1: Math.max(y1, y0 + 8) + 4 }}
     >
       <path className="balancer" d={`M${x} ${y0 - 4}V${Math.max(y1, y0 + 8)}`} />
@@ -81,14 +82,14 @@ function Bar({ group, load, row, servers, x, y0, y1, textSize: size, isRoomy }: 
           {shortName(group.name, 14)}
         </text>
       )}
-      {lacks !== "" && (
+      {degradedLabel !== "" && (
         <text
           className="mid tf halo"
           x={x}
           y={y0 - size * (isRoomy ? 1.95 : 0.65)}
           style={{ fontSize: size }}
         >
-          {lacks}
+          {degradedLabel}
         </text>
       )}
     </GroupButton>

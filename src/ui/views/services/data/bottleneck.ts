@@ -1,19 +1,19 @@
 import { percentile } from "../../../../base/index.ts";
 import type { CallGroup } from "./call-graph.ts";
-import { MEAN_US, type RunLoad } from "./run-load.ts";
+import { RATE_WINDOW_US, type RunLoad } from "./run-load.ts";
 
 /** The service that saturates first as the load on a system grows. */
-export interface Limit {
+export interface ThroughputLimit {
   readonly service: string;
   /** Request rate to the system at which the service saturates. */
   readonly perSecond: number;
 }
 
 /** Interval between estimates. */
-const EACH_US = 1_000_000;
+const ESTIMATE_INTERVAL_US = 1_000_000;
 
 /** A system that completes less than this fraction of its requests is not propagating its full load downstream. */
-const KEEPS_UP = 0.9;
+const MIN_COMPLETION_RATIO = 0.9;
 
 /**
  * Estimates the maximum throughput of a system and its dependencies, in the configuration at a sample row. Capacity is
@@ -22,14 +22,18 @@ const KEEPS_UP = 0.9;
  * @returns Undefined if a dependency has no estimate, if load comes from more than one source, or if the bottleneck may
  *   be something other than concurrency slots.
  */
-export function limitOf(load: RunLoad, system: string, row: number): Limit | undefined {
-  const reached = calledBy(load, system);
+export function estimateThroughputLimit(
+  load: RunLoad,
+  system: string,
+  row: number,
+): ThroughputLimit | undefined {
+  const reached = reachableFrom(load, system);
   const sources = reached
     .flatMap(({ name }) => load.callersOf(name))
     .filter((caller) => !reached.includes(caller));
   if (sources.length > 1 || reached.some(({ nodes }) => load.hasOtherBottleneck(nodes))) return undefined;
-  const windows = windowsLike(load, row);
-  const limits: Limit[] = [];
+  const windows = comparableWindows(load, row);
+  const limits: ThroughputLimit[] = [];
   for (const { name: service, kind } of reached) {
     if (kind !== "service" || load.series(service).at("offered", load.rowAt(load.sampledUs)) === 0) continue;
     const callers = new Set([service]);
@@ -52,7 +56,7 @@ export function limitOf(load: RunLoad, system: string, row: number): Limit | und
  * Returns whether a system's limit applies at a row. It does not while the system or a dependency is unevenly loaded.
  */
 export function limitApplies(load: RunLoad, system: string, row: number): boolean {
-  return !calledBy(load, system).some(
+  return !reachableFrom(load, system).some(
     ({ name, kind }) => kind === "service" && load.isUnevenlyLoaded(name, row),
   );
 }
@@ -61,15 +65,16 @@ export function limitApplies(load: RunLoad, system: string, row: number): boolea
 type Window = readonly [row: number, meanUs: number];
 
 /** Returns the windows that have the same configuration as a row. No window spans the start or end of a fault. */
-function windowsLike(load: RunLoad, row: number): Window[] {
+function comparableWindows(load: RunLoad, row: number): Window[] {
   const configuration = load.configurationAt(row);
   const windows: Window[] = [];
-  for (let timeUs = EACH_US; timeUs <= load.sampledUs; timeUs += EACH_US) {
+  for (let timeUs = ESTIMATE_INTERVAL_US; timeUs <= load.sampledUs; timeUs += ESTIMATE_INTERVAL_US) {
     const end = load.rowAt(timeUs);
     // Late in a long run, samples are more than a second apart.
-    if (end === load.rowAt(timeUs - EACH_US)) continue;
-    const meanUs = Math.min(MEAN_US, load.timeAt(end) - load.periodAt(load.timeAt(end))[0]);
-    if (meanUs >= EACH_US && load.configurationAt(end) === configuration) windows.push([end, meanUs]);
+    if (end === load.rowAt(timeUs - ESTIMATE_INTERVAL_US)) continue;
+    const meanUs = Math.min(RATE_WINDOW_US, load.timeAt(end) - load.periodAt(load.timeAt(end))[0]);
+    if (meanUs >= ESTIMATE_INTERVAL_US && load.configurationAt(end) === configuration)
+      windows.push([end, meanUs]);
   }
   return windows;
 }
@@ -92,27 +97,28 @@ function measurements(
   upstream: readonly CallGroup[],
   windows: readonly Window[],
 ): readonly Measurement[] {
-  const [calm, all]: [Measurement[], Measurement[]] = [[], []];
+  const [withoutRetries, all]: [Measurement[], Measurement[]] = [[], []];
   for (const [row, meanUs] of windows) {
     const rate = (name: string, measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
-    const [offered, asked] = [rate(service, "offered"), rate(system, "offered")];
+    const [offered, systemOffered] = [rate(service, "offered"), rate(system, "offered")];
     const capacity = load.slotCapacity(service, row, meanUs);
-    if (capacity === undefined || offered === 0 || asked === 0) continue;
+    if (capacity === undefined || offered === 0 || systemOffered === 0) continue;
     // Only services can hold back load. A cache forwards every request that it needs to.
     const isHeldBack = upstream.some(
-      ({ name, kind }) => kind === "service" && rate(name, "served") < KEEPS_UP * rate(name, "offered"),
+      ({ name, kind }) =>
+        kind === "service" && rate(name, "served") < MIN_COMPLETION_RATIO * rate(name, "offered"),
     );
     if (isHeldBack) continue;
-    const measured = { capacity, callsPerRequest: offered / asked };
+    const measured = { capacity, callsPerRequest: offered / systemOffered };
     all.push(measured);
     const isAmplified = load.groups.some(({ name }) => rate(name, "offered retries") > 0);
-    if (!isAmplified) calm.push(measured);
+    if (!isAmplified) withoutRetries.push(measured);
   }
-  return calm.length > 0 ? calm : all;
+  return withoutRetries.length > 0 ? withoutRetries : all;
 }
 
 /** Returns a system and its transitive dependencies. */
-function calledBy(load: RunLoad, system: string): readonly CallGroup[] {
+function reachableFrom(load: RunLoad, system: string): readonly CallGroup[] {
   const found = new Set([system]);
   // Set iteration also visits the elements added along the way.
   for (const name of found) load.group(name)?.calls.forEach((to) => found.add(to));

@@ -1,8 +1,8 @@
 import { toPercent } from "../../../../base/index.ts";
-import { countText, formatMean } from "../../../shared/format/time.ts";
-import type { Wordings } from "../graph/packed-words.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import type { LabelVariants } from "../graph/packed-words.ts";
 import type { CallGroup } from "./call-graph.ts";
-import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
+import { RATE_WINDOW_US, type RunLoad, type SampledFact } from "./run-load.ts";
 
 /** A cache's load at one sample. Rates are per second, averaged over the last few seconds. */
 export interface CacheLoad {
@@ -18,7 +18,12 @@ export interface CacheLoad {
   readonly unwritten: number;
 }
 
-export function cacheLoad(load: RunLoad, { name }: CallGroup, row: number, meanUs = MEAN_US): CacheLoad {
+export function cacheLoad(
+  load: RunLoad,
+  { name }: CallGroup,
+  row: number,
+  meanUs = RATE_WINDOW_US,
+): CacheLoad {
   const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
   const level = (measure: string, at = row): number => load.series(name).at(measure, at) ?? 0;
   return {
@@ -42,29 +47,34 @@ export function hitRatio(now: CacheLoad): number | undefined {
 }
 
 /** Formats a fraction as a whole percentage, without rounding to 0% or 100%. */
-export function percentText(share: number | undefined): string {
-  if (share === undefined) return "–";
-  const rounded = toPercent(share, 0);
-  if (rounded === 100 && share < 1) return "> 99%";
-  return rounded === 0 && share > 0 ? "< 1%" : `${rounded}%`;
+export function formatWholePercent(fraction: number | undefined): string {
+  if (fraction === undefined) return "–";
+  const rounded = toPercent(fraction, 0);
+  if (rounded === 100 && fraction < 1) return "> 99%";
+  return rounded === 0 && fraction > 0 ? "< 1%" : `${rounded}%`;
 }
 
-export function cacheWords(now: CacheLoad): readonly Wordings[] {
+export function formatCacheLabels(now: CacheLoad): readonly LabelVariants[] {
   const { misses, stale, evicted, unwritten } = now;
   const ratio = hitRatio(now);
-  const [percent, missed, old, gone] = [percentText(ratio), ...[misses, stale, evicted].map(formatMean)];
+  const [percent, missed, old, gone] = [
+    formatWholePercent(ratio),
+    ...[misses, stale, evicted].map(formatMean),
+  ];
   return [
     ratio === undefined ? ["no reads"] : [`${percent} from memory`, `${percent} hits`, percent],
     misses === 0 ? [] : [`${missed} missed a second`, `${missed} missed`],
     stale === 0 ? [] : [`${old} stale`],
-    unwritten < 0.5 ? [] : [`${countText(unwritten)} not written yet`, `${countText(unwritten)} unwritten`],
+    unwritten < 0.5
+      ? []
+      : [`${formatInteger(unwritten)} not written yet`, `${formatInteger(unwritten)} unwritten`],
     evicted === 0 ? [] : [`${gone} evicted`],
   ];
 }
 
 export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
   // A cache that is down reports zero capacity.
-  const entries = now.room > 0 ? `${countText(now.entries)} of ${countText(now.room)}` : "–";
+  const entries = now.room > 0 ? `${formatInteger(now.entries)} of ${formatInteger(now.room)}` : "–";
   const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
     { label: "entries", isLevel: true, value: entries, isLong: true },
@@ -74,7 +84,7 @@ export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
     { label: "evicted", value: rate(now.evicted) },
     { label: "writes", value: rate(now.writes) },
     ...(now.unwritten > 0
-      ? [{ label: "not written yet", isLevel: true, value: countText(now.unwritten) }]
+      ? [{ label: "not written yet", isLevel: true, value: formatInteger(now.unwritten) }]
       : []),
   ];
 }

@@ -33,7 +33,7 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
   const kindOf = (id: number): CallGroup["kind"] => {
     const { kind, program } = nodes[id]!;
     if (kind === "client") return "clients";
-    return OWN_KINDS.find((own) => own === program) ?? (measured.has(id) ? "service" : "store");
+    return SPECIALIZED_KINDS.find((own) => own === program) ?? (measured.has(id) ? "service" : "store");
   };
   const names = Array.from(members.keys());
   // A single-system run declares no calls, so add an edge from its clients.
@@ -46,7 +46,7 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
   const isBalancer = (name: string): boolean => kindOf(members.get(name)![0]!) === "load-balancer";
   const direct = edges
     .filter(({ from }) => !isBalancer(from))
-    .map((edge) => behindBalancers(edge, edges, isBalancer));
+    .map((edge) => resolveBackend(edge, edges, isBalancer));
   const layers = layersOf(names, direct);
   const outgoing = new Map<string, typeof direct>();
   for (const edge of direct) addToGroup(outgoing, edge.from, edge);
@@ -67,7 +67,7 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
 
 const CLIENTS = "clients";
 /** Programs that have a dedicated visualization. */
-const OWN_KINDS = ["load-balancer", "cache", "queue", "stream"] as const;
+const SPECIALIZED_KINDS = ["load-balancer", "cache", "queue", "stream"] as const;
 
 /** Returns whether a group reports load metrics, and so has charts and a narrative. */
 export function isMeasured({ kind }: CallGroup): boolean {
@@ -101,14 +101,14 @@ export function abridgeGroups(groups: readonly CallGroup[], selected: string): r
 type Edge = RunInfo["calls"][number];
 
 /** Resolves an edge through load balancers to the backend. Each load balancer has exactly one backend system. */
-function behindBalancers(
+function resolveBackend(
   { from, to }: Edge,
   edges: readonly Edge[],
   isBalancer: (name: string) => boolean,
 ): Edge & { readonly by?: string } {
   const next = isBalancer(to) ? edges.find((edge) => edge.from === to) : undefined;
   if (next === undefined) return { from, to };
-  return { by: to, ...behindBalancers({ from, to: next.to }, edges, isBalancer) };
+  return { by: to, ...resolveBackend({ from, to: next.to }, edges, isBalancer) };
 }
 
 /** Returns the longest-path depth of each name. Depth is capped below the number of names so that cycles terminate. */

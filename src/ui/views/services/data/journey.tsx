@@ -1,5 +1,5 @@
 import { useMemo, useState, type ReactNode } from "react";
-import type { FollowOf } from "../../../../session/index.ts";
+import type { FollowQuery } from "../../../../session/index.ts";
 import type { Operation } from "../../../run/data/operations.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
@@ -15,10 +15,10 @@ export function Journey({ operation }: Props): ReactNode {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      {operation.f !== "read" && <Update operation={operation} />}
+      {operation.f !== "read" && <UpdateHops operation={operation} />}
       <details className="all-settings" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
         <summary>Requests for {operation.key} until then</summary>
-        {isOpen && <Key operation={operation} />}
+        {isOpen && <KeyRequests operation={operation} />}
       </details>
     </>
   );
@@ -28,8 +28,8 @@ export function Journey({ operation }: Props): ReactNode {
  * Lists an update's downstream hops. A queue may hold it for a long time and deliver it more than once, so each
  * delivery gets a line.
  */
-function Update({ operation }: Props): ReactNode {
-  const of = useMemo((): FollowOf => {
+function UpdateHops({ operation }: Props): ReactNode {
+  const of = useMemo((): FollowQuery => {
     const { key, index: operationId, invokeEvent: event } = operation;
     return { key, operationId, event };
   }, [operation]);
@@ -38,8 +38,8 @@ function Update({ operation }: Props): ReactNode {
   const all = useFollowed(of)?.hops.filter(({ sentUs }) => sentUs <= seenUs) ?? [];
   // Skip the client's own requests, which are shown as attempts.
   const hops = all.filter(({ from }) => from !== operation.node);
-  const isKept = all.some(({ to }) => KEEPING.includes(nodes?.[to]?.program ?? ""));
-  if (hops.length === 0 && !isKept) return null;
+  const isEnqueued = all.some(({ to }) => ASYNC_PROGRAMS.includes(nodes?.[to]?.program ?? ""));
+  if (hops.length === 0 && !isEnqueued) return null;
   const title = "What became of it";
   return (
     <>
@@ -56,12 +56,12 @@ function Update({ operation }: Props): ReactNode {
 }
 
 /** Programs that respond before they forward an update. */
-const KEEPING: readonly string[] = ["queue", "stream"];
+const ASYNC_PROGRAMS: readonly string[] = ["queue", "stream"];
 
 /** Lists the requests for the operation's key, newest first. */
-function Key({ operation }: Props): ReactNode {
+function KeyRequests({ operation }: Props): ReactNode {
   const { key, completeEvent: event } = operation;
-  const of = useMemo((): FollowOf => ({ key: operation.key, event }), [operation, event]);
+  const of = useMemo((): FollowQuery => ({ key: operation.key, event }), [operation, event]);
   const seenUs = usePlayhead((state) => state.seenUs);
   const found = useFollowed(of);
   if (found === undefined) return <p className="quiet">Looking…</p>;

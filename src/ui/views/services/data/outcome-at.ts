@@ -1,5 +1,5 @@
 import { formatRecovery } from "../../../../metrics/index.ts";
-import type { Judgement } from "../../../../session/index.ts";
+import type { RunReport } from "../../../../session/index.ts";
 
 /**
  * Delay after the fault ends before a negative or inconclusive verdict appears. It appears at the end of the run if
@@ -9,7 +9,7 @@ const REVEAL_DELAY_US = 5_000_000;
 
 /** Returns the recovery verdict once the playhead has reached the time at which it becomes visible. */
 export function outcomeAt(
-  { recovery, summary }: Pick<Judgement, "recovery" | "summary">,
+  { recovery, summary }: Pick<RunReport, "recovery" | "summary">,
   timeUs: number,
   untilUs: number,
 ): "valid" | "invalid" | "unknown" | "inapplicable" | undefined {

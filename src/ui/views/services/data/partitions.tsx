@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { countText } from "../../../shared/format/time.ts";
+import { formatInteger } from "../../../shared/format/time.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { StaleNote } from "../../common/stale-frame.tsx";
 import type { CallGroup } from "./call-graph.ts";
@@ -10,7 +10,7 @@ import type { CallGroup } from "./call-graph.ts";
 export function Partitions({ group: { nodes } }: { readonly group: CallGroup }): ReactNode {
   const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? [];
   const readers = partitions[0]?.readers ?? [];
-  const tables = readers.map(({ name }, place) => (
+  const tables = readers.map(({ name }, groupIndex) => (
     <table key={name} className="replicas" aria-label={`Partitions, as ${name} reads them`}>
       <thead>
         <tr>
@@ -21,8 +21,8 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
         </tr>
       </thead>
       <tbody>
-        {partitions.slice(0, MOST_PARTITIONS).map(({ end, readers: all }, partition) => {
-          const { consumer, committed, done } = all[place]!;
+        {partitions.slice(0, MAX_PARTITIONS).map(({ end, readers: all }, partition) => {
+          const { consumer, committed, done } = all[groupIndex]!;
           return (
             // A partition is identified by its index.
             // oxlint-disable-next-line react/no-array-index-key
@@ -30,9 +30,9 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
               <th scope="row">
                 {partition} <small className="second">{consumer ?? "nobody"}</small>
               </th>
-              <td>{countText(committed)}</td>
-              <td>{countText(end)}</td>
-              <td>{countText(end - done)}</td>
+              <td>{formatInteger(committed)}</td>
+              <td>{formatInteger(end)}</td>
+              <td>{formatInteger(end - done)}</td>
             </tr>
           );
         })}
@@ -43,12 +43,12 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
     <>
       <StaleNote />
       {tables}
-      {partitions.length > MOST_PARTITIONS && (
-        <p className="quiet">and {countText(partitions.length - MOST_PARTITIONS)} more</p>
+      {partitions.length > MAX_PARTITIONS && (
+        <p className="quiet">and {formatInteger(partitions.length - MAX_PARTITIONS)} more</p>
       )}
     </>
   );
 }
 
 /** Limit that keeps the table readable. */
-const MOST_PARTITIONS = 16;
+const MAX_PARTITIONS = 16;

@@ -8,7 +8,7 @@ export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodeP
   return phases[countLeading(phases.length, (index) => phases[index]!.timeUs <= timeUs) - 1];
 }
 
-export const leads = (phase: NodePhase | undefined): boolean =>
+export const isActiveLeader = (phase: NodePhase | undefined): boolean =>
   phase !== undefined && phase.status === "up" && isLeadingRole(phase.role);
 
 /** The state at a given time of a system that reports no load metrics. */
@@ -28,10 +28,15 @@ export function systemAt(
   timeUs: number,
 ): SystemState {
   const phases = group.map((node) => phaseAt(data, node, timeUs));
-  const leader = group.find((_, index) => leads(phases[index]));
+  const leader = group.find((_, index) => isActiveLeader(phases[index]));
   const hasRoles = group.some((node) => data.nodes.phases(node).some(({ role }) => isLeadingRole(role)));
   const down = phases.filter((phase) => phase?.status === "down").length;
   if (group.length === 1) return { phases, leader, down, says: phases[0]?.status ?? "" };
-  const lacks = hasRoles ? "no leader" : down > 0 ? `${down} of ${phases.length} down` : "";
-  return { phases, leader, down, says: leader === undefined ? lacks : `${names[leader]?.name} leads` };
+  const leaderlessText = hasRoles ? "no leader" : down > 0 ? `${down} of ${phases.length} down` : "";
+  return {
+    phases,
+    leader,
+    down,
+    says: leader === undefined ? leaderlessText : `${names[leader]?.name} leads`,
+  };
 }

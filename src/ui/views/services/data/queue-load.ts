@@ -1,8 +1,8 @@
 import { formatTime } from "../../../../base/index.ts";
-import { countText, formatMean } from "../../../shared/format/time.ts";
-import type { Wordings } from "../graph/packed-words.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import type { LabelVariants } from "../graph/packed-words.ts";
 import type { CallGroup } from "./call-graph.ts";
-import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
+import { RATE_WINDOW_US, type RunLoad, type SampledFact } from "./run-load.ts";
 import { scaleTop } from "../charts/scale-top.ts";
 
 /** A queue's load at one sample. Rates are per second, averaged over the last few seconds. */
@@ -33,7 +33,7 @@ export function queueLoad(
   load: RunLoad,
   { name, nodes }: CallGroup,
   row: number,
-  meanUs = MEAN_US,
+  meanUs = RATE_WINDOW_US,
 ): QueueLoad {
   const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
   const level = (measure: string, at = row): number => load.series(name).at(measure, at) ?? 0;
@@ -55,56 +55,63 @@ export function queueLoad(
 }
 
 /** A capacity at least this many times the longest queue is too large to be a useful scale. */
-const FAR = 100;
+const MAX_CAPACITY_RATIO = 100;
 
 /**
  * Returns the queue length at full scale: the capacity if it is a useful scale, or else the longest queue so far,
  * rounded up.
  */
-export function fullAt(
+export function queueFullScale(
   { room }: Pick<QueueLoad, "room">,
   longest: number,
 ): { readonly full: number; readonly isBound: boolean } {
-  const isBound = room > 0 && room < FAR * Math.max(1, longest);
+  const isBound = room > 0 && room < MAX_CAPACITY_RATIO * Math.max(1, longest);
   return { full: isBound ? room : scaleTop(longest), isBound };
 }
 
-export function queueWords(now: QueueLoad): readonly Wordings[] {
+export function formatQueueLabels(now: QueueLoad): readonly LabelVariants[] {
   const { waiting, out, blocked, dead, redelivered, ageUs } = now;
-  const [wait, hands, letters, again] = [waiting, out, dead, redelivered].map(formatMean);
-  const away = now.refused + now.dropped;
+  const [wait, inFlight, deadLetters, again] = [waiting, out, dead, redelivered].map(formatMean);
+  const rejectedOrDropped = now.refused + now.dropped;
   const age = formatTime(ageUs);
   return [
     waiting < 0.5 ? ["nothing waits"] : [`${wait} wait`],
     ageUs <= 0 || waiting < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
-    out < 0.5 ? [] : [`${hands} with consumers`, `${hands} out`],
-    blocked < 0.5 ? [] : [`${countText(blocked)} senders held back`, `${countText(blocked)} held back`],
-    away === 0 ? [] : [`${formatMean(away)} turned away`],
-    now.lost === 0 ? [] : [`${countText(now.lost)} lost`],
-    dead < 0.5 ? [] : [dead === 1 ? "1 dead letter" : `${letters} dead letters`, `${letters} dead`],
+    out < 0.5 ? [] : [`${inFlight} with consumers`, `${inFlight} out`],
+    blocked < 0.5
+      ? []
+      : [`${formatInteger(blocked)} senders held back`, `${formatInteger(blocked)} held back`],
+    rejectedOrDropped === 0 ? [] : [`${formatMean(rejectedOrDropped)} turned away`],
+    now.lost === 0 ? [] : [`${formatInteger(now.lost)} lost`],
+    dead < 0.5 ? [] : [dead === 1 ? "1 dead letter" : `${deadLetters} dead letters`, `${deadLetters} dead`],
     redelivered === 0 ? [] : [`${again} delivered again`, `${again} again`],
   ];
 }
 
 export function queueFacts(now: QueueLoad): readonly SampledFact[] {
   const rate = (value: number): string => `${formatMean(value)}/s`;
-  const most = now.room > 0 && now.waiting <= now.room ? ` of ${countText(now.room)}` : "";
+  const capacitySuffix = now.room > 0 && now.waiting <= now.room ? ` of ${formatInteger(now.room)}` : "";
   return [
-    { label: "waiting", isLevel: true, value: `${countText(now.waiting)}${most}`, isLong: true },
+    {
+      label: "waiting",
+      isLevel: true,
+      value: `${formatInteger(now.waiting)}${capacitySuffix}`,
+      isLong: true,
+    },
     {
       label: "the oldest has waited",
       isLevel: true,
       value: now.ageUs > 0 ? formatTime(now.ageUs) : "–",
       isLong: true,
     },
-    { label: "with consumers", isLevel: true, value: countText(now.out), isLong: true },
+    { label: "with consumers", isLevel: true, value: formatInteger(now.out), isLong: true },
     { label: "arrive", value: rate(now.arrived) },
     { label: "done", value: rate(now.acknowledged) },
     { label: "again", value: rate(now.redelivered) },
     { label: "refused", value: rate(now.refused) },
     { label: "dropped", value: rate(now.dropped) },
-    { label: "dead letters", value: countText(now.dead) },
-    ...(now.lost > 0 ? [{ label: "lost", value: countText(now.lost) }] : []),
-    ...(now.blocked > 0 ? [{ label: "held back", isLevel: true, value: countText(now.blocked) }] : []),
+    { label: "dead letters", value: formatInteger(now.dead) },
+    ...(now.lost > 0 ? [{ label: "lost", value: formatInteger(now.lost) }] : []),
+    ...(now.blocked > 0 ? [{ label: "held back", isLevel: true, value: formatInteger(now.blocked) }] : []),
   ];
 }

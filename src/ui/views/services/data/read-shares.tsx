@@ -1,9 +1,9 @@
 import type { ReactNode } from "react";
-import { percentText, readsOf, type CacheLoad } from "./cache-load.ts";
-import { PartsBar } from "../parts-bar.tsx";
+import { formatWholePercent, readsOf, type CacheLoad } from "./cache-load.ts";
+import { StackedBar } from "../parts-bar.tsx";
 
 /** Breaks down a cache's reads into hits, stale hits, and misses. */
-export function ReadShares({ now }: { readonly now: CacheLoad }): ReactNode {
+export function CacheReadBreakdown({ now }: { readonly now: CacheLoad }): ReactNode {
   const reads = readsOf(now);
   const parts = [
     { name: "memory", size: now.hits },
@@ -16,7 +16,7 @@ export function ReadShares({ now }: { readonly now: CacheLoad }): ReactNode {
       <h3>
         <span>Where answers to reads come from</span>
       </h3>
-      <PartsBar parts={parts.map((part) => ({ ...part, text: percentText(part.size / reads) }))} />
+      <StackedBar parts={parts.map((part) => ({ ...part, text: formatWholePercent(part.size / reads) }))} />
     </>
   );
 }

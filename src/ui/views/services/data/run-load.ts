@@ -1,6 +1,6 @@
 import { sum } from "d3";
 import { addToGroup, countLeading, mean } from "../../../../base/index.ts";
-import { strictestObjective } from "../../../../metrics/index.ts";
+import { strictestSlo } from "../../../../metrics/index.ts";
 import type { RunInfo } from "../../../../session/index.ts";
 import type { Fact } from "../../../shared/components/facts.tsx";
 import { quantile } from "../../../run/data/link-records.ts";
@@ -14,7 +14,7 @@ import { Latencies } from "./latencies.ts";
 import { phaseAt } from "./phase-at.ts";
 
 /** Window over which rates are averaged. */
-export const MEAN_US = 3_000_000;
+export const RATE_WINDOW_US = 3_000_000;
 
 /** Text shown instead of a stale sample's counts (see `RunLoad.isStale`), longest variant first. */
 export const NO_COUNTS = ["no current counts", "no counts"] as const;
@@ -39,7 +39,7 @@ const SATURATED = 0.9;
 const MAX_IMBALANCE = 0.1;
 
 /** Gauges whose peaks the session tracks. */
-export type ChartedLevel = "queued" | "consumer-lag" | "age" | "entries";
+export type ChartedGauge = "queued" | "consumer-lag" | "age" | "entries";
 
 /** A service's load at one sample. Rates are per second, averaged over the last few seconds. */
 export interface ServiceLoad {
@@ -190,11 +190,14 @@ export class RunLoad {
   }
 
   /**
-   * Returns the length of the averaging window at a row. It exceeds `MEAN_US` late in a long run, where samples are
+   * Returns the length of the averaging window at a row. It exceeds `RATE_WINDOW_US` late in a long run, where samples are
    * further apart.
    */
   windowUs(row: number): number {
-    return Math.max(MEAN_US, this.timeAt(row) - this.timeAt(this.rowAt(this.timeAt(row) - MEAN_US)));
+    return Math.max(
+      RATE_WINDOW_US,
+      this.timeAt(row) - this.timeAt(this.rowAt(this.timeAt(row) - RATE_WINDOW_US)),
+    );
   }
 
   group(name: string): CallGroup | undefined {
@@ -246,7 +249,7 @@ export class RunLoad {
 
   /** Returns the strictest SLO in a client group. */
   objectiveOf({ nodes }: CallGroup): number {
-    return strictestObjective(nodes.map((node) => this.#info.nodes[node]!.slo));
+    return strictestSlo(nodes.map((node) => this.#info.nodes[node]!.slo));
   }
 
   /**
@@ -258,7 +261,7 @@ export class RunLoad {
   }
 
   /** Returns a counter's per-second rate over the `meanUs` ending at a row, or undefined if it is not measured. */
-  rate(group: string, measure: string, row: number, meanUs = MEAN_US): number | undefined {
+  rate(group: string, measure: string, row: number, meanUs = RATE_WINDOW_US): number | undefined {
     const series = this.#series.get(group);
     return series?.at(measure, row) === undefined ? undefined : this.#ratesAt(row, meanUs)(series, measure);
   }
@@ -267,7 +270,10 @@ export class RunLoad {
    * Returns a function that computes any group's rates over the `meanUs` ending at a row. An unmeasured counter has
    * rate 0.
    */
-  #ratesAt(row: number, meanUs = MEAN_US): (series: GroupSeries | undefined, measure: string) => number {
+  #ratesAt(
+    row: number,
+    meanUs = RATE_WINDOW_US,
+  ): (series: GroupSeries | undefined, measure: string) => number {
     const from = this.rowAt(this.timeAt(row) - meanUs);
     const spanUs = this.timeAt(row) - this.timeAt(from);
     return (series, measure) =>
@@ -278,7 +284,7 @@ export class RunLoad {
    * Returns the operations started per second by all callers of a system. The last result is cached because it is
    * queried once per caller.
    */
-  begunByCallers(system: string, row: number): number {
+  callerRequestRate(system: string, row: number): number {
     if (this.#begun?.system !== system || this.#begun.row !== row) {
       const rate = this.#ratesAt(row);
       const perSecond = sum(this.callersOf(system).map(({ name }) => rate(this.series(name), "begun")));
@@ -287,7 +293,7 @@ export class RunLoad {
     return this.#begun.perSecond;
   }
 
-  service(group: string, row: number, meanUs = MEAN_US): ServiceLoad {
+  service(group: string, row: number, meanUs = RATE_WINDOW_US): ServiceLoad {
     const rate = (measure: string): number => this.rate(group, measure, row, meanUs) ?? 0;
     // Sizes apply before the first sample too, so they are read from row 0 or later.
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
@@ -326,7 +332,7 @@ export class RunLoad {
     return (this.group(group)?.calls.length ?? 0) > 0;
   }
 
-  clients(group: string, row: number, meanUs = MEAN_US): ClientLoad {
+  clients(group: string, row: number, meanUs = RATE_WINDOW_US): ClientLoad {
     const [series, rateOf] = [this.#series.get(group), this.#ratesAt(row, meanUs)];
     const rate = (measure: string): number => rateOf(series, measure);
     return {
@@ -342,16 +348,16 @@ export class RunLoad {
     };
   }
 
-  /** Returns the mean of a gauge over the `MEAN_US` ending at a row. */
+  /** Returns the mean of a gauge over the `RATE_WINDOW_US` ending at a row. */
   meanOf(group: string, measure: string, row: number): number {
-    const from = Math.max(0, this.rowAt(this.timeAt(row) - MEAN_US) + 1);
+    const from = Math.max(0, this.rowAt(this.timeAt(row) - RATE_WINDOW_US) + 1);
     let total = 0;
     for (let at = from; at <= row; at++) total += this.#series.get(group)?.at(measure, at) ?? 0;
     return row < from ? 0 : total / (row - from + 1);
   }
 
   /** Returns a gauge's maximum at any single node over the `spanUs` ending at a row, including between samples. */
-  peakOf(measure: ChartedLevel, nodes: readonly number[], row: number, spanUs: number): number {
+  peakOf(measure: ChartedGauge, nodes: readonly number[], row: number, spanUs: number): number {
     // A tracked interval excludes the events at its end, which the sample includes.
     let peak = Math.max(0, ...this.levels(measure, nodes, row));
     for (let at = this.rowAt(this.timeAt(row) - spanUs) + 1; at <= row; at++)
@@ -360,12 +366,12 @@ export class RunLoad {
   }
 
   /** Returns the maximum queue length up to a row. */
-  mostWaiting(group: string, row: number): number {
+  maxQueueLength(group: string, row: number): number {
     return this.#longest.get(group)?.[row] ?? 0;
   }
 
   /** Returns a client group's highest target arrival rate in the run so far, per second. */
-  mostLoad(group: string): number {
+  maxLoad(group: string): number {
     return this.#mostLoad.get(group) ?? 0;
   }
 
@@ -414,7 +420,7 @@ export class RunLoad {
   }
 
   /** Returns whether a load balancer has taken a node out of rotation at a row. */
-  isOut(node: number, row: number): boolean {
+  isEjected(node: number, row: number): boolean {
     return this.#data.takenOut.isOut(this.#info.nodes[node]!.name, this.timeAt(row));
   }
 
@@ -435,7 +441,7 @@ export class RunLoad {
     return (
       offered < (1 - MAX_IMBALANCE) * this.series(group).between("offered", from, to) ||
       this.#isUneven(running, from, to) ||
-      this.#isUneven(running, this.rowAt(timeUs - MEAN_US), row)
+      this.#isUneven(running, this.rowAt(timeUs - RATE_WINDOW_US), row)
     );
   }
 
@@ -609,7 +615,7 @@ export class RunLoad {
     for (const name of this.#latencies.keys()) {
       const series = this.series(name);
       const load = series.at("load", row) ?? 0;
-      if (load > this.mostLoad(name)) this.#mostLoad.set(name, load);
+      if (load > this.maxLoad(name)) this.#mostLoad.set(name, load);
       this.peak = Math.max(this.peak, rate(series, "begun") + rate(series, "resent"));
     }
     for (const [name, longest] of this.#longest) {

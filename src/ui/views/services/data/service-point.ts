@@ -48,8 +48,9 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
     Math.round(load.timeAt(load.rowAt(endUs - meanUs)) / BIN_US),
     Math.round(endUs / BIN_US),
   ];
-  const took = (fraction: number): number | undefined => load.latencyQuantile(groups, fraction, from, to);
-  const p50 = took(0.5);
+  const latencyAt = (fraction: number): number | undefined =>
+    load.latencyQuantile(groups, fraction, from, to);
+  const p50 = latencyAt(0.5);
   const burnRates = clients.map((one, index) =>
     one.failed === 0 ? 0 : one.failed / (one.ok + one.failed) / (1 - load.objectiveOf(groups[index]!)),
   );
@@ -61,7 +62,7 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
     inTime: load.callersOf(service).length === groups.length ? Math.min(now.served, ok) : undefined,
     waiting: now.waiting,
     p50,
-    p99: took(0.99),
+    p99: latencyAt(0.99),
     coverage: ok + failed > 0 ? ok / (ok + failed) : undefined,
     stays: p50 === undefined && now.served + now.failed > 0 ? now.staysUs : undefined,
     attempts: ok + failed > 0 ? sumOf("completedAttempts") / (ok + failed) : undefined,

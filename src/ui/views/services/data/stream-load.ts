@@ -1,8 +1,8 @@
 import { formatTime } from "../../../../base/index.ts";
-import { countText, formatMean } from "../../../shared/format/time.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 import type { CallGroup } from "./call-graph.ts";
-import type { Wordings } from "../graph/packed-words.ts";
-import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
+import type { LabelVariants } from "../graph/packed-words.ts";
+import { RATE_WINDOW_US, type RunLoad, type SampledFact } from "./run-load.ts";
 
 /** A stream's load and consumer lag at one sample. Rates are per second, averaged over the last few seconds. */
 export interface StreamLoad {
@@ -23,22 +23,22 @@ export function streamLoad(
   load: RunLoad,
   { name, nodes }: CallGroup,
   row: number,
-  meanUs = MEAN_US,
+  meanUs = RATE_WINDOW_US,
 ): StreamLoad {
   const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
-  const so = (measure: string): number => load.series(name).at(measure, row) ?? 0;
+  const valueAtRow = (measure: string): number => load.series(name).at(measure, row) ?? 0;
   return {
     arrived: rate("offered"),
     processed: rate("processed"),
     redelivered: rate("redelivered"),
-    lost: so("lost"),
-    lag: so("consumer-lag"),
+    lost: valueAtRow("lost"),
+    lag: valueAtRow("consumer-lag"),
     ageUs: Math.max(0, ...load.levels("age", nodes, row)),
-    rebalances: so("rebalances"),
+    rebalances: valueAtRow("rebalances"),
   };
 }
 
-export function streamWords({ lag, ageUs, redelivered, lost }: StreamLoad): readonly Wordings[] {
+export function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad): readonly LabelVariants[] {
   const [behind, again, gone] = [lag, redelivered, lost].map(formatMean);
   const age = formatTime(ageUs);
   return [
@@ -52,7 +52,7 @@ export function streamWords({ lag, ageUs, redelivered, lost }: StreamLoad): read
 export function streamFacts(now: StreamLoad): readonly SampledFact[] {
   const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
-    { label: "behind", isLevel: true, value: countText(now.lag), isLong: true },
+    { label: "behind", isLevel: true, value: formatInteger(now.lag), isLong: true },
     {
       label: "the oldest has waited",
       isLevel: true,
@@ -62,7 +62,7 @@ export function streamFacts(now: StreamLoad): readonly SampledFact[] {
     { label: "arrive", value: rate(now.arrived) },
     { label: "processed", value: rate(now.processed) },
     { label: "again", value: rate(now.redelivered) },
-    { label: "lost", value: countText(now.lost) },
-    { label: "rebalances so far", value: countText(now.rebalances), isLong: true },
+    { label: "lost", value: formatInteger(now.lost) },
+    { label: "rebalances so far", value: formatInteger(now.rebalances), isLong: true },
   ];
 }

@@ -2,26 +2,32 @@ import type { CallGroup } from "./call-graph.ts";
 import type { RunLoad } from "./run-load.ts";
 
 /** One component of a request's latency. */
-export interface TimeShare {
+export interface LatencyComponent {
   readonly name: string;
   readonly us: number;
 }
 
 /** Clients measure each as `queue-time` and so on. */
-export const PARTS = ["queue", "pool-wait", "service", "store", "network", "backoff", "retry"];
+export const LATENCY_COMPONENTS = ["queue", "pool-wait", "service", "store", "network", "backoff", "retry"];
 
 /**
  * Breaks down recent mean latency into additive components, for a client group or the clients of a service. The result
  * is empty if no request succeeded.
  */
-export function answerShares(load: RunLoad, group: CallGroup, row: number): readonly TimeShare[] {
+export function clientLatencyBreakdown(
+  load: RunLoad,
+  group: CallGroup,
+  row: number,
+): readonly LatencyComponent[] {
   const clients = load.groups.filter(
     (one) => one === group || (one.kind === "clients" && one.calls.includes(group.name)),
   );
   const sumOf = (measure: string): number =>
     clients.reduce((sum, { name }) => sum + (load.rate(name, measure, row) ?? 0), 0);
   const answered = sumOf("ok");
-  return PARTS.map((name) => ({ name, us: sumOf(`${name}-time`) / answered })).filter(({ us }) => us > 0);
+  return LATENCY_COMPONENTS.map((name) => ({ name, us: sumOf(`${name}-time`) / answered })).filter(
+    ({ us }) => us > 0,
+  );
 }
 
 /**
@@ -30,13 +36,17 @@ export function answerShares(load: RunLoad, group: CallGroup, row: number): read
  * By Little's law, each component is its mean number of requests divided by the departure rate. The result is therefore
  * empty while a backlog grows or drains.
  */
-export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: number): readonly TimeShare[] {
+export function residenceTimeBreakdown(
+  load: RunLoad,
+  { name, calls }: CallGroup,
+  row: number,
+): readonly LatencyComponent[] {
   const { staysUs, isSteady, inside } = load.service(name, row);
   if (staysUs === undefined || !isSteady) return [];
-  const each = staysUs / inside;
+  const usPerRequest = staysUs / inside;
   const slotRate =
     (load.rate(name, "time in slots", row) ?? 0) - (load.rate(name, "time in checks", row) ?? 0);
-  const slotUs = (slotRate / 1e6) * each;
+  const slotUs = (slotRate / 1e6) * usPerRequest;
   // Slot time is exact, but queue lengths are sampled, so they are used only to split the remaining time.
   const restUs = staysUs - slotUs;
   const [sampled, waiting] = [load.meanOf(name, "in flight", row), load.meanOf(name, "queue-length", row)];
@@ -44,15 +54,15 @@ export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: num
   const isUnknown = calls.length > 0 && Math.max(sampled / inside, inside / sampled) > MAX_SAMPLING_FACTOR;
   const hasFreeCalls =
     !isUnknown && calls.length > 0 && sampled > waiting + load.meanOf(name, "active", row) + 1e-9;
-  const queueUs = hasFreeCalls ? Math.min(restUs, waiting * each) : restUs;
+  const queueUs = hasFreeCalls ? Math.min(restUs, waiting * usPerRequest) : restUs;
   return [
     { name: isUnknown ? "queue or calls" : "queue", us: queueUs },
     { name: "in a slot", us: slotUs },
     { name: "calls without a slot", us: restUs - queueUs },
-  ].filter(({ us }) => us > LEAST * staysUs);
+  ].filter(({ us }) => us > MIN_FRACTION * staysUs);
 }
 
 /** Components below this fraction are treated as zero, because sample means are inexact. */
-const LEAST = 0.02;
+const MIN_FRACTION = 0.02;
 /** Samples are representative of a gauge if their mean is within this factor of the exact mean. */
 const MAX_SAMPLING_FACTOR = 1.5;

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import type { CallLine, CardPlaces } from "./card-layout.ts";
+import type { CallLine, CardLayout } from "./card-layout.ts";
 import { GroupCard } from "./group-card.tsx";
 import { queueLoad } from "../data/queue-load.ts";
 import type { RunLoad } from "../data/run-load.ts";
@@ -7,7 +7,7 @@ import type { LoadNow } from "../data/use-load.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
 interface Props extends LoadNow {
-  readonly places: CardPlaces;
+  readonly places: CardLayout;
 }
 
 /** Draws a multi-service call graph, with a card per group and a line per call edge. */
@@ -20,7 +20,7 @@ export function CallCards({ load, row, timeUs, places: { cards, lines, textSize 
           <Line
             key={uniqueKey(`${line.from} ${line.to}`)}
             line={line}
-            isStuck={getsNothing(load, line.from, row)}
+            isStuck={isStalled(load, line.from, row)}
           />
         ))}
       </g>
@@ -32,7 +32,7 @@ export function CallCards({ load, row, timeUs, places: { cards, lines, textSize 
 }
 
 /** Returns whether a service or queue is stalled, completing no downstream calls. */
-function getsNothing(load: RunLoad, name: string, row: number): boolean {
+function isStalled(load: RunLoad, name: string, row: number): boolean {
   const group = load.group(name);
   if (group?.kind === "queue") {
     const { waiting, acknowledged } = queueLoad(load, group, row);
@@ -54,12 +54,12 @@ function Line({
   readonly isStuck: boolean;
 }): ReactNode {
   const end = points.at(-1)!;
-  const way = [...points.slice(0, -1), { x: end.x - TIP, y: end.y }];
+  const route = [...points.slice(0, -1), { x: end.x - TIP, y: end.y }];
   return (
     <>
       <path
         className={`call-line ${isStuck ? "stuck" : ""}`}
-        d={`M${way.map(({ x, y }) => `${x} ${y}`).join("L")}`}
+        d={`M${route.map(({ x, y }) => `${x} ${y}`).join("L")}`}
       />
       <path className="call-tip" d={`M${end.x} ${end.y}l${-TIP - 1} ${-TIP / 2}v${TIP}z`} />
     </>

@@ -5,12 +5,12 @@ import { ClientLoop } from "./client-loop.tsx";
 import { exchangeOf } from "../exchange.ts";
 import { scaleTop } from "../charts/scale-top.ts";
 import { ServiceMark } from "./service-mark.tsx";
-import type { CallRoom, LoopPlaces } from "./graph-layout.ts";
+import type { GraphViewport, CallLoopLayout } from "./graph-layout.ts";
 import { StoreMark } from "./store-mark.tsx";
 import type { LoadNow } from "../data/use-load.ts";
 
-interface Props extends LoadNow, CallRoom {
-  readonly places: LoopPlaces;
+interface Props extends LoadNow, GraphViewport {
+  readonly places: CallLoopLayout;
 }
 
 /** Draws a client group and the system that it calls, with flow widths proportional to their rates. */

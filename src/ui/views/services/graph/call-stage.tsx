@@ -1,5 +1,5 @@
 import { useMemo, useRef, type ReactNode } from "react";
-import { countText, formatMean, secondsText } from "../../../shared/format/time.ts";
+import { formatInteger, formatMean, formatSeconds } from "../../../shared/format/time.ts";
 import { useSize } from "../../../shared/components/use-size.ts";
 import { useIsPhone } from "../../../shared/components/use-media.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
@@ -8,15 +8,15 @@ import { useTheme } from "../../../shared/theme/theme-store.ts";
 import { CallCards } from "./call-cards.tsx";
 import { abridgeGroups, type CallGroup } from "../data/call-graph.ts";
 import { CallLoop } from "./call-loop.tsx";
-import { placeCards } from "./card-layout.ts";
-import { spoken } from "./packed-words.ts";
+import { layoutCards } from "./card-layout.ts";
+import { formatForScreenReader } from "./packed-words.ts";
 import { NO_COUNTS, type RunLoad } from "../data/run-load.ts";
-import { placeLoop } from "./graph-layout.ts";
-import { systemWords } from "../system-words.ts";
+import { layoutCallLoop } from "./graph-layout.ts";
+import { formatSystemLabels } from "../system-words.ts";
 import { useLoad, type LoadNow } from "../data/use-load.ts";
 
 /** Topology view for a run with services. Shows systems, clients, and the recent mean rates between them. */
-export function CallStage(): ReactNode {
+export function CallGraphView(): ReactNode {
   const now = useLoad();
   return now === undefined ? null : <CallDrawing {...now} />;
 }
@@ -32,13 +32,13 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
   // Leave space for the caption that states the averaging window.
   const above = isPhone && !isAbridged ? 0 : textSize * 1.5;
   const places = useMemo(
-    () => placeLoop(load.groups, { width, height, textSize }),
+    () => layoutCallLoop(load.groups, { width, height, textSize }),
     [load, width, height, textSize],
   );
   const cards = useMemo(
     () =>
       places === undefined
-        ? placeCards(groups, { width, height: Math.max(0, height - above), textSize })
+        ? layoutCards(groups, { width, height: Math.max(0, height - above), textSize })
         : undefined,
     [places, groups, width, height, above, textSize],
   );
@@ -62,10 +62,10 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
           <text x={isPhone ? 12 : 24} y={textSize} className="t3" style={{ fontSize: textSize }}>
             {isAbridged && (
               <tspan className="t2">
-                {groups.length} of {countText(load.groups.length)} groups shown{"\u{2003}"}
+                {groups.length} of {formatInteger(load.groups.length)} groups shown{"\u{2003}"}
               </tspan>
             )}
-            {!isPhone && `rates: mean of the last ${secondsText(load.windowUs(row), 0)} s`}
+            {!isPhone && `rates: mean of the last ${formatSeconds(load.windowUs(row), 0)} s`}
             <SampleTime sampleUs={load.timeAt(row)} dx={isPhone ? 0 : textSize} />
           </text>
         </>
@@ -79,7 +79,7 @@ function SampleTime({ sampleUs, dx }: { readonly sampleUs: number; readonly dx: 
   const differs = usePlayhead(({ isPlaying, timeUs }) => !isPlaying && Math.round(timeUs) !== sampleUs);
   return differs ? (
     <tspan className="t2" dx={dx}>
-      counts: sampled at {secondsText(sampleUs)} s
+      counts: sampled at {formatSeconds(sampleUs)} s
     </tspan>
   ) : null;
 }
@@ -88,9 +88,9 @@ function summaryOf(load: RunLoad, groups: readonly CallGroup[], row: number, tim
   return groups
     .flatMap((group) => {
       const { name, kind } = group;
-      const own = systemWords(load, group, row);
+      const own = formatSystemLabels(load, group, row);
       if (own !== undefined)
-        return `${name}: ${load.isStale(group.nodes, timeUs) ? NO_COUNTS[0] : spoken(own)}`;
+        return `${name}: ${load.isStale(group.nodes, timeUs) ? NO_COUNTS[0] : formatForScreenReader(own)}`;
       if (kind !== "service") return [];
       const { offered, repeated, refused, served } = load.service(name, row);
       const [all, again] = [formatMean(offered), formatMean(repeated)];

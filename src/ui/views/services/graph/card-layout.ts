@@ -1,6 +1,6 @@
 import { addToGroup } from "../../../../base/index.ts";
 import { layersOf, type CallGroup } from "../data/call-graph.ts";
-import type { Box, CallRoom } from "./graph-layout.ts";
+import type { Box, GraphViewport } from "./graph-layout.ts";
 
 /** Layout of one group in the call graph: a name, a bar, and lines of text. */
 export interface Card {
@@ -23,7 +23,7 @@ export interface CallLine {
   readonly points: readonly Point[];
 }
 
-export interface CardPlaces {
+export interface CardLayout {
   readonly cards: readonly Card[];
   readonly lines: readonly CallLine[];
   /** Font size. It may be reduced to fit many cards. */
@@ -32,12 +32,12 @@ export interface CardPlaces {
 
 /** These dimensions are multiples of the font size. */
 export const LINE = 1.3;
-const LEAST_WIDTH = 6.2;
-const MOST_WIDTH = 17;
-const LEAST_HEIGHT = 4.1;
-const MOST_HEIGHT = 8;
-const MOST_BAR = 3;
-const APART = 2;
+const MIN_WIDTH = 6.2;
+const MAX_WIDTH = 17;
+const MIN_HEIGHT = 4.1;
+const MAX_HEIGHT = 8;
+const MAX_BAR_HEIGHT = 3;
+const CARD_GAP = 2;
 /** Space for edges routed under a band of cards. */
 const CHANNEL = 0.8;
 /** The number of parallel lanes for edges, and the spacing between them. */
@@ -45,10 +45,10 @@ const LANES = 3;
 const LANE = 0.17;
 
 const SIZES = [1, 0.9, 0.8, 0.7];
-const MOST_BANDS = 6;
+const MAX_BANDS = 6;
 
 /** Lays out cards with callers to the left of their callees, wrapping into further bands if needed. */
-export function placeCards(groups: readonly CallGroup[], room: CallRoom): CardPlaces {
+export function layoutCards(groups: readonly CallGroup[], viewport: GraphViewport): CardLayout {
   const edges = edgesOf(groups);
   const layerOf = layersOf(
     groups.map(({ name }) => name),
@@ -56,9 +56,9 @@ export function placeCards(groups: readonly CallGroup[], room: CallRoom): CardPl
   );
   const layers: CallGroup[][] = [];
   for (const group of groups) (layers[layerOf.get(group.name)!] ??= []).push(group);
-  const grid = gridOf(layers.filter(Boolean), room);
-  const cards = cardsOf(grid, room);
-  return { cards, lines: linesOf(edges, cards, grid, room), textSize: grid.textSize };
+  const grid = gridOf(layers.filter(Boolean), viewport);
+  const cards = cardsOf(grid, viewport);
+  return { cards, lines: linesOf(edges, cards, grid, viewport), textSize: grid.textSize };
 }
 
 interface Edge {
@@ -72,9 +72,9 @@ function edgesOf(groups: readonly CallGroup[]): readonly Edge[] {
   for (const { name, calls, through } of groups) {
     for (const to of calls) {
       const by = through.get(to);
-      const way = by === undefined ? [name, to] : [name, by, to];
-      way.slice(1).forEach((next, index) => {
-        const edge = { from: way[index]!, to: next };
+      const route = by === undefined ? [name, to] : [name, by, to];
+      route.slice(1).forEach((next, index) => {
+        const edge = { from: route[index]!, to: next };
         edges.set(JSON.stringify(edge), edge);
       });
     }
@@ -91,49 +91,54 @@ interface Grid {
 }
 
 /** Returns the grid that fits all cards, preferring the largest text and then the fewest bands. */
-function gridOf(layers: readonly (readonly CallGroup[])[], { width, height, textSize }: CallRoom): Grid {
+function gridOf(layers: readonly (readonly CallGroup[])[], { width, height, textSize }: GraphViewport): Grid {
   let grid: Grid | undefined;
   for (const size of SIZES.map((part) => part * textSize)) {
-    for (let bands = 1; bands <= MOST_BANDS; bands++) {
-      const most = Math.floor((height / bands - CHANNEL * size) / (LEAST_HEIGHT * size));
-      if (most < 1) break;
-      const columns = layers.flatMap((layer) => chunksOf(layer, most));
+    for (let bands = 1; bands <= MAX_BANDS; bands++) {
+      const maxPerColumn = Math.floor((height / bands - CHANNEL * size) / (MIN_HEIGHT * size));
+      if (maxPerColumn < 1) break;
+      const columns = layers.flatMap((layer) => chunksOf(layer, maxPerColumn));
       const across = Math.ceil(columns.length / bands);
       grid = { columns, bands, across, textSize: size };
-      if (width - sideOf(width) * 2 >= across * (LEAST_WIDTH + APART) * size) return grid;
+      if (width - marginOf(width) * 2 >= across * (MIN_WIDTH + CARD_GAP) * size) return grid;
     }
   }
   return grid ?? { columns: layers, bands: 1, across: layers.length, textSize };
 }
 
-const sideOf = (width: number): number => (width < 440 ? 8 : 24);
+const marginOf = (width: number): number => (width < 440 ? 8 : 24);
 
 /** Splits a layer into chunks of roughly equal length. */
-function chunksOf(layer: readonly CallGroup[], most: number): CallGroup[][] {
-  const each = Math.ceil(layer.length / Math.ceil(layer.length / most));
+function chunksOf(layer: readonly CallGroup[], maxPerColumn: number): CallGroup[][] {
+  const each = Math.ceil(layer.length / Math.ceil(layer.length / maxPerColumn));
   return Array.from({ length: Math.ceil(layer.length / each) }, (_, index) =>
     layer.slice(index * each, (index + 1) * each),
   );
 }
 
-function cardsOf({ columns, bands, across, textSize: size }: Grid, { width, height }: CallRoom): Card[] {
-  const side = sideOf(width);
-  const apart = APART * size;
+function cardsOf({ columns, bands, across, textSize: size }: Grid, { width, height }: GraphViewport): Card[] {
+  const side = marginOf(width);
+  const gap = CARD_GAP * size;
   // Edges that wrap to the start of a band need space on its left.
-  const left = side + (bands > 1 ? apart : 0);
-  const pitch = (width - side - left + apart) / across;
+  const left = side + (bands > 1 ? gap : 0);
+  const pitch = (width - side - left + gap) / across;
   const band = height / bands;
   return columns.flatMap((column, index) => {
     const x0 = left + (index % across) * pitch;
-    const x1 = x0 + Math.min(MOST_WIDTH * size, pitch - apart);
-    const share = (band - CHANNEL * size) / column.length;
-    const high = Math.min(MOST_HEIGHT * size, share - 0.2 * size);
+    const x1 = x0 + Math.min(MAX_WIDTH * size, pitch - gap);
+    const rowHeight = (band - CHANNEL * size) / column.length;
+    const cardHeight = Math.min(MAX_HEIGHT * size, rowHeight - 0.2 * size);
     return column.map((group, row): Card => {
-      const y0 = Math.floor(index / across) * band + share * (row + 0.5) - high / 2;
-      const lines = Math.max(1, Math.min(3, Math.floor((high / size - 2.6) / LINE)));
+      const y0 = Math.floor(index / across) * band + rowHeight * (row + 0.5) - cardHeight / 2;
+      const lines = Math.max(1, Math.min(3, Math.floor((cardHeight / size - 2.6) / LINE)));
       const barY0 = y0 + 1.5 * size;
-      const barY1 = Math.min(barY0 + MOST_BAR * size, y0 + high - (lines * LINE + 0.2) * size);
-      return { group, box: { x0, x1, y0, y1: y0 + high }, bar: { x0, x1, y0: barY0, y1: barY1 }, lines };
+      const barY1 = Math.min(barY0 + MAX_BAR_HEIGHT * size, y0 + cardHeight - (lines * LINE + 0.2) * size);
+      return {
+        group,
+        box: { x0, x1, y0, y1: y0 + cardHeight },
+        bar: { x0, x1, y0: barY0, y1: barY1 },
+        lines,
+      };
     });
   });
 }
@@ -142,10 +147,10 @@ function linesOf(
   edges: readonly Edge[],
   cards: readonly Card[],
   { columns, bands, across, textSize: size }: Grid,
-  { height }: CallRoom,
+  { height }: GraphViewport,
 ): CallLine[] {
   const cardOf = new Map(cards.map((card) => [card.group.name, card]));
-  const placeOf = new Map(columns.flatMap((column, index) => column.map(({ name }) => [name, index])));
+  const columnOf = new Map(columns.flatMap((column, index) => column.map(({ name }) => [name, index])));
   const lanes = lanesOf(edges);
   return edges.flatMap(({ from, to }): CallLine[] => {
     const [a, b] = [cardOf.get(from), cardOf.get(to)];
@@ -156,19 +161,19 @@ function linesOf(
       { x: b.bar.x0 - 3, y: (b.bar.y0 + b.bar.y1) / 2 },
     ];
     const turnX = b.box.x0 - size + lane;
-    const [column, next] = [placeOf.get(from)!, placeOf.get(to)!];
-    const isBeside = next === column + 1 && next % across > 0;
-    if (isBeside)
+    const [column, next] = [columnOf.get(from)!, columnOf.get(to)!];
+    const isAdjacent = next === column + 1 && next % across > 0;
+    if (isAdjacent)
       return [{ from, to, points: [start, { x: turnX, y: start.y }, { x: turnX, y: end.y }, end] }];
     const leaveX = a.box.x1 + 0.5 * size + lane;
     const underY = (Math.floor(column / across) + 1) * (height / bands) - (CHANNEL / 2) * size + lane;
-    const way = [
+    const route = [
       { x: leaveX, y: start.y },
       { x: leaveX, y: underY },
       { x: turnX, y: underY },
       { x: turnX, y: end.y },
     ];
-    return [{ from, to, points: [start, ...way, end] }];
+    return [{ from, to, points: [start, ...route, end] }];
   });
 }
 

@@ -1,14 +1,14 @@
 import type { ReactNode } from "react";
-import { countText, formatMean } from "../../../shared/format/time.ts";
-import { LETTER, shortName } from "../../../shared/components/short-name.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
 import { balancerX } from "../data/balancers.tsx";
 import { GroupButton } from "../group-button.tsx";
 import { loopPaths, type Flow, type LoopPaths, type LoopWidths } from "./loop-paths.ts";
-import { formatAnswered, formatSent, rejectionCause, roundAttempts, type Exchange } from "../exchange.ts";
-import type { Box, LoopPlace } from "./graph-layout.ts";
+import { formatGoodput, formatSent, rejectionCause, roundAttempts, type Exchange } from "../exchange.ts";
+import type { Box, ClientLoopLayout } from "./graph-layout.ts";
 
 interface Props {
-  readonly place: LoopPlace;
+  readonly place: ClientLoopLayout;
   readonly target: Box;
   /** Request rates, per second. */
   readonly flows: Exchange;
@@ -39,7 +39,7 @@ export function ClientLoop({ place, target, flows, scale, textSize }: Props): Re
         {paths.errors.width >= NARROW && <Hollow flow={paths.errors} look="" />}
         <path className="crosses" d={paths.crosses.map(({ x, y }) => cross(x, y)).join("")} />
       </g>
-      <Words place={place} target={target} flows={flows} paths={paths} textSize={textSize} />
+      <FlowLabels place={place} target={target} flows={flows} paths={paths} textSize={textSize} />
       <Clients place={place} flows={flows} paths={paths} textSize={textSize} />
     </>
   );
@@ -85,13 +85,13 @@ function Hollow({ flow, look }: { readonly flow: Flow; readonly look: string }):
 
 const cross = (x: number, y: number): string => `M${x - 2.6} ${y - 2.6}l5.2 5.2m0-5.2l-5.2 5.2`;
 
-interface WordsProps extends Omit<Props, "scale"> {
+interface FlowLabelsProps extends Omit<Props, "scale"> {
   readonly paths: LoopPaths;
 }
 
-function Words({ place: { box }, target, flows, paths, textSize: size }: WordsProps): ReactNode {
+function FlowLabels({ place: { box }, target, flows, paths, textSize: size }: FlowLabelsProps): ReactNode {
   const { first, refused, late, inTime, errors } = flows;
-  const isWide = box.x1 - box.x0 > size * LETTER * 44;
+  const isWide = box.x1 - box.x0 > size * CHAR_WIDTH_EM * 44;
   const sent = formatSent(flows, isWide);
   const line = size * 1.25;
   const over = box.y0 - size * 0.6;
@@ -100,7 +100,7 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
   return (
     <g style={{ fontSize: size }} className="flow-words">
       <text x={box.x0} y={over} className="tb">
-        {sent === undefined || first < 0.5 ? formatMean(first) : countText(first)}{" "}
+        {sent === undefined || first < 0.5 ? formatMean(first) : formatInteger(first)}{" "}
         {isWide ? "new a second" : "new"}
       </text>
       {sent !== undefined && (
@@ -109,7 +109,7 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
         </text>
       )}
       <text x={box.x0} y={under}>
-        {inTime > 0 && <tspan className="good-words">{formatAnswered(flows, isWide)}</tspan>}
+        {inTime > 0 && <tspan className="good-words">{formatGoodput(flows, isWide)}</tspan>}
         {errors > 0 && (
           <tspan dx={inTime > 0 ? size : 0}>
             {formatMean(errors)} {isWide ? "unsuccessful" : "errors"}
@@ -139,22 +139,22 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
 }
 
 /** Maximum length of a name that is centered under its square. */
-const CENTRED_LETTERS = 12;
+const MAX_CENTERED_CHARS = 12;
 
-function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "target">): ReactNode {
+function Clients({ place, flows, paths, textSize: size }: Omit<FlowLabelsProps, "target">): ReactNode {
   const { name, nodes } = place.clients;
   const { x, y } = paths.clients;
   const side = size * 2;
-  const room = paths.inside.x1 - x - side;
+  const freeWidth = paths.inside.x1 - x - side;
   const isRoomy = paths.inside.y1 - paths.inside.y0 > side + size * 2;
   const top = y - side / 2 - (isRoomy ? size * 0.6 : 0);
   const left = x - side / 2;
   // Left-align a long name with its square, because there is more space on the right.
-  const isLong = name.length > CENTRED_LETTERS;
-  const letters = Math.max(CENTRED_LETTERS, (paths.inside.x1 - left) / (size * LETTER));
+  const isLong = name.length > MAX_CENTERED_CHARS;
+  const letters = Math.max(MAX_CENTERED_CHARS, (paths.inside.x1 - left) / (size * CHAR_WIDTH_EM));
   const { again } = roundAttempts(flows);
-  const hasWords = again > 0 && room > size * LETTER * 14;
-  const says = `${formatMean(flows.first)} requests a second, ${formatAnswered(flows)}`;
+  const hasRetryLabel = again > 0 && freeWidth > size * CHAR_WIDTH_EM * 14;
+  const says = `${formatMean(flows.first)} requests a second, ${formatGoodput(flows)}`;
   return (
     <GroupButton
       group={place.clients}
@@ -181,9 +181,9 @@ function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "targ
           {shortName(name, letters)}
         </text>
       )}
-      {hasWords && (
+      {hasRetryLabel && (
         <text className="halo" x={left + side + size} y={top + side / 2} style={{ fontSize: size }}>
-          <tspan className="tb">{countText(again)} ask again</tspan>
+          <tspan className="tb">{formatInteger(again)} ask again</tspan>
         </text>
       )}
     </GroupButton>

@@ -8,7 +8,7 @@ export interface Box {
 }
 
 /** Layout of a client group and its flows to and from the system that it calls. */
-export interface LoopPlace {
+export interface ClientLoopLayout {
   readonly clients: CallGroup;
   readonly target: string;
   /** Extends from the left edge to the system's gate, between the upper and lower labels. */
@@ -16,8 +16,8 @@ export interface LoopPlace {
 }
 
 /** Layout of the clients on the left, the system that they call, and its backing store. */
-export interface LoopPlaces {
-  readonly loop: LoopPlace;
+export interface CallLoopLayout {
+  readonly loop: ClientLoopLayout;
   /** Bounding boxes by system name. A store's box encloses its ring. */
   readonly systems: ReadonlyMap<string, Box>;
   /** A system that does not fit in the drawing and is shown as a line of text instead. */
@@ -26,40 +26,44 @@ export interface LoopPlaces {
   readonly band: number;
 }
 
-export interface CallRoom {
+export interface GraphViewport {
   readonly width: number;
   readonly height: number;
   readonly textSize: number;
 }
 
 /** Space for a loop and its labels, and for a store and the labels below its ring, as multiples of the font size. */
-const LEAST_LOOP = 17;
-const STORE = 6.6;
-const STORE_WORDS = 5.2;
-const APART = 2.4;
-const SIDE = 24;
+const MIN_LOOP_WIDTH = 17;
+const STORE_WIDTH = 6.6;
+const STORE_LABEL_HEIGHT = 5.2;
+const STORE_GAP = 2.4;
+const MARGIN_PX = 24;
 
 /**
  * Lays out one client group, one system, and an optional store. The layout does not depend on traffic. Returns
  * undefined for any other topology.
  */
-export function placeLoop(groups: readonly CallGroup[], room: CallRoom): LoopPlaces | undefined {
+export function layoutCallLoop(
+  groups: readonly CallGroup[],
+  viewport: GraphViewport,
+): CallLoopLayout | undefined {
   const chain = chainOf(groups);
   if (chain === undefined) return undefined;
   const { clients, target, store } = chain;
-  const { width, textSize } = room;
-  const side = width < textSize * 37 ? textSize * 0.7 : SIDE;
+  const { width, textSize } = viewport;
+  const side = width < textSize * 37 ? textSize * 0.7 : MARGIN_PX;
   const first = Math.min(250, Math.max(textSize * 9.5, width * 0.27));
-  const behind = store === undefined ? 0 : textSize * (STORE + APART);
-  const isShort = width - 2 * side - first - behind < textSize * LEAST_LOOP;
+  const behind = store === undefined ? 0 : textSize * (STORE_WIDTH + STORE_GAP);
+  const isShort = width - 2 * side - first - behind < textSize * MIN_LOOP_WIDTH;
   const listed = isShort ? store : undefined;
-  const height = room.height - (listed === undefined ? 0 : textSize * 2.4);
+  const height = viewport.height - (listed === undefined ? 0 : textSize * 2.4);
   const [above, below] = [textSize * 2.9, textSize * 1.7];
   const band = Math.min(54, Math.max(6, (height - above - below) * 0.3));
   const x1 = width - side - (listed === undefined ? behind : 0);
   const box = { x0: x1 - first, x1, y0: above, y1: above + band };
   const systems = new Map([[target.name, box]]);
-  if (store !== undefined && listed === undefined) systems.set(store.name, storeBox(box, room, width - side));
+  if (store !== undefined && listed === undefined)
+    systems.set(store.name, storeBox(box, viewport, width - side));
   const loop = { x0: side, x1: box.x0, y0: above, y1: height - below };
   return { loop: { clients, target: target.name, box: loop }, systems, listed, band };
 }
@@ -84,9 +88,9 @@ function chainOf(groups: readonly CallGroup[]): Chain | undefined {
 }
 
 /** Aligns the store vertically with its caller, as far as the labels below it allow. */
-function storeBox({ y0, y1 }: Box, { height, textSize }: CallRoom, x1: number): Box {
-  const free = height - STORE_WORDS * textSize;
+function storeBox({ y0, y1 }: Box, { height, textSize }: GraphViewport, x1: number): Box {
+  const free = height - STORE_LABEL_HEIGHT * textSize;
   const half = Math.max(textSize, Math.min(textSize * 2.5, height * 0.28, free / 2 - textSize * 0.6));
   const middle = Math.max(Math.min((y0 + y1) / 2, free - half), half + textSize * 0.6);
-  return { x0: x1 - textSize * STORE, x1, y0: middle - half, y1: middle + half };
+  return { x0: x1 - textSize * STORE_WIDTH, x1, y0: middle - half, y1: middle + half };
 }

@@ -1,20 +1,20 @@
 import type { ReactNode } from "react";
-import { countText, formatMean } from "../../../shared/format/time.ts";
-import { LETTER, shortName } from "../../../shared/components/short-name.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import type { CallGroup } from "../data/call-graph.ts";
 import { LINE, type Card } from "./card-layout.ts";
 import { ClientBars } from "./client-bars.tsx";
-import { exchangeOf, formatAnswered } from "../exchange.ts";
+import { exchangeOf, formatGoodput } from "../exchange.ts";
 import { GroupButton } from "../group-button.tsx";
 import { NodeRow } from "./node-row.tsx";
-import { OPEN, OpenButton } from "../open-button.tsx";
-import { packedWords, spoken, type Wordings } from "./packed-words.ts";
-import { leads, systemAt } from "../data/phase-at.ts";
+import { OPEN_BUTTON_CHARS, OpenButton } from "../open-button.tsx";
+import { packLabels, formatForScreenReader, type LabelVariants } from "./packed-words.ts";
+import { isActiveLeader, systemAt } from "../data/phase-at.ts";
 import { NO_COUNTS, withoutTotals, type RunLoad } from "../data/run-load.ts";
 import { ServiceRows } from "../charts/service-rows.tsx";
 import { SystemDrawing } from "./system-drawing.tsx";
-import { systemWords } from "../system-words.ts";
+import { formatSystemLabels } from "../system-words.ts";
 import type { LoadNow } from "../data/use-load.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
@@ -26,24 +26,24 @@ interface Props extends LoadNow {
 /** Draws one group in the call graph: its name, a bar for its load, and as many labels as fit. */
 export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
   const { group, box, bar, lines } = card;
-  const letters = Math.floor((box.x1 - box.x0) / (size * LETTER));
+  const letters = Math.floor((box.x1 - box.x0) / (size * CHAR_WIDTH_EM));
   const { drawing, words } = useContent(card, now);
   const hasNodes = group.kind !== "clients" && group.kind !== "load-balancer";
-  const hasOpen = hasNodes && letters >= Math.min(group.name.length, 7) + OPEN;
+  const hasOpen = hasNodes && letters >= Math.min(group.name.length, 7) + OPEN_BUTTON_CHARS;
   const style = { fontSize: size };
   const uniqueKey = createUniqueKeys();
   return (
     <>
       <GroupButton
         group={group}
-        says={spoken(words)}
+        says={formatForScreenReader(words)}
         box={{ x0: box.x0 - 4, x1: box.x1 + 4, y0: box.y0, y1: box.y1 }}
       >
         {drawing}
         <text className="tb group-name" x={box.x0} y={box.y0 + size * 1.1} style={style}>
-          {shortName(group.name, letters - (hasOpen ? OPEN : 0))}
+          {shortName(group.name, letters - (hasOpen ? OPEN_BUTTON_CHARS : 0))}
         </text>
-        {packedWords(words, letters, lines).map((line, index) => (
+        {packLabels(words, letters, lines).map((line, index) => (
           <text
             key={uniqueKey(line[0] ?? "")}
             x={box.x0}
@@ -64,7 +64,7 @@ export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
 interface Content {
   readonly drawing: ReactNode;
   /** Labels in order of importance. */
-  readonly words: readonly Wordings[];
+  readonly words: readonly LabelVariants[];
 }
 
 function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Content {
@@ -72,7 +72,10 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
   const names = useRun((state) => state.info?.nodes);
   if (group.kind === "clients") {
     const flows = exchangeOf(load, group, row);
-    return { drawing: <ClientBars flows={flows} peak={load.peak} box={bar} />, words: clientWords(flows) };
+    return {
+      drawing: <ClientBars flows={flows} peak={load.peak} box={bar} />,
+      words: formatClientLabels(flows),
+    };
   }
   const stopped = load.describeStopped(group.nodes, timeUs);
   const isDown = stopped[0] === "down";
@@ -82,14 +85,14 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
     const now = load.service(group.name, row);
     return {
       drawing: <ServiceRows {...{ group, load, row, timeUs, now }} box={bar} />,
-      words: isDown ? status : [...status, ...(isStale ? [NO_COUNTS] : serviceWords(now))],
+      words: isDown ? status : [...status, ...(isStale ? [NO_COUNTS] : formatServiceLabels(now))],
     };
   }
   if (isStale && !isDown && group.kind !== "store") {
     const marks = group.nodes.map((node) => (load.statusOf(node, timeUs) === "down" ? "out" : "up"));
     return { drawing: <NodeRow marks={marks} box={bar} isCalling />, words: [...status, NO_COUNTS] };
   }
-  const own = systemWords(load, group, row);
+  const own = formatSystemLabels(load, group, row);
   if (own !== undefined) {
     if (isDown)
       return {
@@ -99,9 +102,11 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
     return { drawing: <SystemDrawing {...{ load, group, row }} box={bar} />, words: [...status, ...own] };
   }
   if (group.kind === "load-balancer") {
-    const marks = serversOf(load.groups, group.name).map((node) => (load.isOut(node, row) ? "out" : "up"));
-    const alive = countText(load.serversInUse(group.name, row));
-    const all = countText(marks.length);
+    const marks = serversOf(load.groups, group.name).map((node) =>
+      load.isEjected(node, row) ? "out" : "up",
+    );
+    const alive = formatInteger(load.serversInUse(group.name, row));
+    const all = formatInteger(marks.length);
     return {
       drawing: <NodeRow marks={marks} box={bar} isCalling />,
       words: isDown
@@ -111,7 +116,9 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
   }
   if (data === undefined) return { drawing: null, words: [] };
   const { phases, says } = systemAt(data, group.nodes, names ?? [], timeUs);
-  const marks = phases.map((phase) => (phase?.status === "down" ? "out" : leads(phase) ? "leader" : "up"));
+  const marks = phases.map((phase) =>
+    phase?.status === "down" ? "out" : isActiveLeader(phase) ? "leader" : "up",
+  );
   return {
     drawing: <NodeRow marks={marks} box={bar} isCalling={group.calls.length > 0} />,
     words: says === "" ? [] : [[says, says.replace(" leads", "")]],
@@ -126,28 +133,28 @@ function serversOf(groups: readonly CallGroup[], balancer: string): readonly num
   return groups.flatMap(({ name, nodes }) => (behind.has(name) ? nodes : []));
 }
 
-function clientWords(flows: ReturnType<typeof exchangeOf>): readonly Wordings[] {
+function formatClientLabels(flows: ReturnType<typeof exchangeOf>): readonly LabelVariants[] {
   const { first, again, inTime, errors } = flows;
-  const [new_, ok, repeated, failed] = [first, inTime, again, errors].map(formatMean);
+  const [newRequests, ok, repeated, failed] = [first, inTime, again, errors].map(formatMean);
   return [
-    [`${new_} new a second`, `${new_} new`],
-    [formatAnswered(flows), formatAnswered(flows, false), `${ok} ok`],
+    [`${newRequests} new a second`, `${newRequests} new`],
+    [formatGoodput(flows), formatGoodput(flows, false), `${ok} ok`],
     again === 0 ? [] : [`${repeated} ask again`, `${repeated} again`],
     errors === 0 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
   ];
 }
 
-function serviceWords({
+function formatServiceLabels({
   waiting,
   busy,
   slots,
   refused,
   capacity,
-}: ReturnType<RunLoad["service"]>): readonly Wordings[] {
-  const full = `${countText(busy)} of ${countText(slots)}`;
+}: ReturnType<RunLoad["service"]>): readonly LabelVariants[] {
+  const full = `${formatInteger(busy)} of ${formatInteger(slots)}`;
   return [
-    waiting < 0.5 ? [] : [`${countText(waiting)} wait`],
-    [`${full} busy`, full, `${countText(busy)} busy`],
+    waiting < 0.5 ? [] : [`${formatInteger(waiting)} wait`],
+    [`${full} busy`, full, `${formatInteger(busy)} busy`],
     refused === 0 ? [] : [`${formatMean(refused)} refused`],
     capacity === undefined ? [] : [`capacity ≈ ${formatMean(capacity)}/s`, `≈ ${formatMean(capacity)}/s`],
   ];

@@ -49,7 +49,7 @@ export interface LoopPaths {
 
 /** Radius of the corner where responses turn toward the clients, in pixels. */
 const CORNER = 20;
-const CROSSES_APART = 13;
+const CROSS_SPACING = 13;
 
 /**
  * Computes the SVG paths of the request and response flows.
@@ -114,7 +114,7 @@ export function loopPaths(
     errors: { path: `M${clientsX} ${errorsY}H${x0}`, width: errors },
     crosses: [
       ...(refused > 0 ? crossesOn({ x: turnX, y: turnY }, turn, clientsX) : []),
-      ...(errors > 0 ? crossesBetween(clientsX - CROSSES_APART / 2, x0, errorsY) : []),
+      ...(errors > 0 ? crossesBetween(clientsX - CROSS_SPACING / 2, x0, errorsY) : []),
     ],
     clients: { x: clientsX, y: (againY + again / 2 + backY - again / 2) / 2 },
     inside: {
@@ -132,14 +132,14 @@ export function loopPaths(
 function crossesOn({ x, y }: Point, radius: number, toX: number): Point[] {
   const round = Math.PI * radius;
   const crosses: Point[] = [];
-  for (let way = round * 0.2; way < round; way += CROSSES_APART) {
-    const angle = way / radius - Math.PI / 2;
+  for (let distance = round * 0.2; distance < round; distance += CROSS_SPACING) {
+    const angle = distance / radius - Math.PI / 2;
     crosses.push({ x: x + radius * Math.cos(angle), y: y + radius + radius * Math.sin(angle) });
   }
   return [...crosses, ...crossesBetween(x, toX, y + 2 * radius)];
 }
 
 function crossesBetween(from: number, to: number, y: number): Point[] {
-  const count = Math.max(0, Math.floor((from - to) / CROSSES_APART));
-  return Array.from({ length: count }, (_, index) => ({ x: from - (index + 0.5) * CROSSES_APART, y }));
+  const count = Math.max(0, Math.floor((from - to) / CROSS_SPACING));
+  return Array.from({ length: count }, (_, index) => ({ x: from - (index + 0.5) * CROSS_SPACING, y }));
 }

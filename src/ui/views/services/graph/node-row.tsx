@@ -11,12 +11,12 @@ interface Props {
 }
 
 /** In pixels. */
-const LARGEST = 6;
+const MAX_RADIUS = 6;
 
 /** Draws a system's nodes in a row. A `leader` is filled, and an `out` node is crossed out. */
 export function NodeRow({ marks, box: { x0, x1, y0, y1 }, isCalling = false }: Props): ReactNode {
-  const pitch = Math.min(LARGEST * 3, (x1 - x0) / marks.length);
-  const radius = Math.min(LARGEST, pitch * 0.4, (y1 - y0) / 2);
+  const pitch = Math.min(MAX_RADIUS * 3, (x1 - x0) / marks.length);
+  const radius = Math.min(MAX_RADIUS, pitch * 0.4, (y1 - y0) / 2);
   const middle = (y0 + y1) / 2;
   return (
     <>

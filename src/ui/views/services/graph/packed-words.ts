@@ -1,29 +1,33 @@
 /** Variants of a label, from longest to shortest. */
-export type Wordings = readonly string[];
+export type LabelVariants = readonly string[];
 
 /** Joins the longest variant of each label, for screen readers. */
-export function spoken(all: readonly Wordings[]): string {
+export function formatForScreenReader(all: readonly LabelVariants[]): string {
   return all.flatMap(([longest]) => longest ?? []).join(", ");
 }
 
-const BETWEEN = 2;
+const GAP_CHARS = 2;
 
 /**
  * Packs labels, in order, into a limited number of fixed-width lines. Uses the longest variant that fits the line
  * width, and skips labels that do not fit.
  */
-export function packedWords(all: readonly Wordings[], letters: number, most: number): readonly string[][] {
+export function packLabels(
+  all: readonly LabelVariants[],
+  maxChars: number,
+  maxLines: number,
+): readonly string[][] {
   const lines: { readonly words: string[]; left: number }[] = [];
-  for (const wordings of all) {
-    const text = wordings.find(({ length }) => length <= letters);
+  for (const variants of all) {
+    const text = variants.find(({ length }) => length <= maxChars);
     if (text === undefined) continue;
-    let line = lines.find(({ left }) => left >= text.length + BETWEEN);
+    let line = lines.find(({ left }) => left >= text.length + GAP_CHARS);
     if (line === undefined) {
-      if (lines.length >= most) continue;
-      lines.push((line = { words: [], left: letters + BETWEEN }));
+      if (lines.length >= maxLines) continue;
+      lines.push((line = { words: [], left: maxChars + GAP_CHARS }));
     }
     line.words.push(text);
-    line.left -= text.length + BETWEEN;
+    line.left -= text.length + GAP_CHARS;
   }
   return lines.map(({ words }) => words);
 }

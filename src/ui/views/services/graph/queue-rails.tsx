@@ -12,14 +12,14 @@ interface Props {
 }
 
 /** In pixels. */
-const THICKEST = 18;
+const MAX_LANE_HEIGHT = 18;
 
 /**
  * Draws queued messages as bars between rails, with consumers to the right. A bounded queue's rails are closed on the
  * left.
  */
 export function QueueRails({ lanes, full, isBound, box: { x0, x1, y0, y1 } }: Props): ReactNode {
-  const pitch = Math.min(THICKEST, (y1 - y0) / lanes.length);
+  const pitch = Math.min(MAX_LANE_HEIGHT, (y1 - y0) / lanes.length);
   const top = (y0 + y1 - pitch * lanes.length) / 2;
   const gap = lanes.length > 1 ? 1 : 3;
   const rails = [0, lanes.length].map((lane) => `M${x0} ${top + lane * pitch}H${x1}`);

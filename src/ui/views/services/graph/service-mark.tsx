@@ -1,12 +1,12 @@
 import type { ReactNode } from "react";
-import { counted } from "../../../../base/index.ts";
-import { countText, formatMean } from "../../../shared/format/time.ts";
-import { LETTER, shortName } from "../../../shared/components/short-name.ts";
+import { pluralize } from "../../../../base/index.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
 import type { CallGroup } from "../data/call-graph.ts";
 import { GroupButton } from "../group-button.tsx";
-import { OPEN, OpenButton } from "../open-button.tsx";
+import { OPEN_BUTTON_CHARS, OpenButton } from "../open-button.tsx";
 import { NO_COUNTS, withoutTotals } from "../data/run-load.ts";
-import { QUEUE, ServiceRows } from "../charts/service-rows.tsx";
+import { QUEUE_WIDTH_FRACTION, ServiceRows } from "../charts/service-rows.tsx";
 import type { Box } from "./graph-layout.ts";
 import type { LoadNow } from "../data/use-load.ts";
 
@@ -24,23 +24,23 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
   const { waiting, busy, slots } = now;
   const isStale = load.isStale(group.nodes, timeUs);
   const capacity = isStale ? undefined : now.capacity;
-  const waits = isStale ? NO_COUNTS[0] : `${countText(waiting)} wait`;
-  const full = isStale ? "" : `${countText(busy)} of ${counted(slots, "slot")} busy`;
-  const letters = (box.x1 - box.x0) / (size * LETTER);
-  const can = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;
+  const queueLabel = isStale ? NO_COUNTS[0] : `${formatInteger(waiting)} wait`;
+  const busyLabel = isStale ? "" : `${formatInteger(busy)} of ${pluralize(slots, "slot")} busy`;
+  const letters = (box.x1 - box.x0) / (size * CHAR_WIDTH_EM);
+  const capacityLabel = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;
   const stopped = load.describeStopped(group.nodes, timeUs).join(", ");
   const isShort = letters < 26;
   const name = shortName(group.name, isShort ? letters * 0.5 : 16);
   const status = [stopped, withoutTotals(stopped)].find(
-    ({ length }) => name.length + length + OPEN <= letters,
+    ({ length }) => name.length + length + OPEN_BUTTON_CHARS <= letters,
   );
-  const slotsX = box.x0 + 8 + (box.x1 - box.x0 - 8) * QUEUE + 8;
+  const slotsX = box.x0 + 8 + (box.x1 - box.x0 - 8) * QUEUE_WIDTH_FRACTION + 8;
   return (
     <>
       <Gate box={box} opening={(capacity ?? (now.served > 0 ? Infinity : 0)) * scale} />
       <GroupButton
         group={group}
-        says={[stopped, waits, full, can].filter(Boolean).join(", ")}
+        says={[stopped, queueLabel, busyLabel, capacityLabel].filter(Boolean).join(", ")}
         box={{ x0: box.x0 + 3, x1: box.x1 + 4, y0: box.y0 - 4, y1: Math.max(box.y1 + 4, box.y0 + 22) }}
       >
         <ServiceRows {...{ group, load, row, timeUs, now }} box={{ ...box, x0: box.x0 + 8 }} />
@@ -52,11 +52,11 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
                 {status}
               </tspan>
             ) : (
-              letters > 22 && <tspan dx={size * 0.5}>{can}</tspan>
+              letters > 22 && <tspan dx={size * 0.5}>{capacityLabel}</tspan>
             )}
           </text>
           <text x={box.x0 + 8} y={box.y0 - size * 0.65} className="halo">
-            {isStale && isShort ? NO_COUNTS[1] : waiting > 0 || !isShort ? waits : ""}
+            {isStale && isShort ? NO_COUNTS[1] : waiting > 0 || !isShort ? queueLabel : ""}
           </text>
           <text
             x={isShort ? box.x1 : slotsX}
@@ -66,10 +66,10 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
             {isShort
               ? waiting > 0 || isStale
                 ? ""
-                : `${countText(busy)} of ${countText(slots)}`
+                : `${formatInteger(busy)} of ${formatInteger(slots)}`
               : letters > 32 || isStale
-                ? full
-                : `${countText(busy)} of ${countText(slots)} busy`}
+                ? busyLabel
+                : `${formatInteger(busy)} of ${formatInteger(slots)} busy`}
           </text>
         </g>
       </GroupButton>

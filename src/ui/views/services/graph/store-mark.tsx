@@ -7,7 +7,7 @@ import { useSide } from "../../../run/state/sides.ts";
 import type { CallGroup } from "../data/call-graph.ts";
 import { GroupButton } from "../group-button.tsx";
 import { OpenButton } from "../open-button.tsx";
-import { leads, systemAt } from "../data/phase-at.ts";
+import { isActiveLeader, systemAt } from "../data/phase-at.ts";
 import type { Box } from "./graph-layout.ts";
 
 interface Props {
@@ -19,7 +19,7 @@ interface Props {
 }
 
 /** Larger clusters are drawn as a plain circle. */
-const MOST_NODES = 9;
+const MAX_NODES = 9;
 
 /** Draws a system without load metrics as a ring of nodes. The leader is filled, and down nodes are crossed out. */
 export function StoreMark({ group, box, textSize: size, isInLine }: Props): ReactNode {
@@ -44,7 +44,7 @@ export function StoreMark({ group, box, textSize: size, isInLine }: Props): Reac
             : { x0: box.x0, x1: box.x1, y0: y - radius - 12, y1: y + radius + 10 + line * 2.2 }
         }
       >
-        {phases.length <= MOST_NODES ? (
+        {phases.length <= MAX_NODES ? (
           <Ring
             phases={phases}
             x={x}
@@ -95,7 +95,7 @@ function Ring({ phases, x, y, radius, mark }: RingProps): ReactNode {
     const angle = (index / phases.length) * 2 * Math.PI - Math.PI / 2;
     return { x: x + radius * Math.cos(angle), y: y + radius * Math.sin(angle) };
   });
-  const leader = phases.findIndex(leads);
+  const leader = phases.findIndex(isActiveLeader);
   return (
     <>
       {leader >= 0 && (

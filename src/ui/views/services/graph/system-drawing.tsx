@@ -4,11 +4,11 @@ import { useRun } from "../../../run/state/run-store.ts";
 import { cacheLoad, hitRatio } from "../data/cache-load.ts";
 import { CacheRing } from "./cache-ring.tsx";
 import type { CallGroup } from "../data/call-graph.ts";
-import { fullAt, queueLoad } from "../data/queue-load.ts";
+import { queueFullScale, queueLoad } from "../data/queue-load.ts";
 import { QueueRails } from "./queue-rails.tsx";
 import type { RunLoad } from "../data/run-load.ts";
 import { scaleTop } from "../charts/scale-top.ts";
-import { merged } from "../charts/service-rows.tsx";
+import { mergeReplicaRows } from "../charts/service-rows.tsx";
 import type { Box } from "./graph-layout.ts";
 
 interface Props {
@@ -23,22 +23,28 @@ export function SystemDrawing({ load, group, row, box }: Props): ReactNode {
   if (group.kind === "cache") return <CacheRing ratio={hitRatio(cacheLoad(load, group, row))} box={box} />;
   if (group.kind === "stream") return <Lanes {...{ load, group, row, box }} />;
   const now = queueLoad(load, group, row);
-  return <QueueRails lanes={[now.waiting]} {...fullAt(now, load.mostWaiting(group.name, row))} box={box} />;
+  return (
+    <QueueRails
+      lanes={[now.waiting]}
+      {...queueFullScale(now, load.maxQueueLength(group.name, row))}
+      box={box}
+    />
+  );
 }
 
 /** Draws one lane per partition, showing the lag of its slowest consumer group. */
 function Lanes({ load, group: { name, nodes }, row, box }: Props): ReactNode {
   const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? NONE;
   const staleNote = useStaleNote("The lanes");
-  const lanes = merged(
+  const lanes = mergeReplicaRows(
     partitions.map(({ end, readers }) => end - Math.min(...readers.map(({ done }) => done))),
   );
-  const most = Math.max(load.mostWaiting(name, row) / Math.max(1, lanes.length), ...lanes);
+  const maxLag = Math.max(load.maxQueueLength(name, row) / Math.max(1, lanes.length), ...lanes);
   if (lanes.length === 0) return null;
   return (
     <g className={staleNote === undefined ? undefined : "stale-lanes"}>
       {staleNote !== undefined && <title>{staleNote}</title>}
-      <QueueRails lanes={lanes} full={scaleTop(most)} isBound={false} box={box} />
+      <QueueRails lanes={lanes} full={scaleTop(maxLag)} isBound={false} box={box} />
     </g>
   );
 }

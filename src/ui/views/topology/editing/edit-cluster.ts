@@ -1,10 +1,10 @@
 import type { InputError, Result } from "../../../../base/index.ts";
-import { addNode, forgetPlaces, placeNode, removeNode } from "../../../../session/index.ts";
+import { addNode, resetNodePositions, setNodePosition, removeNode } from "../../../../session/index.ts";
 import { edit } from "../../../run/engine/run-controller.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { runNow } from "../../../run/state/run-store.ts";
-import { useStageEdit, type Share } from "./edit-store.ts";
-import { namedBy } from "../named-by.ts";
+import { useTopologyEdit, type RelativePosition } from "./edit-store.ts";
+import { describeReferences } from "../named-by.ts";
 
 /**
  * Cluster edits made in the topology view. Each changes the scenario text, which reruns if it is still valid. A node
@@ -12,25 +12,26 @@ import { namedBy } from "../named-by.ts";
  */
 
 /** Adds a node. `system` selects the system if the run has several. */
-export const addOne = (system?: string): Promise<void> =>
-  change(
+export const addClusterNode = (system?: string): Promise<void> =>
+  applyTextEdit(
     (text, file) => addNode(text, file, system),
     system === undefined ? "One node more" : `One node more in ${system}`,
   );
 
-export const removeOne = (name: string): Promise<void> =>
-  change(
+export const removeClusterNode = (name: string): Promise<void> =>
+  applyTextEdit(
     (text, file) => removeNode(text, file, name),
     `${name} is removed`,
     (names) => `${name} stays: it is named by ${names}`,
   );
 
-export const placeOne = (name: string, at: Share): Promise<void> =>
-  change((text, file) => placeNode(text, file, name, at), `${name} has its place`);
+export const saveNodePosition = (name: string, at: RelativePosition): Promise<void> =>
+  applyTextEdit((text, file) => setNodePosition(text, file, name, at), `${name} has its place`);
 
-export const placeAll = (): Promise<void> => change(forgetPlaces, "Every node has its usual place");
+export const placeAll = (): Promise<void> =>
+  applyTextEdit(resetNodePositions, "Every node has its usual place");
 
-async function change(
+async function applyTextEdit(
   editText: (text: string, file: string) => Result<string, readonly InputError[]>,
   done: string,
   refusal?: (names: string) => string,
@@ -39,10 +40,10 @@ async function change(
   if (info === undefined) return;
   const edited = editText(info.text, info.file);
   const errors = edited.ok ? await edit({ do: "text", text: edited.value }, false) : edited.error;
-  const names = edited.ok && refusal !== undefined ? namedBy(edited.value, errors) : "";
+  const names = edited.ok && refusal !== undefined ? describeReferences(edited.value, errors) : "";
   const refused = names === "" || refusal === undefined ? (errors[0]?.problem ?? "") : refusal(names);
   const refusedLines = edited.ok ? linesOf(edited.value, errors) : [];
-  useStageEdit.setState({ moved: undefined, refused, refusedLines });
+  useTopologyEdit.setState({ moved: undefined, refused, refusedLines });
   if (refused === "") announce(done);
 }
 

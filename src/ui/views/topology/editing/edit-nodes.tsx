@@ -1,14 +1,14 @@
 import { useEffect, useRef, type KeyboardEvent, type PointerEvent, type ReactNode } from "react";
 import { select } from "../../../run/state/selection-store.ts";
-import { placeOne, removeOne } from "./edit-cluster.ts";
-import { shareOf } from "./edit-positions.ts";
-import { moveTo, setEditing, useStageEdit } from "./edit-store.ts";
-import type { Point, StageInput, StageLayout } from "../layout/stage-layout.ts";
+import { saveNodePosition, removeClusterNode } from "./edit-cluster.ts";
+import { toRelativePosition } from "./edit-positions.ts";
+import { moveTo, setEditing, useTopologyEdit } from "./edit-store.ts";
+import type { Point, TopologyInput, TopologyLayout } from "../layout/stage-layout.ts";
 
 interface Props {
   readonly names: readonly string[];
-  readonly layout: StageLayout;
-  readonly input: StageInput;
+  readonly layout: TopologyLayout;
+  readonly input: TopologyInput;
   readonly selected: number;
 }
 
@@ -42,17 +42,17 @@ interface HandleProps {
   readonly isReplica: boolean;
   readonly isSelected: boolean;
   readonly point: Point;
-  readonly layout: StageLayout;
-  readonly input: StageInput;
+  readonly layout: TopologyLayout;
+  readonly input: TopologyInput;
 }
 
 /** Pixels moved per arrow key press, without and with Shift. */
 const STEP = 8;
 const LARGE_STEP = 40;
 /** Maximum pointer movement that still counts as a click, in pixels. */
-const LEAST_DRAG = 3;
+const DRAG_THRESHOLD_PX = 3;
 /** Key presses within this interval are committed as one move. */
-const SETTLE_MS = 500;
+const DEBOUNCE_MS = 500;
 
 const DIRECTIONS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowLeft: [-1, 0],
@@ -65,7 +65,7 @@ function Handle({ node, name, isReplica, isSelected, point, layout, input }: Han
   const grip = useRef<{ readonly dx: number; readonly dy: number; isDrag: boolean } | undefined>(undefined);
   const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
   useEffect(() => () => clearTimeout(timer.current), []);
-  const move = (to: Point): void => moveTo(name, shareOf(to, node, layout, input));
+  const move = (to: Point): void => moveTo(name, toRelativePosition(to, node, layout, input));
 
   const onPointerDown = (event: PointerEvent<SVGGElement>): void => {
     event.currentTarget.setPointerCapture(event.pointerId);
@@ -75,25 +75,25 @@ function Handle({ node, name, isReplica, isSelected, point, layout, input }: Han
   const onPointerMove = (event: PointerEvent): void => {
     if (grip.current === undefined) return;
     const to = { x: event.clientX + grip.current.dx, y: event.clientY + grip.current.dy };
-    grip.current.isDrag ||= Math.hypot(to.x - point.x, to.y - point.y) > LEAST_DRAG;
+    grip.current.isDrag ||= Math.hypot(to.x - point.x, to.y - point.y) > DRAG_THRESHOLD_PX;
     if (grip.current.isDrag) move(to);
   };
   const onPointerUp = (): void => {
-    if (grip.current?.isDrag === true) settle(name);
+    if (grip.current?.isDrag === true) commitMove(name);
     grip.current = undefined;
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     const direction = DIRECTIONS[event.key];
     const isRemoval = isReplica && (event.key === "Delete" || event.key === "Backspace");
     if (event.key === "Escape") setEditing(false);
-    else if (isRemoval) void removeOne(name);
+    else if (isRemoval) void removeClusterNode(name);
     else if (event.key === "Enter" || event.key === " ") select({ kind: "node", node });
     else if (direction === undefined) return;
     else {
       const length = event.shiftKey ? LARGE_STEP : STEP;
       move({ x: point.x + direction[0] * length, y: point.y + direction[1] * length });
       clearTimeout(timer.current);
-      timer.current = setTimeout(() => settle(name), SETTLE_MS);
+      timer.current = setTimeout(() => commitMove(name), DEBOUNCE_MS);
     }
     event.preventDefault();
     event.stopPropagation();
@@ -120,7 +120,7 @@ function Handle({ node, name, isReplica, isSelected, point, layout, input }: Han
 }
 
 /** Writes a moved node's position to the scenario. */
-function settle(name: string): void {
-  const { moved } = useStageEdit.getState();
-  if (moved?.name === name) void placeOne(name, moved.at);
+function commitMove(name: string): void {
+  const { moved } = useTopologyEdit.getState();
+  if (moved?.name === name) void saveNodePosition(name, moved.at);
 }

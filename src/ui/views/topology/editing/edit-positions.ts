@@ -1,19 +1,19 @@
 import type { RunInfo } from "../../../../session/index.ts";
-import type { Share } from "./edit-store.ts";
-import { LETTER } from "../../../shared/components/short-name.ts";
+import type { RelativePosition } from "./edit-store.ts";
+import { CHAR_WIDTH_EM } from "../../../shared/components/short-name.ts";
 import {
   NAME_LINE,
   type LabelSide,
   type Point,
-  type StageInput,
-  type StageLayout,
+  type TopologyInput,
+  type TopologyLayout,
 } from "../layout/stage-layout.ts";
 
 /** Custom node positions, stored in the scenario as fractions of the view's size. */
 
 type Positions = RunInfo["positions"];
 
-interface Room {
+interface Area {
   readonly x0: number;
   readonly y0: number;
   readonly width: number;
@@ -28,36 +28,41 @@ const CLEARANCE = 10;
  * sides.
  */
 export function withPositions(
-  layout: StageLayout,
-  input: StageInput,
+  layout: TopologyLayout,
+  input: TopologyInput,
   names: readonly string[],
   positions: Positions,
-): StageLayout {
+): TopologyLayout {
   const points = [...layout.points];
   const labelSides = [...layout.labelSides];
   const placed = [...input.replicas, ...input.clients].filter(
     (node) => positions[names[node]!] !== undefined,
   );
   if (placed.length === 0 || layout.columns.length > 1) return layout;
-  for (const node of placed) points[node] = toPoint(positions[names[node]!]!, roomOf(node, layout, input));
+  for (const node of placed) points[node] = toPoint(positions[names[node]!]!, areaOf(node, layout, input));
   for (const node of input.replicas) labelSides[node] = sideOf(node, points, input, layout);
   return { ...layout, points, labelSides };
 }
 
 /** Converts a point to a node's relative position. This is the inverse of {@link withPositions}. */
-export function shareOf(point: Point, node: number, layout: StageLayout, input: StageInput): Share {
-  const { x0, y0, width, height } = roomOf(node, layout, input);
-  return [within((point.x - x0) / width), within((point.y - y0) / height)];
+export function toRelativePosition(
+  point: Point,
+  node: number,
+  layout: TopologyLayout,
+  input: TopologyInput,
+): RelativePosition {
+  const { x0, y0, width, height } = areaOf(node, layout, input);
+  return [clampToUnit((point.x - x0) / width), clampToUnit((point.y - y0) / height)];
 }
 
-const within = (share: number): number => Math.min(1, Math.max(0, share));
+const clampToUnit = (fraction: number): number => Math.min(1, Math.max(0, fraction));
 
-function toPoint([x, y]: Share, { x0, y0, width, height }: Room): Point {
+function toPoint([x, y]: RelativePosition, { x0, y0, width, height }: Area): Point {
   return { x: x0 + x * width, y: y0 + y * height };
 }
 
 /** Returns the area in which a node's center may lie. */
-function roomOf(node: number, layout: StageLayout, { width, height, clients }: StageInput): Room {
+function areaOf(node: number, layout: TopologyLayout, { width, height, clients }: TopologyInput): Area {
   const inset = (clients.includes(node) ? layout.clientSide / 2 : layout.radius) + CLEARANCE;
   return {
     x0: inset,
@@ -73,7 +78,12 @@ const SIDES: readonly LabelSide[] = ["left", "right", "above", "below"];
  * Chooses a label side that covers no node and stays within the view, preferring the side that faces away from the
  * other nodes.
  */
-function sideOf(node: number, points: readonly Point[], input: StageInput, layout: StageLayout): LabelSide {
+function sideOf(
+  node: number,
+  points: readonly Point[],
+  input: TopologyInput,
+  layout: TopologyLayout,
+): LabelSide {
   const point = points[node]!;
   const others = input.replicas.filter((other) => other !== node).map((other) => points[other]!);
   const away = {
@@ -94,13 +104,13 @@ function sideOf(node: number, points: readonly Point[], input: StageInput, layou
     const box = labelBox(side, point, input, layout);
     const covered = others.filter((other) => isCovered(other, layout.radius + CLEARANCE, box)).length;
     const isOut = box.x0 < 0 || box.x1 > input.width || box.y0 < 0 || box.y1 > input.height;
-    return (covered + (isOut ? 1 : 0)) * FAR - awayness(side, away);
+    return (covered + (isOut ? 1 : 0)) * OVERLAP_PENALTY - outwardScore(side, away);
   };
   return SIDES.reduce((best, side) => (cost(side) < cost(best) ? side : best));
 }
 
 /** Overlap penalty, larger than any distance within the view. */
-const FAR = 100_000;
+const OVERLAP_PENALTY = 100_000;
 
 interface Box {
   readonly x0: number;
@@ -109,10 +119,15 @@ interface Box {
   readonly y1: number;
 }
 
-function labelBox(side: LabelSide, { x, y }: Point, { textSize }: StageInput, layout: StageLayout): Box {
+function labelBox(
+  side: LabelSide,
+  { x, y }: Point,
+  { textSize }: TopologyInput,
+  layout: TopologyLayout,
+): Box {
   const width =
     textSize *
-    Math.max(layout.isShort ? 6 : 9, layout.nameSize === undefined ? layout.labelLetters * LETTER : 0);
+    Math.max(layout.isShort ? 6 : 9, layout.nameSize === undefined ? layout.labelLetters * CHAR_WIDTH_EM : 0);
   const height = textSize * (layout.nameSize === undefined ? 2.4 + NAME_LINE : 2.4);
   const gap = layout.radius + CLEARANCE;
   if (side === "left" || side === "right") {
@@ -131,7 +146,7 @@ function isCovered({ x, y }: Point, radius: number, { x0, x1, y0, y1 }: Box): bo
  * Scores how far a side faces away from the centroid of the other nodes, and thus from the links. Left and right weigh
  * more because labels are wider than they are tall.
  */
-function awayness(side: LabelSide, away: Point): number {
+function outwardScore(side: LabelSide, away: Point): number {
   if (side === "left" || side === "right") return (side === "left" ? -1 : 1) * away.x * 1.5;
   return (side === "above" ? -1 : 1) * away.y;
 }

@@ -2,20 +2,20 @@ import { create } from "zustand";
 import { useRun } from "../../../run/state/run-store.ts";
 
 /** A position in the topology view, as fractions of its width and height from the top left. */
-export type Share = readonly [x: number, y: number];
+export type RelativePosition = readonly [x: number, y: number];
 
-interface StageEdit {
+interface TopologyEditState {
   /** Whether the cluster is being edited. If so, interacting with a node moves it instead of injecting faults. */
   readonly isEditing: boolean;
   /** The node being moved and its pending position, until the scenario reflects it. */
-  readonly moved: { readonly name: string; readonly at: Share } | undefined;
+  readonly moved: { readonly name: string; readonly at: RelativePosition } | undefined;
   /** Why the last edit was rejected. */
   readonly refused: string;
   /** The scenario lines that caused the rejection. */
   readonly refusedLines: readonly string[];
 }
 
-export const useStageEdit = create<StageEdit>(() => ({
+export const useTopologyEdit = create<TopologyEditState>(() => ({
   isEditing: false,
   moved: undefined,
   refused: "",
@@ -23,17 +23,17 @@ export const useStageEdit = create<StageEdit>(() => ({
 }));
 
 export function setEditing(isEditing: boolean): void {
-  useStageEdit.setState({ isEditing, moved: undefined });
-  dismissRefusal();
+  useTopologyEdit.setState({ isEditing, moved: undefined });
+  dismissEditError();
 }
 
-export function dismissRefusal(): void {
-  useStageEdit.setState({ refused: "", refusedLines: [] });
+export function dismissEditError(): void {
+  useTopologyEdit.setState({ refused: "", refusedLines: [] });
 }
 
-export function moveTo(name: string, at: Share): void {
-  useStageEdit.setState({ moved: { name, at } });
-  dismissRefusal();
+export function moveTo(name: string, at: RelativePosition): void {
+  useTopologyEdit.setState({ moved: { name, at } });
+  dismissEditError();
 }
 
 // Leave edit mode when another scenario is opened.

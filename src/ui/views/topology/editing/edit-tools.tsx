@@ -4,14 +4,14 @@ import { CloseIcon } from "../../../shared/components/icons.tsx";
 import { groupsOf } from "../../../run/data/groups.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { select, useSelection } from "../../../run/state/selection-store.ts";
-import { addOne, placeAll, removeOne } from "./edit-cluster.ts";
-import { dismissRefusal, setEditing, useStageEdit } from "./edit-store.ts";
+import { addClusterNode, placeAll, removeClusterNode } from "./edit-cluster.ts";
+import { dismissEditError, setEditing, useTopologyEdit } from "./edit-store.ts";
 
 /** Toolbar for adding and removing nodes. It replaces the fault tools in edit mode. */
 export function EditTools(): ReactNode {
   const info = useRun((state) => state.info);
   const selected = useSelection(({ selection }) => (selection.kind === "node" ? selection.node : -1));
-  const refused = useStageEdit((state) => state.refused);
+  const refused = useTopologyEdit((state) => state.refused);
   if (info === undefined) return null;
   const { nodes, positions } = info;
   const isGrouped = groupsOf(nodes).length > 0;
@@ -23,8 +23,8 @@ export function EditTools(): ReactNode {
   ).length;
   const name = node?.kind === "replica" ? node.name : undefined;
   const remove = (replica: string): void =>
-    void removeOne(replica).then(() => {
-      if (useStageEdit.getState().refused === "") select({ kind: "none" });
+    void removeClusterNode(replica).then(() => {
+      if (useTopologyEdit.getState().refused === "") select({ kind: "none" });
     });
   return (
     <div className="edit-tools fault-tools">
@@ -33,7 +33,7 @@ export function EditTools(): ReactNode {
         type="button"
         className="small"
         disabled={isGrouped && system === undefined}
-        onClick={() => void addOne(system)}
+        onClick={() => void addClusterNode(system)}
       >
         {!isGrouped ? "Add a node" : system === undefined ? "Add: select a node" : `Add to ${system}`}
       </button>
@@ -53,20 +53,20 @@ export function EditTools(): ReactNode {
       <button type="button" className="small outline" onClick={() => setEditing(false)}>
         Done
       </button>
-      {refused !== "" && <Refusal words={refused} />}
+      {refused !== "" && <EditError words={refused} />}
     </div>
   );
 }
 
 /** Explains a rejected edit and shows the offending lines. Escape dismisses it. */
-function Refusal({ words }: { readonly words: string }): ReactNode {
-  const lines = useStageEdit((state) => state.refusedLines);
+function EditError({ words }: { readonly words: string }): ReactNode {
+  const lines = useTopologyEdit((state) => state.refusedLines);
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       if (event.key !== "Escape") return;
       event.preventDefault();
       event.stopPropagation();
-      dismissRefusal();
+      dismissEditError();
     };
     addEventListener("keydown", onKeyDown, true);
     return () => removeEventListener("keydown", onKeyDown, true);
@@ -74,7 +74,7 @@ function Refusal({ words }: { readonly words: string }): ReactNode {
   return (
     <div className="edit-refused">
       <p role="alert">{words}</p>
-      <button type="button" className="small" aria-label="Close" onClick={dismissRefusal}>
+      <button type="button" className="small" aria-label="Close" onClick={dismissEditError}>
         <CloseIcon />
       </button>
       {lines.length > 0 && (

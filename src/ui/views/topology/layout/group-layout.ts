@@ -1,12 +1,18 @@
-import { LETTER } from "../../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../../shared/components/short-name.ts";
 import type { NodeGroup } from "../../../run/data/groups.ts";
-import { placeClients, stripOf, type ClientStrip } from "../client-strip.ts";
+import { placeClients, layoutClientStrip, type ClientStrip } from "../client-strip.ts";
 import { evenRing } from "./even-ring.ts";
 import { zonesOf, type Cell, type GroupPart, type Sides, type Zone } from "../group-zones.ts";
 import { nameSizeIn } from "./name-size.ts";
-import { beside, isCrowded, stacked, type Placement, type Room } from "./place-ring.ts";
+import {
+  layoutWithSideLabels,
+  isCrowded,
+  layoutWithStackedLabels,
+  type Placement,
+  type RingConstraints,
+} from "./place-ring.ts";
 
-import type { LabelSide, Point, StageLayout } from "./stage-layout.ts";
+import type { LabelSide, Point, TopologyLayout } from "./stage-layout.ts";
 
 /**
  * Input for laying out several systems. Each system is a ring or row with its clients next to it, in a grid chosen to
@@ -24,7 +30,7 @@ export interface GroupInput extends Sides {
   readonly nameLetters: number;
 }
 
-export interface GroupLayout extends StageLayout {
+export interface GroupLayout extends TopologyLayout {
   /** The sets of nodes that are drawn under one title. */
   readonly parts: readonly (GroupPart & { readonly width: number })[];
 }
@@ -32,20 +38,20 @@ export interface GroupLayout extends StageLayout {
 /** Height of a group's title, as a multiple of the font size. */
 const TITLE = 1.6;
 /** Widths of long and short labels, as multiples of the font size. */
-const LABELS = [7.8, 5];
+const LABEL_WIDTHS = [7.8, 5];
 /** Nodes with a smaller radius have no labels. */
-const LEAST_LABELLED = 16;
+const MIN_LABELED_RADIUS = 16;
 /** Added to each system's node count when dividing the width, so that a small system still has space for its name. */
-const LEAST_WEIGHT = 6;
+const BASE_WEIGHT = 6;
 /** Margin next to the outermost labels, in pixels. */
-const ASIDE = 18;
+const SIDE_MARGIN_PX = 18;
 /** Margin below the lowest labels, in pixels. */
-const FOOT = 6;
+const BOTTOM_MARGIN_PX = 6;
 /** Nodes with a smaller radius have no name inside. */
-const LEAST_NAMED = 8;
-const LEAST_RADIUS = 5;
+const MIN_NAMED_RADIUS = 8;
+const MIN_RADIUS = 5;
 
-interface Look {
+interface LayoutCandidate {
   readonly radius: number;
   /** Maximum number of rows of systems. */
   readonly rows: number;
@@ -53,7 +59,7 @@ interface Look {
   readonly label: number;
 }
 
-interface Placed extends Look {
+interface Placed extends LayoutCandidate {
   readonly points: Point[];
   readonly labelSides: LabelSide[];
   readonly clientSide: number;
@@ -65,7 +71,7 @@ export function layoutGroups(input: GroupInput): GroupLayout {
   const margin = isPhone ? 4 : 16;
   const { sides, under } = zonesOf(input.groups, input, { left: margin, right: width - margin, height });
   const zones = under === undefined ? sides : [...sides, under];
-  const placed = largest(zones, input);
+  const placed = findBestLayout(zones, input);
   const walls = sides.slice(1).map(({ x0, y1 }, index) => ({
     x: (sides[index]!.x1 + x0) / 2,
     halfWidth: isPhone ? 6 : 8,
@@ -82,57 +88,61 @@ export function layoutGroups(input: GroupInput): GroupLayout {
     columns: sides.map(({ x0, x1 }, index) => ({ nodes: input.sides[index]!, x0, x1 })),
     footLines: 0,
     hasLabels: label > 0,
-    isShort: isPhone || label < LABELS[0]!,
+    isShort: isPhone || label < LABEL_WIDTHS[0]!,
     nameSize: nameSizeOf(radius, input.nameLetters),
-    labelLetters: (label || LABELS[0]! * 2) / LETTER,
+    labelLetters: (label || LABEL_WIDTHS[0]! * 2) / CHAR_WIDTH_EM,
   };
 }
 
 /** Returns the font size for a name inside a node, or undefined if it does not fit. */
 export function nameSizeOf(radius: number, letters: number): number | undefined {
-  return radius < LEAST_NAMED ? undefined : nameSizeIn(radius * 1.75, letters, radius * 0.7);
+  return radius < MIN_NAMED_RADIUS ? undefined : nameSizeIn(radius * 1.75, letters, radius * 0.7);
 }
 
 /** Returns the best layout that fits, preferring labels and then larger nodes. */
-function largest(zones: readonly Zone[], input: GroupInput): Placed {
-  const most = Math.round(input.isPhone ? 20 : input.textSize * 2);
-  const looks = [
-    ...LABELS.flatMap((label) =>
-      [1, 2, 3].flatMap((rows) => looksDown(most, LEAST_LABELLED, { label, rows })),
+function findBestLayout(zones: readonly Zone[], input: GroupInput): Placed {
+  const max = Math.round(input.isPhone ? 20 : input.textSize * 2);
+  const candidates = [
+    ...LABEL_WIDTHS.flatMap((label) =>
+      [1, 2, 3].flatMap((rows) => candidatesByRadius(max, MIN_LABELED_RADIUS, { label, rows })),
     ),
-    ...looksDown(most, LEAST_RADIUS + 1, { label: 0, rows: Infinity }),
+    ...candidatesByRadius(max, MIN_RADIUS + 1, { label: 0, rows: Infinity }),
   ];
-  for (const look of looks) {
+  for (const candidate of candidates) {
     // These labels have no space for names, so names must fit inside the nodes.
-    if (look.label > 0 && nameSizeOf(look.radius, input.nameLetters) === undefined) continue;
-    const placed = placeZones(zones, look, input, false);
+    if (candidate.label > 0 && nameSizeOf(candidate.radius, input.nameLetters) === undefined) continue;
+    const placed = placeZones(zones, candidate, input, false);
     if (placed !== undefined) return placed;
   }
-  return placeZones(zones, { radius: LEAST_RADIUS, label: 0, rows: Infinity }, input, true)!;
+  return placeZones(zones, { radius: MIN_RADIUS, label: 0, rows: Infinity }, input, true)!;
 }
 
-function looksDown(from: number, to: number, look: Omit<Look, "radius">): Look[] {
-  return Array.from({ length: from - to + 1 }, (_, less) => ({ ...look, radius: from - less }));
+function candidatesByRadius(
+  from: number,
+  to: number,
+  candidate: Omit<LayoutCandidate, "radius">,
+): LayoutCandidate[] {
+  return Array.from({ length: from - to + 1 }, (_, less) => ({ ...candidate, radius: from - less }));
 }
 
 function placeZones(
   zones: readonly Zone[],
-  look: Look,
+  candidate: LayoutCandidate,
   input: GroupInput,
   must: boolean,
 ): Placed | undefined {
   const placed: Placed = {
-    ...look,
+    ...candidate,
     points: [],
     labelSides: [],
-    clientSide: clientSideOf(look, input),
+    clientSide: clientSideOf(candidate, input),
     parts: [],
   };
   const fit = zones.every((zone) => {
-    const most = zone.cells.length;
-    for (let rows = 1; rows <= Math.min(most, look.rows); rows++) {
+    const max = zone.cells.length;
+    for (let rows = 1; rows <= Math.min(max, candidate.rows); rows++) {
       // If nothing fits, force the grid that is closest to square.
-      const found = placeRows(zone, rows, look, input, must && rows >= Math.sqrt(most));
+      const found = placeRows(zone, rows, candidate, input, must && rows >= Math.sqrt(max));
       if (found === undefined) continue;
       found.forEach((cell) => add(cell, placed));
       return true;
@@ -142,7 +152,7 @@ function placeZones(
   return fit ? placed : undefined;
 }
 
-function clientSideOf({ radius, label }: Look, { isPhone, textSize }: GroupInput): number {
+function clientSideOf({ radius, label }: LayoutCandidate, { isPhone, textSize }: GroupInput): number {
   return label > 0 ? (isPhone ? 30 : Math.round(textSize * 2.6)) : Math.min(textSize * 1.4, radius * 1.8);
 }
 
@@ -162,7 +172,7 @@ function add({ parts, points, labelSides }: PlacedCell, placed: Placed): void {
 function placeRows(
   zone: Zone,
   rows: number,
-  look: Look,
+  candidate: LayoutCandidate,
   input: GroupInput,
   must: boolean,
 ): PlacedCell[] | undefined {
@@ -173,10 +183,17 @@ function placeRows(
   for (let first = 0; first < cells.length; first += inRow) {
     const row = cells.slice(first, first + inRow);
     const strips = row.map(({ clients }) =>
-      stripOf(clients, height, clientSideOf(look, input), look.label > 0, input.textSize, must),
+      layoutClientStrip(
+        clients,
+        height,
+        clientSideOf(candidate, input),
+        candidate.label > 0,
+        input.textSize,
+        must,
+      ),
     );
     const fixed = strips.reduce((sum, strip) => sum + (strip?.width ?? Infinity), 0);
-    const weights = row.map(({ system }) => (system === undefined ? 0 : system.nodes.length + LEAST_WEIGHT));
+    const weights = row.map(({ system }) => (system === undefined ? 0 : system.nodes.length + BASE_WEIGHT));
     const total = weights.reduce((sum, weight) => sum + weight, 0);
     const free = Math.max(0, x1 - x0 - fixed);
     let x = x0;
@@ -186,7 +203,7 @@ function placeRows(
       const spare = total === 0 ? free / row.length : (free * weights[index]!) / total;
       const box = { x0: x, x1: x + strip.width + spare, y0: y0 + (first / inRow) * height, height };
       const isRight = index === row.length - 1 && zone.isLast && !(zone.isFirst && index === 0);
-      const found = placeCell(cell, strip, { ...box, isRight }, look, input, must);
+      const found = placeCell(cell, strip, { ...box, isRight }, candidate, input, must);
       if (found === undefined) return undefined;
       placed.push(found);
       x = box.x1;
@@ -208,7 +225,7 @@ function placeCell(
   { system, clients }: Cell,
   strip: ClientStrip,
   { x0, x1, y0, height, isRight }: Box,
-  look: Look,
+  candidate: LayoutCandidate,
   input: GroupInput,
   must: boolean,
 ): PlacedCell | undefined {
@@ -221,7 +238,13 @@ function placeCell(
     x1: isRight ? x1 - strip.width : x1,
   };
   const over = input.textSize * TITLE;
-  const found = placeNodes(column, height - over - (look.label > 0 ? FOOT : 0), look, input, must);
+  const found = placeNodes(
+    column,
+    height - over - (candidate.label > 0 ? BOTTOM_MARGIN_PX : 0),
+    candidate,
+    input,
+    must,
+  );
   if (found === undefined) return undefined;
   const labelSides = new Map<number, LabelSide>();
   system.nodes.forEach((node, index) => {
@@ -232,20 +255,29 @@ function placeCell(
   return { parts: [{ ...system, width: column.x1 - column.x0 }, ...parts], points, labelSides };
 }
 
-type Column = StageLayout["columns"][number];
+type Column = TopologyLayout["columns"][number];
 
 function placeNodes(
   column: Column,
   height: number,
-  { radius, label }: Look,
+  { radius, label }: LayoutCandidate,
   { textSize, isPhone }: GroupInput,
   must: boolean,
 ): Placement | undefined {
   if (label > 0) {
-    const room: Room = { height, radius, textSize, isPhone, slack: 0, labelHeight: textSize * 1.6 + 19 };
+    const constraints: RingConstraints = {
+      height,
+      radius,
+      textSize,
+      isPhone,
+      slack: 0,
+      labelHeight: textSize * 1.6 + 19,
+    };
     const labelWidth = label * textSize;
-    const inner = { ...column, x0: column.x0 + ASIDE, x1: column.x1 - ASIDE };
-    const found = beside(inner, column, room, labelWidth) ?? stacked(column, column, room, labelWidth, false);
+    const inner = { ...column, x0: column.x0 + SIDE_MARGIN_PX, x1: column.x1 - SIDE_MARGIN_PX };
+    const found =
+      layoutWithSideLabels(inner, column, constraints, labelWidth) ??
+      layoutWithStackedLabels(column, column, constraints, labelWidth, false);
     return found === undefined || isCrowded(found.points, radius) ? undefined : found;
   }
   const points = evenRing(column, height, radius);

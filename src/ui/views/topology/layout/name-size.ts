@@ -1,15 +1,15 @@
-import { LETTER } from "../../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../../shared/components/short-name.ts";
 
 /** Names up to this length, such as `n1` or `c12`, stay legible at a smaller size. */
 const SHORT = 3;
-const LEAST_SHORT_PX = 9;
-const LEAST_PX = 11;
+const MIN_SHORT_PX = 9;
+const MIN_PX = 11;
 
 /**
  * Returns the font size, in pixels, at which names fit in `width`, capped at `most`. Returns undefined if the longest
  * name would be illegible, in which case all names are drawn outside their nodes.
  */
 export function nameSizeIn(width: number, letters: number, most: number): number | undefined {
-  const size = Math.min(Math.max(LEAST_SHORT_PX, most), width / (Math.max(1, letters) * LETTER));
-  return size >= (letters <= SHORT ? LEAST_SHORT_PX : LEAST_PX) ? size : undefined;
+  const size = Math.min(Math.max(MIN_SHORT_PX, most), width / (Math.max(1, letters) * CHAR_WIDTH_EM));
+  return size >= (letters <= SHORT ? MIN_SHORT_PX : MIN_PX) ? size : undefined;
 }

@@ -3,7 +3,7 @@ import type { Column, LabelSide, Point } from "./stage-layout.ts";
 
 /** Constraints for laying out one column's nodes in a ring, with labels clear of links and of each other. */
 
-export interface Room {
+export interface RingConstraints {
   readonly height: number;
   readonly radius: number;
   readonly textSize: number;
@@ -27,12 +27,17 @@ interface Edges {
 /**
  * Lays out a ring with labels on the outer left and right, away from the links, so the ring can use the full height.
  */
-export function beside(column: Column, edges: Edges, room: Room, labelWidth: number): Placement | undefined {
-  if (room.isPhone) return undefined;
-  const points = ringOf(column, room, labelWidth * 0.95, 12);
-  if (isCrowded(points, room.radius)) return undefined;
+export function layoutWithSideLabels(
+  column: Column,
+  edges: Edges,
+  constraints: RingConstraints,
+  labelWidth: number,
+): Placement | undefined {
+  if (constraints.isPhone) return undefined;
+  const points = ringOf(column, constraints, labelWidth * 0.95, 12);
+  if (isCrowded(points, constraints.radius)) return undefined;
   const center = (column.x0 + column.x1) / 2;
-  const needs = room.radius + 12 + labelWidth;
+  const needs = constraints.radius + 12 + labelWidth;
   const sides = points.map(({ x }): LabelSide | undefined => {
     const fitsLeft = x - edges.x0 >= needs;
     const fitsRight = edges.x1 - x >= needs;
@@ -47,22 +52,24 @@ export function beside(column: Column, edges: Edges, room: Room, labelWidth: num
 }
 
 /** Lays out a ring with labels above the upper nodes and below the lower ones. The ring shrinks to make space. */
-export function stacked(
+export function layoutWithStackedLabels(
   column: Column,
   edges: Edges,
-  room: Room,
+  constraints: RingConstraints,
   labelWidth: number,
   must: boolean,
 ): Placement | undefined {
-  const ring = ringOf(column, room, 10, room.labelHeight);
+  const ring = ringOf(column, constraints, 10, constraints.labelHeight);
   const aside = must ? awayFromWall(ring, column, edges, labelWidth) : 0;
   const points = ring.map(({ x, y }) => ({ x: x + aside, y }));
-  const labelSides = points.map(({ y }): LabelSide => (y > room.height / 2 + 1 ? "below" : "above"));
+  const labelSides = points.map(({ y }): LabelSide => (y > constraints.height / 2 + 1 ? "below" : "above"));
   const overlaps = points.some((a, index) => {
     const isOut = a.x - labelWidth / 2 < edges.x0 || a.x + labelWidth / 2 > edges.x1;
     const meets = points.some(
       (b, other) =>
-        other > index && Math.abs(a.y - b.y) < room.labelHeight && Math.abs(a.x - b.x) < labelWidth + 8,
+        other > index &&
+        Math.abs(a.y - b.y) < constraints.labelHeight &&
+        Math.abs(a.x - b.x) < labelWidth + 8,
     );
     return isOut || meets;
   });
@@ -75,10 +82,10 @@ function awayFromWall(ring: readonly Point[], column: Column, edges: Edges, labe
   const hasRight = edges.x1 < column.x1;
   if (hasLeft === hasRight) return 0;
   const xs = ring.map(({ x }) => x);
-  const most = (column.x1 - column.x0) / 6;
+  const maxShift = (column.x1 - column.x0) / 6;
   return hasLeft
-    ? Math.min(most, Math.max(0, edges.x0 + labelWidth / 2 - Math.min(...xs)))
-    : -Math.min(most, Math.max(0, Math.max(...xs) + labelWidth / 2 - edges.x1));
+    ? Math.min(maxShift, Math.max(0, edges.x0 + labelWidth / 2 - Math.min(...xs)))
+    : -Math.min(maxShift, Math.max(0, Math.max(...xs) + labelWidth / 2 - edges.x1));
 }
 
 /** Returns whether any two nodes touch. */

@@ -10,9 +10,9 @@ export function ringOf(
   const center = { x: (x0 + x1) / 2, y: height / 2 };
   if (nodes.length === 1) return [center];
   const ry = Math.max(radius, height / 2 - over - radius);
-  const isCrowd = nodes.length > CROWD;
-  const rx = Math.max(0, Math.min((x1 - x0) / 2 - radius - aside, isCrowd ? Infinity : ry * 1.9));
-  const angles = isCrowd ? evenAngles(nodes.length, rx, ry) : undefined;
+  const isLargeCluster = nodes.length > LARGE_CLUSTER_SIZE;
+  const rx = Math.max(0, Math.min((x1 - x0) / 2 - radius - aside, isLargeCluster ? Infinity : ry * 1.9));
+  const angles = isLargeCluster ? evenAngles(nodes.length, rx, ry) : undefined;
   return nodes.map((_, index) => {
     const angle = angles?.[index] ?? -Math.PI / 2 + (2 * Math.PI * index) / nodes.length;
     return { x: center.x + rx * Math.cos(angle), y: center.y + ry * Math.sin(angle) };
@@ -20,20 +20,20 @@ export function ringOf(
 }
 
 /** Above this many nodes, a ring uses the full width and spaces its nodes by equal arc length. */
-const CROWD = 12;
+const LARGE_CLUSTER_SIZE = 12;
 const SAMPLES = 720;
 
 /** Returns the angles, clockwise from the top, that divide an ellipse into arcs of equal length. */
 export function evenAngles(count: number, rx: number, ry: number, samples = SAMPLES): number[] {
-  const ways = [0];
+  const arcLengths = [0];
   for (let step = 1; step <= samples; step++) {
     const angle = (2 * Math.PI * (step - 0.5)) / samples;
-    ways.push(ways[step - 1]! + Math.hypot(rx * Math.cos(angle), ry * Math.sin(angle)));
+    arcLengths.push(arcLengths[step - 1]! + Math.hypot(rx * Math.cos(angle), ry * Math.sin(angle)));
   }
   let step = 0;
   return Array.from({ length: count }, (_, index) => {
-    const wanted = (ways[samples]! * index) / count;
-    while (ways[step + 1]! < wanted) step++;
+    const wanted = (arcLengths[samples]! * index) / count;
+    while (arcLengths[step + 1]! < wanted) step++;
     return -Math.PI / 2 + (2 * Math.PI * step) / samples;
   });
 }
@@ -42,8 +42,8 @@ export function evenAngles(count: number, rx: number, ry: number, samples = SAMP
  * Returns the maximum node radius for a large cluster. It is only about a third of the node spacing because the flat
  * ellipse curves sharply at its ends.
  */
-export function crowdRadius({ nodes, x0, x1 }: Column, height: number): number {
-  if (nodes.length <= CROWD) return Infinity;
+export function largeClusterRadius({ nodes, x0, x1 }: Column, height: number): number {
+  if (nodes.length <= LARGE_CLUSTER_SIZE) return Infinity;
   const rx = (x1 - x0) / 2;
   const ry = height / 3;
   // Ramanujan's first approximation of an ellipse's perimeter.

@@ -1,7 +1,12 @@
-import { LETTER } from "../../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../../shared/components/short-name.ts";
 import { nameSizeIn } from "./name-size.ts";
-import { beside, stacked, type Placement, type Room } from "./place-ring.ts";
-import { crowdRadius } from "./ring.ts";
+import {
+  layoutWithSideLabels,
+  layoutWithStackedLabels,
+  type Placement,
+  type RingConstraints,
+} from "./place-ring.ts";
+import { largeClusterRadius } from "./ring.ts";
 
 /** A position in the topology view, in pixels. */
 
@@ -25,7 +30,7 @@ export interface Column {
   readonly x1: number;
 }
 
-export interface StageLayout {
+export interface TopologyLayout {
   /** Positions by node ID. */
   readonly points: readonly Point[];
   readonly radius: number;
@@ -47,7 +52,7 @@ export interface StageLayout {
   readonly clientSide: number;
 }
 
-export interface StageInput {
+export interface TopologyInput {
   readonly replicas: readonly number[];
   readonly clients: readonly number[];
   /** Sets of replicas that can reach each other. Without a partition, there is one set. */
@@ -77,7 +82,7 @@ export const NAME_LINE = 1.25;
 const FOOT_WIDTH = 13;
 const FOOT_WIDTH_NAMED = 18;
 
-export function layoutStage(input: StageInput): StageLayout {
+export function layoutTopology(input: TopologyInput): TopologyLayout {
   const { replicas, clients, width, isPhone, textSize } = input;
   const margin = clients.length === 0 ? 16 : isPhone ? 60 : textSize * 8.4;
   const sides = input.sides.length > 0 ? input.sides : [replicas];
@@ -85,18 +90,18 @@ export function layoutStage(input: StageInput): StageLayout {
   const footLines = isPhone || columns.length < 2 ? 0 : footLinesOf(columns, bridge, input);
   const height = input.height - footLines * textSize * FOOT_LINE;
   const clientColumns = clientColumnsOf(input);
-  const share = height / Math.max(1, ...clientColumns.map(({ length }) => length));
-  const clientSide = Math.max(4, Math.min(isPhone ? 30 : Math.round(textSize * 2.6), share - 4));
+  const rowHeight = height / Math.max(1, ...clientColumns.map(({ length }) => length));
+  const clientSide = Math.max(4, Math.min(isPhone ? 30 : Math.round(textSize * 2.6), rowHeight - 4));
   const all = bridge === undefined ? columns : [...columns, bridge];
   const radius = nodeRadius(all, height, isPhone ? 20 : textSize * 2);
   const hasLabels = radius >= 14;
   const nameSize = nameSizeIn(radius * 1.75, input.nameLetters, radius * 0.7);
   const labelHeight = textSize * (nameSize === undefined ? 1.6 + NAME_LINE : 1.6) + 19;
   const slack = clients.length === 0 ? 0 : margin * 0.08;
-  const room: Room = { height, radius, textSize, isPhone, slack, labelHeight };
+  const constraints: RingConstraints = { height, radius, textSize, isPhone, slack, labelHeight };
   const place = (labelWidth: number, must: boolean): Placement | undefined =>
-    placeColumns(columns, bridge, room, labelWidth * textSize, must);
-  const widest = nameSize === undefined ? input.nameLetters * LETTER : 0;
+    placeColumns(columns, bridge, constraints, labelWidth * textSize, must);
+  const widest = nameSize === undefined ? input.nameLetters * CHAR_WIDTH_EM : 0;
   const widths = [
     ...NAME_WIDTHS.filter((one) => one < widest + 1.5),
     ...(isPhone || nameSize === undefined ? [] : [LONG_LABEL]),
@@ -108,7 +113,7 @@ export function layoutStage(input: StageInput): StageLayout {
   const walls = wallsBetween(columns, isPhone, end);
   placeClients(clientColumns, width, height, isPhone ? 28 : textSize * 4, clientSide, points);
   const isShort = isPhone || labelWidth < LONG_LABEL;
-  const labelLetters = labelWidth / LETTER;
+  const labelLetters = labelWidth / CHAR_WIDTH_EM;
   const labels = { labelSides, hasLabels, isShort, nameSize, labelLetters };
   return { points, radius, walls, columns, footLines, clientSide, ...labels };
 }
@@ -116,7 +121,7 @@ export function layoutStage(input: StageInput): StageLayout {
 function footLinesOf(
   columns: readonly Column[],
   bridge: Column | undefined,
-  { width, textSize }: StageInput,
+  { width, textSize }: TopologyInput,
 ): number {
   const xs = [0, ...columns.slice(1).map(({ x0 }, index) => (columns[index]!.x1 + x0) / 2), width];
   const narrowest = Math.min(...xs.slice(1).map((x, index) => x - xs[index]!));
@@ -127,7 +132,7 @@ function footLinesOf(
 function placeColumns(
   columns: readonly Column[],
   bridge: Column | undefined,
-  room: Room,
+  constraints: RingConstraints,
   labelWidth: number,
   must: boolean,
 ): Placement | undefined {
@@ -135,15 +140,17 @@ function placeColumns(
   const last = columns.length - 1;
   for (const [place, column] of columns.entries()) {
     const edges = {
-      x0: column.x0 - (place === 0 ? room.slack : -14),
-      x1: column.x1 + (place === last ? room.slack : -14),
+      x0: column.x0 - (place === 0 ? constraints.slack : -14),
+      x1: column.x1 + (place === last ? constraints.slack : -14),
     };
-    const found = beside(column, edges, room, labelWidth) ?? stacked(column, edges, room, labelWidth, must);
+    const found =
+      layoutWithSideLabels(column, edges, constraints, labelWidth) ??
+      layoutWithStackedLabels(column, edges, constraints, labelWidth, must);
     if (found === undefined) return undefined;
     put(column, found, placement);
   }
   if (bridge === undefined) return placement;
-  const found = underWall(bridge, room, labelWidth, must);
+  const found = layoutBridges(bridge, constraints, labelWidth, must);
   if (found !== undefined) put(bridge, found, placement);
   return found && placement;
 }
@@ -156,18 +163,25 @@ function put({ nodes }: Column, found: Placement, placement: Placement): void {
 }
 
 /** More bridge nodes than this form their own ring. */
-const MOST_IN_ROW = 3;
+const MAX_BRIDGES_IN_ROW = 3;
 /** Fraction of the height that the wall occupies above a ring of bridge nodes. */
-const OVER_RING = 0.3;
+const WALL_FRACTION = 0.3;
 
 /** Lays out bridge nodes below the wall: in a row with labels underneath, or in a ring if there are many. */
-function underWall(column: Column, room: Room, labelWidth: number, must: boolean): Placement | undefined {
-  const { height, radius, labelHeight } = room;
+function layoutBridges(
+  column: Column,
+  constraints: RingConstraints,
+  labelWidth: number,
+  must: boolean,
+): Placement | undefined {
+  const { height, radius, labelHeight } = constraints;
   const { nodes, x0, x1 } = column;
-  if (nodes.length > MOST_IN_ROW) {
-    const ring = { ...room, height: height * (1 - OVER_RING) };
-    const found = beside(column, column, ring, labelWidth) ?? stacked(column, column, ring, labelWidth, must);
-    const lower = ({ x, y }: Point): Point => ({ x, y: y + height * OVER_RING });
+  if (nodes.length > MAX_BRIDGES_IN_ROW) {
+    const ring = { ...constraints, height: height * (1 - WALL_FRACTION) };
+    const found =
+      layoutWithSideLabels(column, column, ring, labelWidth) ??
+      layoutWithStackedLabels(column, column, ring, labelWidth, must);
+    const lower = ({ x, y }: Point): Point => ({ x, y: y + height * WALL_FRACTION });
     return found && { ...found, points: found.points.map(lower) };
   }
   const apart = (x1 - x0) / nodes.length;
@@ -198,7 +212,7 @@ function columnsOf(
   return { columns: all.filter((_, index) => index !== middle), bridge: all[middle] };
 }
 
-function nodeRadius(columns: readonly Column[], height: number, most: number): number {
+function nodeRadius(columns: readonly Column[], height: number, maxRadius: number): number {
   const largest = Math.max(
     1,
     ...columns.map(({ nodes, x0, x1 }) => nodes.length / Math.max(1, (x1 - x0) / 400)),
@@ -206,12 +220,12 @@ function nodeRadius(columns: readonly Column[], height: number, most: number): n
   const crowded = (height * 0.95) / (largest + 1.5);
   return Math.max(
     5,
-    Math.min(most, height / 9, crowded, ...columns.map((column) => crowdRadius(column, height))),
+    Math.min(maxRadius, height / 9, crowded, ...columns.map((column) => largeClusterRadius(column, height))),
   );
 }
 
 /** Splits clients into left and right columns by partition side, alternating those that have no side. */
-function clientColumnsOf({ clients, clientsOf }: StageInput): readonly (readonly number[])[] {
+function clientColumnsOf({ clients, clientsOf }: TopologyInput): readonly (readonly number[])[] {
   const isLeft = (client: number, index: number): boolean =>
     clientsOf.first.has(client) || (!clientsOf.others.has(client) && index % 2 === 0);
   return [clients.filter(isLeft), clients.filter((client, index) => !isLeft(client, index))];
@@ -228,9 +242,12 @@ function placeClients(
   columns.forEach((column, right) => {
     column.forEach((client, index) => {
       const x = right === 1 ? width - inset : inset;
-      const share = height / column.length;
+      const rowHeight = height / column.length;
       // Shift the square slightly above the center of its row to leave space for its label.
-      points[client] = { x, y: share * (index + 0.5) - Math.min(14, Math.max(0, (share - side) / 2)) };
+      points[client] = {
+        x,
+        y: rowHeight * (index + 0.5) - Math.min(14, Math.max(0, (rowHeight - side) / 2)),
+      };
     });
   });
 }

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test, vi } from "vitest";
 import { commandItems } from "../../../../../src/ui/pages/run/palette/commands.ts";
 import { faultItems } from "../../../../../src/ui/pages/run/palette/fault-items.ts";
-import { itemsFor } from "../../../../../src/ui/pages/run/palette/item.ts";
+import { searchPaletteItems } from "../../../../../src/ui/pages/run/palette/item.ts";
 import { shareItems } from "../../../../../src/ui/pages/run/palette/share-items.ts";
 import { EventKind } from "../../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../../src/ui/run/data/run-data.ts";
@@ -60,5 +60,5 @@ test.each([
   ["share", "Share and keep this run"],
 ])("%s finds: %s", (search, title) => {
   const all = [...commandItems(false), ...shareItems(), ...faultItems()];
-  expect(itemsFor(search, all)[0]?.title).toBe(title);
+  expect(searchPaletteItems(search, all)[0]?.title).toBe(title);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { fuzzyScore } from "../../../../../src/ui/pages/run/palette/fuzzy.ts";
-import { itemsFor, type PaletteItem } from "../../../../../src/ui/pages/run/palette/item.ts";
+import { searchPaletteItems, type PaletteItem } from "../../../../../src/ui/pages/run/palette/item.ts";
 
 const item = (title: string, kind = "command"): PaletteItem => ({ id: title, kind, title, run: () => {} });
 
@@ -16,12 +16,12 @@ test("the start of a word beats its inside, which beats letters with gaps; of eq
   const titles = ["Zoom out", "To the start", "Restart n1", "Step a rather big way"].map((title) =>
     item(title),
   );
-  expect(itemsFor("sta", titles).map(({ title }) => title)).toEqual([
+  expect(searchPaletteItems("sta", titles).map(({ title }) => title)).toEqual([
     "To the start",
     "Restart n1",
     "Step a rather big way",
   ]);
-  expect(itemsFor("n1", [item("n1 leads"), item("n1")]).map(({ title }) => title)).toEqual([
+  expect(searchPaletteItems("n1", [item("n1 leads"), item("n1")]).map(({ title }) => title)).toEqual([
     "n1",
     "n1 leads",
   ]);
@@ -29,6 +29,6 @@ test("the start of a word beats its inside, which beats letters with gaps; of eq
 
 test("what it is can be searched too; nothing typed shows all in their order", () => {
   const items = [item("n1", "node"), item("Play")];
-  expect(itemsFor("node", items).map(({ title }) => title)).toEqual(["n1"]);
-  expect(itemsFor(" ", items)).toEqual(items);
+  expect(searchPaletteItems("node", items).map(({ title }) => title)).toEqual(["n1"]);
+  expect(searchPaletteItems(" ", items)).toEqual(items);
 });

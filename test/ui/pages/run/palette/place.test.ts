@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { placeOf } from "../../../../../src/ui/pages/run/palette/place.ts";
+import { parseTypedPosition } from "../../../../../src/ui/pages/run/palette/place.ts";
 
 test.for([
   ["2.1s", { timeUs: 2_100_000 }],
@@ -9,9 +9,9 @@ test.for([
   ["#12431", { event: 12_431 }],
   ["#12,431", { event: 12_431 }],
 ] as const)("%s is a place", ([text, place]) => {
-  expect(placeOf(text)).toEqual(place);
+  expect(parseTypedPosition(text)).toEqual(place);
 });
 
 test.for(["", "n1", "play", "#", "12 apples", "-3s", "s"])("%s is none", (text) => {
-  expect(placeOf(text)).toBeUndefined();
+  expect(parseTypedPosition(text)).toBeUndefined();
 });
