@@ -4,7 +4,7 @@ import { RandomStreams } from "../src/kernel/index.ts";
 import { createReplacement, POLICY_NAMES, accessKey, type PolicyName } from "../src/services/index.ts";
 import { createKeyChooser } from "../src/workloads/index.ts";
 import { measure, type BenchmarkCase } from "./measure.ts";
-import { measureRetainedBytes } from "./models/held-bytes.ts";
+import { measureRetainedBytes } from "./models/retained-bytes.ts";
 import { reportFigure, reportSpeed } from "./row.ts";
 
 /** Length of the request trace. Each run replays the next slice of it. */

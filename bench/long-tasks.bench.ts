@@ -1,7 +1,7 @@
 import type { Browser, Page } from "playwright-core";
 import { goBehind, predict, scrubTo } from "../test/browser/lab-steps.ts";
 import { mainThreadWhile, type Task } from "../test/browser/main-thread.ts";
-import { MILLION_EVENTS_SCENARIO, withBuiltApp, type BuiltApp } from "./models/built-page.ts";
+import { MILLION_EVENTS_SCENARIO, withBuiltApp, type BuiltApp } from "./models/built-app.ts";
 import { reportFigure, reportMissing } from "./row.ts";
 
 /**

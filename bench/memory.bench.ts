@@ -1,7 +1,7 @@
 import { compile } from "../src/scenario/index.ts";
 import { Timeline } from "../src/session/timeline.ts";
 import { scaled } from "./measure.ts";
-import { measureRetainedBytes } from "./models/held-bytes.ts";
+import { measureRetainedBytes } from "./models/retained-bytes.ts";
 import { runQueue } from "./models/queueing.ts";
 import { RAFT, raftWithKeys, runScenario, scenarioOf } from "./models/scenario.ts";
 import { reportFigure } from "./row.ts";

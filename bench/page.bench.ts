@@ -8,7 +8,7 @@ import {
   MILLION_EVENTS_MULTI_SYSTEM_SCENARIO,
   withBuiltApp,
   type BuiltApp,
-} from "./models/built-page.ts";
+} from "./models/built-app.ts";
 import { measureFrames } from "./models/frames.ts";
 import { heapsOf } from "./models/heap.ts";
 import { reportFigure, reportMissing, reportTimes, formatFigure } from "./row.ts";

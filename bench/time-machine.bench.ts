@@ -7,7 +7,7 @@ import {
   MILLION_EVENTS_MULTI_SYSTEM_SCENARIO,
   withBuiltApp,
   type BuiltApp,
-} from "./models/built-page.ts";
+} from "./models/built-app.ts";
 import { heapsOf } from "./models/heap.ts";
 import { scenarioOf } from "./models/scenario.ts";
 import { reportFigure, reportMissing, reportTimes } from "./row.ts";

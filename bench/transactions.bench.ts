@@ -3,7 +3,7 @@ import { toOperations, type Operation } from "../src/history/index.ts";
 import { auctions, mixed, orders, posts, type MixedShape } from "./models/database-workloads.ts";
 import { recordDatabase, type Load, type Workload } from "./models/database.ts";
 import { cpuMs, isQuick, isServing, measure, scaled, type BenchmarkCase } from "./measure.ts";
-import { searchNaively } from "./models/plain-search.ts";
+import { searchNaively } from "./models/naive-search.ts";
 import { reportFigure, reportSeconds, reportTimes } from "./row.ts";
 
 /**

@@ -1,6 +1,6 @@
 // The public API, which docs/library.md documents.
 export { InvalidInputError, type InputError } from "./base/index.ts";
-export type { CheckReport, RecordedEntry as HistoryEntry } from "./judge/index.ts";
+export type { CheckReport, RecordedEntry as HistoryEntry } from "./checkers/report/index.ts";
 export { checkHistory, type CheckHistoryOptions } from "./library/check-history.ts";
 export {
   findThreshold,

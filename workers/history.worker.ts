@@ -1,5 +1,5 @@
 import { expose } from "comlink";
-import { checkHistoryFile, type HistoryCheckOptions } from "../src/judge/index.ts";
+import { checkHistoryFile, type HistoryCheckOptions } from "../src/checkers/report/index.ts";
 
 /** The file is read here: the page never holds its bytes. Several are one history of which each client has its own. */
 async function judge(

@@ -4,7 +4,7 @@ import { modelForKey } from "./initial-value.ts";
 import { levelsOf } from "./levels.ts";
 import type { LevelOptions, LevelResult, LevelsReport } from "./level-result.ts";
 import type { AnyModel } from "./model.ts";
-import { checkObjectLevels } from "./objects/judge-objects.ts";
+import { checkObjectLevels } from "./objects/check-objects.ts";
 import { checkTransactions, styleOf } from "./transactions/index.ts";
 
 /**

@@ -1,10 +1,10 @@
 export { findBadKeys } from "./linearizability/bad-keys.ts";
 export type { BudgetExceeded, BudgetOptions } from "./budget.ts";
-export { checkLevelsWithTimeLimit } from "./check-in-time.ts";
+export { checkLevelsWithTimeLimit } from "./check-with-time-limit.ts";
 export { checkLevels, familyOf, worstLevelVerdict } from "./check-levels.ts";
 export { describeOperation, describeValue } from "./describe.ts";
-export { checkEmptyHistory } from "./evidence.ts";
-export { validateHistoryForModel } from "./fit-history.ts";
+export { checkEmptyHistory } from "./empty-history.ts";
+export { validateHistoryForModel } from "./validate-history.ts";
 export { formatLevelVerdict } from "./format-verdict.ts";
 export * from "./consistency-levels.ts";
 export {
@@ -17,7 +17,7 @@ export {
 } from "./initial-value.ts";
 export { LEVEL_NAMES } from "./level-names.ts";
 export * from "./level-result.ts";
-export { createLevelChecker, type LevelChecker } from "./level-judge.ts";
+export { createLevelChecker, type LevelChecker } from "./level-checker.ts";
 export * from "./levels.ts";
 export { checkLinearizable, type LinearizableResult } from "./linearizability/linearizable.ts";
 export type { AnyModel } from "./model.ts";

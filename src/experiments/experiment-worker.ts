@@ -1,17 +1,17 @@
 import { assert, formatInputError, ok, type InputError, type Result } from "../base/index.ts";
 import { ENGINE, findKeyEvent, type RunPosition } from "../scenario/index.ts";
 import type { Factor } from "./sampling/factor.ts";
-import { resolveFactors } from "./sampling/settle-factors.ts";
+import { resolveFactors } from "./sampling/resolve-factors.ts";
 import { runFuzzJob, type FuzzJobResult, type FuzzJob } from "./fuzz/fuzz.ts";
 import { TrialRunner } from "./fuzz/run-trial.ts";
-import { fuzzTargetOf, type FuzzTarget } from "./fuzz/subject.ts";
+import { fuzzTargetOf, type FuzzTarget } from "./fuzz/fuzz-target.ts";
 import {
   findHistory,
   type HistorySearchResult,
   type SearchProgress,
   type HistoryQuery,
 } from "./find-history/find-history.ts";
-import { planLoadSearch, type LoadSearchPlan } from "./load-question.ts";
+import { planLoadSearch, type LoadSearchPlan } from "./load-search.ts";
 import { MATRIX_FAULTS, MATRIX_STORES } from "./matrix-plan.ts";
 import { runCell, type MatrixCell } from "./matrix.ts";
 import {
@@ -27,7 +27,7 @@ import {
   type PreparedSweep,
   type InvalidSweep,
   type SweepFormInfo,
-} from "./sweep/sweep-question.ts";
+} from "./sweep/prepare-sweep.ts";
 import {
   JobRunner,
   parseCombination,

@@ -4,7 +4,7 @@
  * draining reserve or a warm-up.
  */
 import { pluralize, formatDuration, parseDuration } from "../base/index.ts";
-import { proportionInterval } from "./statistics/share.ts";
+import { proportionInterval } from "./statistics/proportion.ts";
 import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 
 /** The outcome of the long runs at one setting. */

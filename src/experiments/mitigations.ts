@@ -8,7 +8,7 @@ import {
   type Scenario,
   type SuccessesOverTime,
 } from "../scenario/index.ts";
-import { variedLoad } from "./load-question.ts";
+import { variedLoad } from "./load-search.ts";
 import { parseCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
 
 /** A change of settings for which a lesson claims that the system does or does not recover. */

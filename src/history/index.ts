@@ -19,4 +19,4 @@ export { sortedElements } from "./formats/number-text.ts";
 export * from "./transaction.ts";
 export * from "./value.ts";
 export { visitSteps } from "./visit-steps.ts";
-export type { TextChunks } from "./formats/text-pieces.ts";
+export type { TextChunks } from "./formats/text-chunks.ts";

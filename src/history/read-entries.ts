@@ -7,7 +7,7 @@ import { toFaultEntry, type FaultEntry } from "./normalize/fault-entry.ts";
 import { parseJepsenLog } from "./formats/jepsen-log.ts";
 import { parseJsonLines, parseJsonLog } from "./formats/json-lines.ts";
 import { KeyForms } from "./normalize/key-forms.ts";
-import { IgnoredFieldTracker } from "./normalize/other-fields.ts";
+import { IgnoredFieldTracker } from "./normalize/ignored-fields.ts";
 import { isInputError, nemesisOf, toEntry, type RawEntry } from "./normalize/raw-entry.ts";
 import { createSourceLocator, syntaxErrorToInputError, HistorySyntaxError } from "./formats/source.ts";
 import { StepColumns } from "./formats/step-columns.ts";

@@ -1,6 +1,10 @@
 import { err, type InputError, type Result } from "../base/index.ts";
 import { FORMAT_TITLES, type HistoryFormat } from "./formats/detect-format.ts";
-import { detectPorcupineFormat, parsePorcupine, type NamedText } from "./formats/porcupine/read-porcupine.ts";
+import {
+  detectPorcupineFormat,
+  parsePorcupine,
+  type NamedText,
+} from "./formats/porcupine/parse-porcupine.ts";
 import { decodeText, fromPorcupine, fromSessions, readRecording } from "./read-history.ts";
 import type { ReadHistoryOptions, Recording } from "./read-history.ts";
 import { detectSessionBinaryFormat, readSessionBinaries } from "./formats/sessions/read-sessions.ts";

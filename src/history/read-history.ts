@@ -17,9 +17,9 @@ import {
   detectPorcupineFormat,
   parsePorcupine,
   type ParsedPorcupine,
-} from "./formats/porcupine/read-porcupine.ts";
+} from "./formats/porcupine/parse-porcupine.ts";
 import { MAX_ERRORS, READERS, readEntries, type Entries } from "./read-entries.ts";
-import { markAmbiguousCasFailures } from "./normalize/refused-cas.ts";
+import { markAmbiguousCasFailures } from "./normalize/failed-cas.ts";
 import {
   detectSessionBinaryFormat,
   detectSessionTextFormat,
@@ -34,7 +34,7 @@ import {
   MAX_STRING_LENGTH,
   alignChunksToLines,
   type TextChunks,
-} from "./formats/text-pieces.ts";
+} from "./formats/text-chunks.ts";
 import { checkProcessTimestamps, orderByTime, type TimeOrder } from "./normalize/time-order.ts";
 import { withoutTime } from "./normalize/transaction-entry.ts";
 import type { Value } from "./value.ts";

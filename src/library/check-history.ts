@@ -1,7 +1,12 @@
 import * as z from "zod";
 import { parseDuration } from "../base/index.ts";
 import type { Value } from "../history/index.ts";
-import { checkHistory as checkEntries, type CheckOptions, type CheckReport, type RecordedEntry } from "../judge/index.ts";
+import {
+  checkHistory as checkEntries,
+  type CheckOptions,
+  type CheckReport,
+  type RecordedEntry,
+} from "../checkers/report/index.ts";
 import { positiveDuration } from "../runtime/index.ts";
 import { invalid, parseOptions } from "./options.ts";
 

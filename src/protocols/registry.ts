@@ -22,8 +22,8 @@ import { singleNodeCalls, singleNodeOptions, singleNodeProblems } from "./single
 import { singleNode } from "./single-node/single-node.ts";
 import { spanner, spannerOptions } from "./spanner/index.ts";
 import { transactional, transactionalOptions } from "./transactional/index.ts";
-import { twoPhaseOptions } from "./two-phase/options.ts";
-import { twoPhase } from "./two-phase/two-phase.ts";
+import { twoPhaseOptions } from "./two-phase-commit/options.ts";
+import { twoPhase } from "./two-phase-commit/two-phase.ts";
 
 /**
  * All protocols, by the value of `program` in a scenario. The web app's engine starts with `registry.on-demand.ts`

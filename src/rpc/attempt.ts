@@ -1,6 +1,6 @@
 import type { ClientRequest, ClientResponse, Value } from "../runtime/index.ts";
 import type { Call, CallResult } from "./call.ts";
-import type { RpcClient, Route } from "./caller.ts";
+import type { RpcClient, Route } from "./rpc-client.ts";
 import { createRequest } from "./request.ts";
 
 /** Sends the next attempt of a call to its current node and starts the timeout. Returns the call's session. */

@@ -1,5 +1,5 @@
 import type { Cooldown, Reaction } from "../runtime/index.ts";
-import type { RpcClient } from "./caller.ts";
+import type { RpcClient } from "./rpc-client.ts";
 import { borrowedRequests, isWindowFull, type RateLimitState, type RateLimitPolicy } from "./policy/limit.ts";
 
 /** Whether a caller's policy reacts to the outcomes of earlier calls. */

@@ -9,7 +9,7 @@ import {
   type CallContext,
   type RpcClient,
   type Route,
-} from "./caller.ts";
+} from "./rpc-client.ts";
 import type { CallPolicy } from "./policy/call-policy.ts";
 import { initialCallId, firstSession, MAX_DOWNSTREAM_SYSTEMS, SESSION_STEP } from "./sessions.ts";
 

@@ -1,6 +1,6 @@
 export { isSuccess } from "./attempt.ts";
 export { RETRY_CONTEXT, type CallResult, type CallOptions, type RequestContext } from "./call.ts";
-export * from "./caller.ts";
+export * from "./rpc-client.ts";
 export {
   callerBurst,
   isAdaptiveCaller,
@@ -24,14 +24,20 @@ export {
 export { initialCallId, isSessionOf, MAX_DOWNSTREAM_SYSTEMS, sessionSlot, sessionAt } from "./sessions.ts";
 export { recordArrival, saturationOf } from "./saturation.ts";
 export { createRequest } from "./request.ts";
-export * from "./time-parts.ts";
+export * from "./latency-breakdown.ts";
 export type { Target } from "./target.ts";
-export * from "./directory.ts";
+export * from "./discovery.ts";
 export { callPolicy, guarded, loadPolicies } from "./policies.ts";
 export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
-export { borrowedRequests, createRateLimitState, rateLimitAllows, retryAfterUs, type RateLimitState } from "./policy/limit.ts";
+export {
+  borrowedRequests,
+  createRateLimitState,
+  rateLimitAllows,
+  retryAfterUs,
+  type RateLimitState,
+} from "./policy/limit.ts";
 export { rateLimit, type RateLimit } from "./policy/limit-fields.ts";
-export { callRandom } from "./policy/draw.ts";
+export { callRandom } from "./policy/call-random.ts";
 export { retryBackoffUs } from "./policy/retry.ts";
 export { PRESETS as policyPresets } from "./policy/presets.ts";
 export { findPreset, override, type Versioned } from "./preset.ts";

@@ -1,5 +1,5 @@
 import type { Saturation } from "../runtime/index.ts";
-import type { RpcClient } from "./caller.ts";
+import type { RpcClient } from "./rpc-client.ts";
 
 /** Random arrivals rarely form a queue this long: in M/M/1, 10% of arrivals see one at a utilization of 81%. */
 const LONG_QUEUE = 10;

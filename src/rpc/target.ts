@@ -1,6 +1,6 @@
 import type { NodeId } from "../runtime/index.ts";
 import type { Call } from "./call.ts";
-import type { RpcClient, Route } from "./caller.ts";
+import type { RpcClient, Route } from "./rpc-client.ts";
 
 /**
  * The strategy for choosing the first node of a call.

@@ -3,7 +3,7 @@ export { appendFault } from "./edit/append-fault.ts";
 export type { CheckResult } from "./evaluate/checks.ts";
 export { convergingCopies, copiesOf, copiesWith, type Copy } from "./evaluate/copies.ts";
 export { describeChecks } from "./schema/describe-checks.ts";
-export { hasOtherSettings } from "./claims/check-claims.ts";
+export { hasOtherSettings } from "./claims/validate-claims.ts";
 export type { Claim, ClaimResult } from "./claims/claim.ts";
 export { columnsOf, type Column } from "./run/columns.ts";
 export { compile } from "./compile/compile.ts";
@@ -15,7 +15,7 @@ export { ENGINE } from "./engine.ts";
 export type { RoleCount, StateCondition } from "./schema/model-check-schema.ts";
 export { toOperation } from "./compile/fault-plan.ts";
 export { formatFlowYaml } from "./edit/flow-text.ts";
-export { hasInstantFsync } from "./compile/planned-order.ts";
+export { hasInstantFsync } from "./compile/manual-scheduling.ts";
 export { dataOf, editData } from "./edit/edit-data.ts";
 export { addNode, resetNodePositions, setNodePosition, removeNode } from "./edit/edit-cluster.ts";
 export { scenarioJsonSchema, serializeScenarioSchema } from "./schema/editor-schema.ts";
@@ -30,13 +30,13 @@ export {
   type RunReport,
   type EvaluateOptions,
 } from "./evaluate/evaluate-run.ts";
-export { faultMessagePairs } from "./run/meetings.ts";
+export { faultMessagePairs } from "./run/fault-coverage.ts";
 export type { Metric, Unit } from "./metrics/metric.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";
 export { isBooleanMetric, maxOfMetric, unitOfMetric } from "./metrics/metric-request.ts";
 export { hasTimeout, policyPresets, type CallPolicy } from "../rpc/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
-export { loadLazyModules } from "./parse/load-rest.ts";
+export { loadLazyModules } from "./parse/load-lazy-modules.ts";
 export { RAISE_LIMITS_ADVICE } from "./metrics/recovery/extra-run.ts";
 export { laterRequests } from "./metrics/recovery/follow-up.ts";
 export {
@@ -104,7 +104,7 @@ export { settablePaths, type SettingText } from "./settings/settings.ts";
 export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
 export { calledReplicas, hasNoStore } from "./topology/stores.ts";
 export { callsBetween, clientGroupsOf, systemsOf } from "./topology/systems.ts";
-export { storeCapabilities } from "./topology/store-facts.ts";
+export { storeCapabilities } from "./topology/store-capabilities.ts";
 export { checkDeterminism, type DeterminismReport } from "./run/check-determinism.ts";
 export { describeShortRun, findClosedLoopBeat, findSlowCycle, type CycleOptions } from "./topology/cycles.ts";
 export { namesInUse, systemsInUse } from "./topology/call-graph.ts";

@@ -1,6 +1,6 @@
 import { createProgramEntry, type ProgramEntry } from "../runtime/index.ts";
-import { balancer } from "./balancer/balancer.ts";
-import { balancerCalls, balancerOptions, balancerProblems } from "./balancer/schema.ts";
+import { balancer } from "./load-balancer/balancer.ts";
+import { balancerCalls, balancerOptions, balancerProblems } from "./load-balancer/schema.ts";
 import { cache } from "./cache/cache.ts";
 import { cacheCalls, cacheOptions, cacheProblems } from "./cache/options.ts";
 import { queueCalls, queueOptions, queueProblems } from "./queue/options.ts";

@@ -14,7 +14,7 @@ import {
 } from "../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import type { Frame, InFlight, LinkFrame, NodeFrame } from "./api.ts";
-import { formatDiskCell, formatMessagePayload } from "./words.ts";
+import { formatDiskCell, formatMessagePayload } from "./event-labels.ts";
 
 /**
  * Builds a frame from the cluster's current state. `trace` is the run's trace, which supplies the send times of

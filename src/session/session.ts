@@ -27,14 +27,14 @@ import type {
 import type { Branch } from "./branch.ts";
 import type { ChangeFunctions, RetentionLimits } from "./branches.ts";
 import type { CommonPrefix } from "./divergence.ts";
-import type { ExportInput } from "./exports/facts.ts";
+import type { ExportInput } from "./exports/export-input.ts";
 import type * as FaultSpans from "./fault-spans.ts";
 import { frameOf } from "./frame.ts";
 import { questionWrittenFor } from "./replaced-scenario.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
 import type { Timeline } from "./timeline.ts";
 import { openSource, saveTree, type OpenedRun } from "./saved.ts";
-import { eventDetail, formatNodeNote } from "./words.ts";
+import { eventDetail, formatNodeNote } from "./event-labels.ts";
 
 interface SessionState extends OpenedRun {
   /** The known common prefix of each compared pair of branches. */
@@ -378,14 +378,14 @@ function infoOf(open: SessionState, branch: Branch, keepFrom = branch.id): RunIn
 
 /** Evaluates a branch. The checkers are loaded lazily, because they are not needed until the first run finishes. */
 async function evaluate(open: SessionState, branch: Branch): Promise<RunReport> {
-  const { evaluateBranch } = await withParser(import("./judge.ts"));
+  const { evaluateBranch } = await withParser(import("./evaluate.ts"));
   return evaluateBranch(branch, open.branches.timelineOf(branch).frontier);
 }
 
 /** Returns a snapshot of the run for an export. */
 async function snapshotForExport(open: SessionState, branch: Branch): Promise<ExportInput> {
   const { faultSpansOf } = await import("./fault-spans.ts");
-  const { snapshotOf } = await import("./exports/facts.ts");
+  const { snapshotOf } = await import("./exports/export-input.ts");
   const { frontier, trace } = open.branches.timelineOf(branch);
   const { scenario, seed, fingerprint } = branch;
   return snapshotOf({

@@ -1,7 +1,7 @@
 import { countLeading } from "../base/index.ts";
 import { Cluster, type Checkpoint, type ClusterSpec, type Recording } from "../runtime/index.ts";
 import { Trace } from "../kernel/index.ts";
-import { TickTrace } from "./moments.ts";
+import { TickTrace } from "./tick-trace.ts";
 
 /**
  * A timeline holds one run: the frontier cluster that simulates ahead, the trace, and periodic checkpoints.

@@ -5,10 +5,10 @@ import { Announcer } from "./shared/components/announcer.tsx";
 import { useDeniedCopy } from "./shared/components/copy-text.ts";
 import { Hatches } from "./shared/components/hatches.tsx";
 import { findScenario, firstScenario } from "./shared/catalog/scenarios.ts";
-import { RunPage } from "./pages/run/lab-page.tsx";
+import { RunPage } from "./pages/run/run-page.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
-import { useVisit, type Visit } from "./shared/navigation/address.ts";
-import { useRouteError } from "./shared/navigation/refusal-store.ts";
+import { useVisit, type Visit } from "./shared/navigation/url.ts";
+import { useRouteError } from "./shared/navigation/route-error-store.ts";
 import { parseRoute, type Route } from "./shared/navigation/route.ts";
 
 // These pages load on demand so that they do not delay opening a run.
@@ -16,19 +16,19 @@ const GalleryPage = onDemand(async () => (await import("./pages/gallery/gallery-
 const MatrixPage = onDemand(async () => (await import("./pages/matrix/matrix-page.tsx")).MatrixPage);
 const FindPage = onDemand(async () => (await import("./pages/find-history/find-page.tsx")).FindPage);
 const ThresholdPage = onDemand(
-  async () => (await import("./pages/threshold/boundary-page.tsx")).BoundaryPage,
+  async () => (await import("./pages/threshold/threshold-page.tsx")).BoundaryPage,
 );
-const FailuresPage = onDemand(async () => (await import("./pages/fuzz/failures-page.tsx")).FuzzPage);
+const FailuresPage = onDemand(async () => (await import("./pages/fuzz/fuzz-page.tsx")).FuzzPage);
 const SweepPage = onDemand(async () => (await import("./pages/sweep/sweep-page.tsx")).SweepPage);
 const AnswersPage = onDemand(async () => (await import("./pages/answers/answers-page.tsx")).AnswersPage);
 const ClassPage = onDemand(async () => (await import("./pages/answers/class-page.tsx")).ClassPage);
-const PathPage = onDemand(async () => (await import("./pages/courses/path-page.tsx")).CoursePage);
+const PathPage = onDemand(async () => (await import("./pages/courses/course-page.tsx")).CoursePage);
 const ExamPage = onDemand(async () => (await import("./pages/find-history/exam-page.tsx")).ExamPage);
 const HistoryPage = onDemand(async () => (await import("./pages/history/history-page.tsx")).HistoryPage);
 const HandoutPage = onDemand(async () => (await import("./pages/handout/handout-page.tsx")).HandoutPage);
-const NotFoundPage = onDemand(async () => (await import("./pages/not-found/unknown-page.tsx")).UnknownPage);
+const NotFoundPage = onDemand(async () => (await import("./pages/not-found/not-found-page.tsx")).UnknownPage);
 const ManualCopyDialog = onDemand(
-  async () => (await import("./shared/components/copy-by-hand.tsx")).CopyByHand,
+  async () => (await import("./shared/components/manual-copy-dialog.tsx")).CopyByHand,
 );
 const EmbedPage = onDemand(async () => (await import("./pages/embed/embed-page.tsx")).EmbedPage);
 

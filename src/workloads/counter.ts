@@ -1,5 +1,5 @@
 import { wholeNumber } from "../runtime/index.ts";
-import { addArguments } from "./added-form.ts";
+import { addArguments } from "./add-arguments.ts";
 import { createKeyedKind } from "./keyed-kind.ts";
 import { keyArgument } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";

@@ -1,5 +1,5 @@
 export type { ClientState } from "./client.ts";
-export { createKeyChooser } from "./key-popularity.ts";
+export { createKeyChooser } from "./key-distribution.ts";
 export * from "./registry.ts";
 export * from "./workload-fields.ts";
 export * from "./workload-kind.ts";

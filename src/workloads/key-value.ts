@@ -9,7 +9,7 @@ import {
   keyNamesOf,
   stepFields,
 } from "./client-fields.ts";
-import { createKeyChooser, type KeyDistribution } from "./key-popularity.ts";
+import { createKeyChooser, type KeyDistribution } from "./key-distribution.ts";
 import { keyArgument, name, keyDistributionSchema } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
 import { freshNumber, type OperationGenerator, type ClientMemory } from "./workload.ts";

@@ -10,7 +10,7 @@ import {
   stepFields,
   type ScriptEntry,
 } from "./client-fields.ts";
-import { createKeyChooser, type KeyDistribution } from "./key-popularity.ts";
+import { createKeyChooser, type KeyDistribution } from "./key-distribution.ts";
 import { name, keyDistributionSchema } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
 import type { OperationGenerator, ClientMemory } from "./workload.ts";

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { wholeNumber, type Operation } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
-import { addArguments } from "./added-form.ts";
+import { addArguments } from "./add-arguments.ts";
 import { createKeyedKind } from "./keyed-kind.ts";
 import { keyArgument, name } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";

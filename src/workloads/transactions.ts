@@ -9,7 +9,7 @@ import {
   keyNamesOf,
   stepFields,
 } from "./client-fields.ts";
-import { createKeyChooser } from "./key-popularity.ts";
+import { createKeyChooser } from "./key-distribution.ts";
 import { name, keyDistributionSchema } from "./workload-fields.ts";
 import type { WorkloadContext, WorkloadKind, WorkloadProblem } from "./workload-kind.ts";
 import { freshNumber, type OperationGenerator, type ClientMemory } from "./workload.ts";

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { hasPower, ok, type QuantityError, type Result } from "../base/index.ts";
-import type { KeyDistribution } from "./key-popularity.ts";
+import type { KeyDistribution } from "./key-distribution.ts";
 
 /** The syntax of a node, client or key name in a scenario. */
 export const NAME = /^[A-Za-z][A-Za-z0-9_-]{0,63}$/;

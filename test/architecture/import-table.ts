@@ -13,7 +13,7 @@ interface Layer {
 
 const programs = ["protocols", "services", "workloads"];
 const belowScenario = ["base", "history", "kernel", "runtime", "metrics", "rpc", ...programs, "checkers"];
-const belowFrontEnds = [...belowScenario, "judge", "scenario", "experiments", "session"];
+const belowFrontEnds = [...belowScenario, "checkers/report", "scenario", "experiments", "session"];
 
 /** The layers, from the bottom up. `library` includes src/index.ts. */
 const table: Record<string, Layer> = {
@@ -27,7 +27,7 @@ const table: Record<string, Layer> = {
   services: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },
   workloads: { layers: ["base", "runtime", "rpc", "history"], packages: ["zod"] },
   checkers: { layers: ["base", "history"], packages: [] },
-  judge: { layers: ["base", "history", "checkers"], packages: [] },
+  "checkers/report": { layers: ["base", "history", "checkers"], packages: [] },
   scenario: { layers: belowScenario, packages: ["yaml", "zod"] },
   experiments: {
     layers: ["base", "history", "kernel", "runtime", "checkers", "scenario"],
@@ -37,9 +37,18 @@ const table: Record<string, Layer> = {
     layers: ["base", "history", "kernel", "runtime", "scenario", "experiments"],
     packages: ["comlink", "zod"],
   },
-  workers: { layers: ["checkers", "judge", "session", "experiments"], packages: "any" },
+  workers: { layers: ["checkers", "checkers/report", "session", "experiments"], packages: "any" },
   ui: {
-    layers: ["base", "history", "metrics", "checkers", "judge", "experiments", "session", "workers"],
+    layers: [
+      "base",
+      "history",
+      "metrics",
+      "checkers",
+      "checkers/report",
+      "experiments",
+      "session",
+      "workers",
+    ],
     types: ["scenario"],
     packages: "any",
   },
@@ -48,13 +57,19 @@ const table: Record<string, Layer> = {
 };
 
 /** Layers that must give the same results in every JavaScript engine. */
-export const engineLayers: readonly string[] = [...belowScenario, "judge", "scenario", "experiments"];
+export const engineLayers: readonly string[] = [
+  ...belowScenario,
+  "checkers/report",
+  "scenario",
+  "experiments",
+];
 
 /** Returns the layer of a path relative to the root, or undefined if it has none. */
 export function layerOf(path: string): string | undefined {
   if (path === "src/index.ts") return "library";
-  const [top, second] = path.split("/");
+  const [top, second, third] = path.split("/");
   if (top === "workers") return "workers";
+  if (top === "src" && `${second}/${third}` in table) return `${second}/${third}`;
   return top === "src" && second !== undefined && second in table ? second : undefined;
 }
 

@@ -147,7 +147,7 @@ run: { until: 2s }`;
   // Open the link again, and delay the comparison until the run has been changed.
   let release = (): void => {};
   const released = new Promise<void>((resolve) => (release = resolve));
-  await page.route("**/place-*.js", async (route) => {
+  await page.route("**/position-*.js", async (route) => {
     const response = await route.fetch();
     if ((await response.text()).includes("that was shared")) await released;
     await route.fulfill({ response });

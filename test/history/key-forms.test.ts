@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkHistory } from "../../src/judge/index.ts";
+import { checkHistory } from "../../src/checkers/report/index.ts";
 
 const both = (entry: object): string[] =>
   ["invoke", "ok"].map((type) => JSON.stringify({ process: 0, type, ...entry }));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readRecording } from "../../src/history/index.ts";
-import { normalizeTransactionSteps } from "../../src/history/normalize/told-steps.ts";
-import { checkHistory } from "../../src/judge/index.ts";
+import { normalizeTransactionSteps } from "../../src/history/normalize/normalize-steps.ts";
+import { checkHistory } from "../../src/checkers/report/index.ts";
 
 const WRITE = { op: "write", key: "x", value: 1 };
 const READ = { op: "read", key: "x", value: 1 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseClaim } from "../../src/scenario/claims/claim.ts";
-import { evaluateClaim } from "../../src/scenario/claims/judge-claim.ts";
+import { evaluateClaim } from "../../src/scenario/claims/evaluate-claim.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { valuesOf } from "../../src/base/index.ts";
 import { toOperations } from "../../src/history/index.ts";

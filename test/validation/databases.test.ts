@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { checkHistory } from "../../src/judge/index.ts";
+import { checkHistory } from "../../src/checkers/report/index.ts";
 import { findMariadb, findPostgresql, programs } from "../setup/programs.ts";
 import { needs, type SkipOptions } from "../setup/skips.ts";
 import { isThorough } from "../thorough.ts";

@@ -1,4 +1,4 @@
-import { pluralize } from "./counted.ts";
+import { pluralize } from "./pluralize.ts";
 
 /** The number of entries that `formatList` shows. */
 export const MAX_LISTED = 5;

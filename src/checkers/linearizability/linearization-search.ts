@@ -11,7 +11,7 @@ import {
 } from "./configurations.ts";
 import { Lookahead } from "./lookahead.ts";
 import { PendingOperations } from "./pending.ts";
-import type { SearchProblem } from "./problem.ts";
+import type { SearchProblem } from "./search-problem.ts";
 
 /**
  * Searches for a linearization of one partition: an order that the model accepts and that places every operation

@@ -1,6 +1,6 @@
 import { NeededValues } from "./needed-values.ts";
 import type { PendingOperations } from "./pending.ts";
-import type { SearchProblem } from "./problem.ts";
+import type { SearchProblem } from "./search-problem.ts";
 
 /**
  * Returns whether an operation has taken effect in the current configuration. Called only for operations that were

@@ -1,5 +1,5 @@
 import { countLeading } from "../../base/index.ts";
-import type { SearchProblem } from "./problem.ts";
+import type { SearchProblem } from "./search-problem.ts";
 
 /** The maximum number of writers of a value to examine. Beyond this limit, the value is assumed to be restorable. */
 const MAX_WRITERS_EXAMINED = 64;

@@ -4,7 +4,7 @@ import { modelForKey } from "../initial-value.ts";
 import { LinearizationSearch } from "./linearization-search.ts";
 import type { AnyModel } from "../model.ts";
 import type { Partition } from "./partition.ts";
-import { toSearchProblem } from "./problem.ts";
+import { toSearchProblem } from "./search-problem.ts";
 import { Transitions } from "./transitions.ts";
 
 /** Checks one partition, using the model's fast decision procedure if it applies and a search otherwise. */

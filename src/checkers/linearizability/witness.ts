@@ -6,7 +6,7 @@ import { LinearizationSearch } from "./linearization-search.ts";
 import type { AnyModel } from "../model.ts";
 import { createSearch } from "./partition-check.ts";
 import { historyPrefix, toPartition } from "./partition.ts";
-import { toSearchProblem } from "./problem.ts";
+import { toSearchProblem } from "./search-problem.ts";
 import type { BadPrefix } from "./shortest-bad-prefix.ts";
 
 /** Minimal evidence that a history is not linearizable. */

@@ -4,7 +4,7 @@ import type { ModelMismatch, Model } from "../model.ts";
 import { findMisplacedValue } from "./misplaced-value.ts";
 import { narrowToPrefixes } from "./observed-prefixes.ts";
 import { decideUniqueWrites } from "./unique-writes.ts";
-import { formatAppendable, encodeAppendable } from "./value-as-text.ts";
+import { formatAppendable, encodeAppendable } from "./appendable-encoding.ts";
 
 const GETS = ["get", "read"];
 const PUTS = ["put", "write"];

@@ -2,7 +2,7 @@ import { toCanonicalJson, type Operation, type Value } from "../../history/index
 import { abbreviateJson } from "../describe.ts";
 import type { ModelMismatch, Model } from "../model.ts";
 import { narrowToPrefixes } from "./observed-prefixes.ts";
-import { memoizeByOperation } from "./per-operation.ts";
+import { memoizeByOperation } from "./memoize.ts";
 
 const READS = ["read", "get"];
 

@@ -3,7 +3,7 @@ import { toCanonicalJson, type Operation, type Value } from "../../history/index
 import { abbreviateJson, joinTruncated } from "../describe.ts";
 import type { ModelMismatch, Model } from "../model.ts";
 import { decideGrowOnlySet } from "./grow-only-set.ts";
-import { memoizeByOperation } from "./per-operation.ts";
+import { memoizeByOperation } from "./memoize.ts";
 
 const READS = ["read", "get"];
 

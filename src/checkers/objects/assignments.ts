@@ -2,7 +2,7 @@ import { countLeading } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
 import { MAX_DECOMPOSITIONS } from "./decompose.ts";
 import { NOTHING, type ObservedHistory } from "./observed-history.ts";
-import { toObserved, type ReadCandidates } from "./readings.ts";
+import { toObserved, type ReadCandidates } from "./read-candidates.ts";
 import type { FindViolation, Violation } from "./violation.ts";
 
 /** The result of searching for an assignment of reads to writes. */

@@ -3,7 +3,7 @@ import type { Budget } from "../budget.ts";
 import { joinTruncated } from "../describe.ts";
 import type { Violation } from "../objects/violation.ts";
 import { twinsOf, type SetHistory } from "./set-history.ts";
-import { findVersions, type KeyVersions } from "./versions-of-sets.ts";
+import { findVersions, type KeyVersions } from "./set-versions.ts";
 
 /**
  * Checks sequential consistency (Lamport 1979) for sets in linear time. In a total order, the reads of a key only grow,

@@ -19,7 +19,7 @@ import {
   type CheckState,
   type OrderLevel,
 } from "./levels.ts";
-import type { TransactionStyle } from "./misfit.ts";
+import type { TransactionStyle } from "./validate-transaction.ts";
 
 /** The parameters of a check, apart from the history. */
 export interface CheckContext {

@@ -1,6 +1,6 @@
 import { withItem } from "../../base/index.ts";
 import type { Inference, Version } from "./inference.ts";
-import { externalReads } from "./outside-reads.ts";
+import { externalReads } from "./external-reads.ts";
 
 /**
  * Rewrites the inferred dependencies for cursor stability (PL-CS in Adya, MIT 1999, §4.1), assuming that every read

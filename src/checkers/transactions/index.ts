@@ -5,9 +5,9 @@ import type { LevelOptions, LevelResult, LevelsReport } from "../level-result.ts
 import { listAnomalies } from "./anomalies.ts";
 import { AssignmentSearch } from "./assignment-search.ts";
 import { createCheckState, checkIsolationLevel } from "./check-level.ts";
-import type { TransactionStyle } from "./misfit.ts";
+import type { TransactionStyle } from "./validate-transaction.ts";
 
-export { styleOf, type TransactionStyle } from "./misfit.ts";
+export { styleOf, type TransactionStyle } from "./validate-transaction.ts";
 
 /**
  * The order in which levels are checked. Cheap levels come first, and those that always finish precede those that may

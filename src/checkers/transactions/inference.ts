@@ -1,5 +1,5 @@
 import type { Operation, Value } from "../../history/index.ts";
-import type { TransactionStyle } from "./misfit.ts";
+import type { TransactionStyle } from "./validate-transaction.ts";
 import type { Occurrence } from "./occurrence.ts";
 
 /** The writer of a key's initial version. */

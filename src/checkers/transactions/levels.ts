@@ -13,7 +13,7 @@ import { KIND } from "./edge-list.ts";
 import { explainCases, explainCycle, type ExplainedDependency } from "./explain.ts";
 import { findComponents } from "./graph.ts";
 import type { Finding, Inference } from "./inference.ts";
-import { hasRealTimeOrder } from "./order-in-time.ts";
+import { hasRealTimeOrder } from "./real-time-order.ts";
 import { findCore } from "./order/core.ts";
 import { findEitherOrder } from "./order/either-order.ts";
 import { findOrder } from "./order/find-order.ts";

@@ -3,7 +3,7 @@ import type { ExplainedDependency } from "./explain.ts";
 import { findCycle } from "./cycles.ts";
 import { findComponents, Graph } from "./graph.ts";
 import { visitTimeOrder, wholeLayout } from "./dependencies.ts";
-import { externalReads } from "./outside-reads.ts";
+import { externalReads } from "./external-reads.ts";
 import { createSessionClocks } from "./session-clocks.ts";
 import { INITIAL, type Inference, type Version } from "./inference.ts";
 

@@ -3,12 +3,12 @@ import { kindsFor } from "./draw-faults.ts";
 import { branchTrial, drawCampaign, drawTrial, type Campaign } from "./draw-trial.ts";
 import { FuzzRandom } from "./random.ts";
 import { confirmStuck, stuckFinding } from "./stuck.ts";
-import { ReactiveNemesis } from "./pursuit.ts";
+import { ReactiveNemesis } from "./reactive-nemesis.ts";
 import { expectViolation, PROGRESS } from "./properties.ts";
-import { BranchPoints, type BranchPoint } from "./rare-moments.ts";
+import { BranchPoints, type BranchPoint } from "./branch-points.ts";
 import { trialViolations, TrialRunner, type PropertyViolation, type Trial } from "./run-trial.ts";
-import type { RawScenario, FuzzTarget } from "./subject.ts";
-import { mergeCoverage, EMPTY_COVERAGE, trialCoverage, type FuzzCoverage } from "./tried.ts";
+import type { RawScenario, FuzzTarget } from "./fuzz-target.ts";
+import { mergeCoverage, EMPTY_COVERAGE, trialCoverage, type FuzzCoverage } from "./coverage.ts";
 
 /** A batch of trials with the same fault kinds and traffic. The job is plain data and fully determines its result. */
 export interface CampaignJob {

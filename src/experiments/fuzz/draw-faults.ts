@@ -1,6 +1,6 @@
 import { formatDuration } from "../../base/index.ts";
 import { roundToMs, type FuzzRandom } from "./random.ts";
-import type { RawScenario } from "./subject.ts";
+import type { RawScenario } from "./fuzz-target.ts";
 
 /**
  * The default fault kinds for fuzzing. All are transient, and every program is expected to tolerate them. Clock jumps

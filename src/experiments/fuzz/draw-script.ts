@@ -1,6 +1,6 @@
 import { formatDuration } from "../../base/index.ts";
 import type { FuzzRandom } from "./random.ts";
-import type { RawScenario, FuzzWorkload } from "./subject.ts";
+import type { RawScenario, FuzzWorkload } from "./fuzz-target.ts";
 
 /** The client behavior in one campaign. */
 export interface Traffic {

@@ -4,7 +4,7 @@ import { drawFaults, type FaultKind, type FaultProfile } from "./draw-faults.ts"
 import { drawScript, probeOperation, type Traffic } from "./draw-script.ts";
 import { roundToMs, type FuzzRandom } from "./random.ts";
 import { PROGRESS_CLAIM, progressBy } from "./properties.ts";
-import { highestClientIn, type RawScenario, type FuzzTarget } from "./subject.ts";
+import { highestClientIn, type RawScenario, type FuzzTarget } from "./fuzz-target.ts";
 
 /**
  * The configuration shared by the trials of one campaign. Each campaign enables a random subset of fault kinds, because

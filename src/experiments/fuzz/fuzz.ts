@@ -3,8 +3,8 @@ import { runCampaign, type CampaignJob, type CampaignResult, type FuzzFinding } 
 import { PROGRESS } from "./properties.ts";
 import { reduce, type Failure, type ShrinkJob } from "./reduce.ts";
 import type { TrialRunner } from "./run-trial.ts";
-import type { FuzzTarget } from "./subject.ts";
-import { mergeCoverage, EMPTY_COVERAGE, type FuzzCoverage } from "./tried.ts";
+import type { FuzzTarget } from "./fuzz-target.ts";
+import { mergeCoverage, EMPTY_COVERAGE, type FuzzCoverage } from "./coverage.ts";
 
 export interface FuzzPlan {
   readonly subject: FuzzTarget;

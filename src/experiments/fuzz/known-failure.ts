@@ -4,7 +4,7 @@ import type { FuzzFinding } from "./campaign.ts";
 import { expectViolation, STUCK_CLAIM } from "./properties.ts";
 import { trialViolations, type TrialRunner } from "./run-trial.ts";
 import { stuckFinding } from "./stuck.ts";
-import { withoutLesson, type RawScenario } from "./subject.ts";
+import { withoutLesson, type RawScenario } from "./fuzz-target.ts";
 
 /**
  * Returns the first violation in a scenario's own run, prepared for shrinking, or undefined if there is none. This

@@ -1,4 +1,4 @@
-import type { RawScenario } from "./subject.ts";
+import type { RawScenario } from "./fuzz-target.ts";
 
 /** The liveness property that a system recovers once all faults have ended. All other properties are check names. */
 export const PROGRESS = "progress";

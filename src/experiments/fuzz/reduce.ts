@@ -4,7 +4,7 @@ import type { FuzzFinding } from "./campaign.ts";
 import { expectViolation, PROGRESS } from "./properties.ts";
 import { trialViolations, type TrialRunner } from "./run-trial.ts";
 import { waitsLongEnough, stuckFinding } from "./stuck.ts";
-import type { RawScenario } from "./subject.ts";
+import type { RawScenario } from "./fuzz-target.ts";
 
 /** A failure to shrink, as plain data. */
 export interface ShrinkJob {

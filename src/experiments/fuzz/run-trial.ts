@@ -1,7 +1,7 @@
 import { valuesOf } from "../../base/index.ts";
 import { createRun, parseScenario, type Run, type RunResult } from "../../scenario/index.ts";
 import { PROGRESS } from "./properties.ts";
-import type { RawScenario } from "./subject.ts";
+import type { RawScenario } from "./fuzz-target.ts";
 
 /** The file name for scenarios that have no file. */
 const FILE = "trial.yaml";

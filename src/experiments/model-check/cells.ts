@@ -1,13 +1,13 @@
 import { IntList } from "../../base/index.ts";
 import type { NodeId } from "../../runtime/index.ts";
-import { Cost } from "./allowance.ts";
+import { Cost } from "./event-budget.ts";
 import type { Bounds } from "./bounds.ts";
 import { Events } from "./events.ts";
 import { Inboxes } from "./inboxes.ts";
 import type { LocalSteps } from "./local-steps.ts";
 import type { NodeEvent } from "./node-event.ts";
 import { PairTable } from "./pair-table.ts";
-import { encodeObservation } from "./past.ts";
+import { encodeObservation } from "./ghost-states.ts";
 
 /**
  * Number of integers per move in `moves`: the next cell, the offset of the sent messages, the cost, the event, and the

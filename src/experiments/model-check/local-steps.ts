@@ -10,7 +10,7 @@ import {
   type NodeImage,
 } from "./node-image.ts";
 import { RecordingContext, type Sent } from "./recording-context.ts";
-import type { NodeEnvironment } from "./surroundings.ts";
+import type { NodeEnvironment } from "./node-environment.ts";
 import { valueKey } from "./value-key.ts";
 
 /** The effect of an event at one node. */

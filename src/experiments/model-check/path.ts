@@ -1,4 +1,4 @@
-import { Cost } from "./allowance.ts";
+import { Cost } from "./event-budget.ts";
 import { MOVE_WIDTH } from "./cells.ts";
 import type { Search } from "./search.ts";
 

@@ -8,7 +8,7 @@ import {
   type Message,
   type NodeId,
 } from "../../runtime/index.ts";
-import type { NodeEnvironment } from "./surroundings.ts";
+import type { NodeEnvironment } from "./node-environment.ts";
 import type { NodeImage } from "./node-image.ts";
 
 /** A message that a handler has sent. */

@@ -3,7 +3,7 @@ import type { Cells } from "./cells.ts";
 import { Grid } from "./grid.ts";
 import type { LocalSteps } from "./local-steps.ts";
 import { imageKey } from "./node-image.ts";
-import { permuteImage, CellPermuter } from "./renaming.ts";
+import { permuteImage, CellPermuter } from "./permutation.ts";
 import { valueKey } from "./value-key.ts";
 
 /** Placeholder IDs for the node being examined and for any other interchangeable node. */

@@ -17,7 +17,7 @@ import {
 } from "../long-runs.ts";
 import { formatBounds } from "../sweep/run-warnings.ts";
 import { meanInterval } from "../statistics/mean.ts";
-import { proportionInterval } from "../statistics/share.ts";
+import { proportionInterval } from "../statistics/proportion.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import type { SweepJob, SweepRow, SweepSet } from "../sweep/sweep.ts";
 

@@ -6,7 +6,7 @@ import {
   type Recording,
 } from "../../runtime/index.ts";
 import { RandomStreams, Trace, type RandomStream } from "../../kernel/index.ts";
-import { createGaugeReader, type WatchedGauge } from "./watched-level.ts";
+import { createGaugeReader, type WatchedGauge } from "./watched-gauge.ts";
 
 /** The parameters for estimating the mean time until a gauge reaches a rare level. */
 export interface RarePlan {

@@ -1,13 +1,13 @@
 import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
 import type { ClusterSpec } from "../../runtime/index.ts";
 import { compile, dataOf, type Scenario } from "../../scenario/index.ts";
-import { formatScenarioYaml } from "../fuzz/document-text.ts";
-import { withoutLesson } from "../fuzz/subject.ts";
+import { formatScenarioYaml } from "../fuzz/format-scenario.ts";
+import { withoutLesson } from "../fuzz/fuzz-target.ts";
 import { findScheduledChange, findTemporaryLoad } from "../steady-state/stationarity.ts";
 import { parseCombination, type SweepSource } from "../sweep/sweep.ts";
 import { observeDirectly, type DirectRun } from "./direct-run.ts";
 import { estimateRareEvent, type RareEstimate, type RarePath, type RarePlan } from "./flux.ts";
-import { parseWatchedGauge } from "./watched-level.ts";
+import { parseWatchedGauge } from "./watched-gauge.ts";
 
 /**
  * The parameters of a rare-event search, as plain data: the gauge as text, its baseline and target levels, and the

@@ -2,7 +2,7 @@ import { findMetric, findSlowCycle } from "../../scenario/index.ts";
 import { findHeavyTail } from "../steady-state/stationarity.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
 import { MIN_EFFECTIVE_SAMPLES, ratioInterval, type RatioSample } from "../statistics/ratio.ts";
-import { proportionInterval } from "../statistics/share.ts";
+import { proportionInterval } from "../statistics/proportion.ts";
 import type { DirectRun } from "./direct-run.ts";
 import type { RareEstimate, RarePath } from "./flux.ts";
 import type { PreparedRare, RareJobResult, RareJob } from "./rare-job.ts";

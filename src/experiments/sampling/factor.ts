@@ -7,7 +7,7 @@ import {
   parseValueList,
   roundWithin,
   splitValues,
-} from "./read-values.ts";
+} from "./parse-values.ts";
 
 /** A parameter to sample, from either a range or a list. */
 export type Factor = { readonly path: string } & (

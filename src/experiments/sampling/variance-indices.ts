@@ -1,7 +1,7 @@
 import { mean } from "../../base/index.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import { difference } from "../statistics/mean.ts";
-import { proportionInterval } from "../statistics/share.ts";
+import { proportionInterval } from "../statistics/proportion.ts";
 import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 
 /** Sobol indices: fractions of the variance of a result's mean over seeds, from 0 to 1. */

@@ -1,6 +1,6 @@
 import { formatDuration, valuesOf } from "../../base/index.ts";
 import type { Run } from "../../scenario/index.ts";
-import { omitKeys, type RawScenario } from "../fuzz/subject.ts";
+import { omitKeys, type RawScenario } from "../fuzz/fuzz-target.ts";
 
 /** Workload settings that generate random operations. */
 const GENERATOR_KEYS = [

@@ -1,4 +1,4 @@
-import type { RawScenario } from "../fuzz/subject.ts";
+import type { RawScenario } from "../fuzz/fuzz-target.ts";
 import { numbersIn, stringsIn } from "./names.ts";
 import { rankOfFault } from "./simpler-faults.ts";
 import type { Sketch } from "./sketch.ts";

@@ -1,4 +1,4 @@
-import type { RawScenario } from "../fuzz/subject.ts";
+import type { RawScenario } from "../fuzz/fuzz-target.ts";
 
 /**
  * Applies `nameOf` to every string and key in plain data. A name that maps to undefined is removed, along with any list

@@ -1,6 +1,6 @@
-import { omitKeys, type RawScenario } from "../fuzz/subject.ts";
-import { withPinnedClient, withClientsSwapped } from "./client-homes.ts";
-import { shrinkList } from "./fewer.ts";
+import { omitKeys, type RawScenario } from "../fuzz/fuzz-target.ts";
+import { withPinnedClient, withClientsSwapped } from "./client-passes.ts";
+import { shrinkList } from "./primitives.ts";
 import { isSmaller } from "./measure.ts";
 import { numberIn, numbersIn, mapNames, swapNames, stringsIn, removeName } from "./names.ts";
 import type { Pass } from "./shrink.ts";

@@ -1,5 +1,5 @@
 import type { Trial, TrialRunner } from "../fuzz/run-trial.ts";
-import type { RawScenario } from "../fuzz/subject.ts";
+import type { RawScenario } from "../fuzz/fuzz-target.ts";
 import { scenarioPasses } from "./scenario-passes.ts";
 import { shrink, type ShrinkLimits, type ShrinkResult } from "./shrink.ts";
 import { fromSketch, toSketch } from "./sketch.ts";

@@ -1,4 +1,4 @@
-import type { RawScenario } from "../fuzz/subject.ts";
+import type { RawScenario } from "../fuzz/fuzz-target.ts";
 
 /** Fault kinds, simplest first. */
 const KINDS = [

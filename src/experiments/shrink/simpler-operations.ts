@@ -1,5 +1,5 @@
-import type { RawScenario } from "../fuzz/subject.ts";
-import { shrinkList } from "./fewer.ts";
+import type { RawScenario } from "../fuzz/fuzz-target.ts";
+import { shrinkList } from "./primitives.ts";
 import { numbersIn } from "./names.ts";
 
 /** Yields replacements for an operation: a simpler kind or a simpler transaction. */

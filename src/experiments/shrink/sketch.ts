@@ -1,5 +1,5 @@
 import { formatDuration, parseDuration } from "../../base/index.ts";
-import type { RawScenario } from "../fuzz/subject.ts";
+import type { RawScenario } from "../fuzz/fuzz-target.ts";
 
 /**
  * A scenario in a form that is convenient to shrink, with numeric times. Faults with random or repeating times stay in

@@ -1,6 +1,6 @@
 import { addValue, type Moments } from "../../base/index.ts";
 import { difference, meanInterval } from "./mean.ts";
-import { proportionInterval } from "./share.ts";
+import { proportionInterval } from "./proportion.ts";
 
 /** Moments of a stream of values, plus its extremes and how often each occurred. */
 export interface Tally extends Moments {

@@ -18,7 +18,7 @@ import {
   type SampleMean,
   type Tally,
 } from "../statistics/sample-mean.ts";
-import { proportionInterval } from "../statistics/share.ts";
+import { proportionInterval } from "../statistics/proportion.ts";
 
 /** The aggregated results of runs that differ only in their seeds. */
 export interface Cell {

@@ -1,7 +1,7 @@
 import { isBooleanMetric, maxOfMetric } from "../../scenario/index.ts";
 import { observedBounds } from "./cell.ts";
 import { clampInterval, differenceInterval, type SampleMean } from "../statistics/sample-mean.ts";
-import { proportionDifferenceInterval } from "../statistics/share.ts";
+import { proportionDifferenceInterval } from "../statistics/proportion.ts";
 import type { SweepRow } from "./sweep.ts";
 
 /** Run results, by metric and seed. */

@@ -3,7 +3,7 @@ import type { ParseOptions } from "../../scenario/index.ts";
 import { CONFIDENCE, MOST_RUNS } from "../experiment.ts";
 import { CellSweep, type CellSweepPlan } from "./cell-sweep.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
-import { prepareSweep, type InvalidSweep } from "./sweep-question.ts";
+import { prepareSweep, type InvalidSweep } from "./prepare-sweep.ts";
 import {
   combinationAt,
   combinationsOf,

@@ -1,9 +1,9 @@
 import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
 import { exp } from "../../base/index.ts";
-import type { ThresholdInterval } from "./boundary-interval.ts";
+import type { ThresholdInterval } from "./threshold-interval.ts";
 import { fallingBlocks, logLikelihood } from "./isotonic.ts";
 import { pool, type Trials } from "./trials.ts";
-import { logitOf, softPlus } from "./working-curve.ts";
+import { logitOf, softPlus } from "./logistic-curve.ts";
 
 /**
  * Maximum distance of a trial from the threshold, in curve widths. Farther away, real responses do not have logistic

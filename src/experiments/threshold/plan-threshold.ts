@@ -2,8 +2,8 @@ import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { isBooleanMetric, type Scenario } from "../../scenario/index.ts";
 import { CONFIDENCE } from "../experiment.ts";
 import { parseCombination, type SweepSource } from "../sweep/sweep.ts";
-import { DEFAULT_THRESHOLD_PROBABILITY, type ThresholdArguments } from "./boundary-command.ts";
-import type { ThresholdPlan } from "./boundary-plan.ts";
+import { DEFAULT_THRESHOLD_PROBABILITY, type ThresholdArguments } from "./threshold-command.ts";
+import type { ThresholdPlan } from "./threshold-plan.ts";
 import type { Condition } from "./condition.ts";
 import { rangeValue } from "./range.ts";
 

@@ -1,9 +1,9 @@
 import { ln } from "../../base/index.ts";
 import { LongRunCheck, type LongRunResult } from "../long-runs.ts";
-import type { ThresholdPlan } from "./boundary-plan.ts";
-import { toleranceAt, type ThresholdEstimate } from "./locate-boundary.ts";
+import type { ThresholdPlan } from "./threshold-plan.ts";
+import { toleranceAt, type ThresholdEstimate } from "./locate-threshold.ts";
 import { roundStep } from "./range.ts";
-import { logitOf } from "./working-curve.ts";
+import { logitOf } from "./logistic-curve.ts";
 
 /** A value at which the condition holds in at least `probability` of the runs, with the confidence of the search. */
 export interface SafeValue {

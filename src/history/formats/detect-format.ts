@@ -1,5 +1,5 @@
 import { isJsonLog } from "./json-lines.ts";
-import type { PorcupineFormat } from "./porcupine/read-porcupine.ts";
+import type { PorcupineFormat } from "./porcupine/parse-porcupine.ts";
 import type { SessionFormat } from "./sessions/read-sessions.ts";
 
 /** Formats with separate invocation and completion entries for each operation. */

@@ -4,7 +4,7 @@ import { decimalValue, parseShortInteger } from "./number-text.ts";
 import { readField, type RawEntry } from "../normalize/raw-entry.ts";
 import type { Value } from "../value.ts";
 import type { StepReader, StepSyntax } from "./step-reader.ts";
-import { internWord } from "../words.ts";
+import { internWord } from "../intern.ts";
 
 /** The maximum nesting depth of arrays and objects. */
 export const MAX_DEPTH = 64;

@@ -3,9 +3,9 @@ import { parseIsoDateUs } from "./date-us.ts";
 import { operationName } from "./operation-names.ts";
 import type { FieldName, OtherField, RawEntry } from "./raw-entry.ts";
 import { errorAt, type SourceLocator } from "../formats/source.ts";
-import { looksLikeTransaction, STEP_LISTS } from "./told-steps.ts";
+import { looksLikeTransaction, STEP_LISTS } from "./normalize-steps.ts";
 import type { Value } from "../value.ts";
-import { withoutColon } from "../words.ts";
+import { withoutColon } from "../intern.ts";
 
 /** Aliases for entry fields, in priority order. Names are lowercase, without `_` or `-`. */
 const FIELD_ALIASES: Readonly<Record<FieldName, readonly string[]>> = {

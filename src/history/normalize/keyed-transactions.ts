@@ -1,5 +1,5 @@
 import type { LocatedEntry } from "../entry.ts";
-import { normalizeTransactionSteps } from "./told-steps.ts";
+import { normalizeTransactionSteps } from "./normalize-steps.ts";
 import { microOperationsOf, TRANSACTION } from "../transaction.ts";
 import type { Value } from "../value.ts";
 

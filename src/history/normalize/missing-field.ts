@@ -3,7 +3,7 @@ import type { FieldName, RawEntry } from "./raw-entry.ts";
 import { errorAt, type SourceLocator } from "../formats/source.ts";
 import { isFieldAlias } from "./aliases.ts";
 import type { Value } from "../value.ts";
-import { withoutColon } from "../words.ts";
+import { withoutColon } from "../intern.ts";
 
 /** Creates the error for a missing required field, using the entry's other fields to suggest the cause. */
 export function missingFieldError(

@@ -6,11 +6,11 @@ import { ENTRY_TYPES, type EntryType, type LocatedEntry } from "../entry.ts";
 import type { Cursor } from "../formats/json-syntax.ts";
 import { missingFieldError } from "./missing-field.ts";
 import { errorAt, type SourceLocator } from "../formats/source.ts";
-import { looksLikeTransaction, normalizeTransactionSteps } from "./told-steps.ts";
+import { looksLikeTransaction, normalizeTransactionSteps } from "./normalize-steps.ts";
 import { TRANSACTION } from "../transaction.ts";
 import { entryTypeOf } from "./aliases.ts";
 import { toKeyString, toCanonicalJson, type Value } from "../value.ts";
-import { withoutColon } from "../words.ts";
+import { withoutColon } from "../intern.ts";
 
 /** The fields that every format's parser extracts, before validation. */
 export const FIELD_NAMES = ["type", "process", "f", "key", "value", "time", "timeUs", "error"] as const;

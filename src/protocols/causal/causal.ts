@@ -2,7 +2,7 @@ import { PersistentMap, valuesOf } from "../../base/index.ts";
 import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
 import { describe, describeMessage } from "./describe.ts";
 import { causalOrder } from "./invariants/causal-order.ts";
-import { logMatching } from "./invariants/same-write.ts";
+import { logMatching } from "./invariants/log-matching.ts";
 import { MESSAGES, sizeBytes, type CausalMessage } from "./messages.ts";
 import type { CausalOptions } from "./options.ts";
 import { onDigest, onWrites, onWritesDurable, sendDigests } from "./replication.ts";

@@ -1,7 +1,7 @@
 import type { Context } from "../../runtime/index.ts";
 import { lastIndex, writeCell } from "../replicated-log/log.ts";
 import { triggersBug } from "../bug.ts";
-import { respondToClients } from "./answers.ts";
+import { respondToClients } from "./responses.ts";
 import { roleIn, sinceOf, type Configuration } from "./configuration.ts";
 import type { ChainIs, Heartbeat } from "./messages.ts";
 import { ship } from "./shipping.ts";

@@ -5,7 +5,7 @@ import {
   type MessageStyle,
   type NodeId,
 } from "../../runtime/index.ts";
-import type { Batch } from "../replicated-log/copying.ts";
+import type { Batch } from "../replicated-log/replication.ts";
 import type { Configuration } from "./configuration.ts";
 
 /** A liveness message from a server to the master. */

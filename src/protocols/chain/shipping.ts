@@ -1,5 +1,5 @@
 import type { Context } from "../../runtime/index.ts";
-import { batchFrom } from "../replicated-log/copying.ts";
+import { batchFrom } from "../replicated-log/replication.ts";
 import { NO_NODE, predecessorOf, successorOf } from "./configuration.ts";
 import type { Update, UpdateReply } from "./messages.ts";
 import type { ServerState } from "./state.ts";

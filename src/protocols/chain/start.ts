@@ -1,6 +1,6 @@
 import type { Context, Durable } from "../../runtime/index.ts";
 import { createLog, flush, lastIndex } from "../replicated-log/log.ts";
-import { replay } from "../replicated-log/copying.ts";
+import { replay } from "../replicated-log/replication.ts";
 import { firstConfiguration, masterOf, startMaster } from "./master.ts";
 import { MEMBER_CELL, noteRole, sendHeartbeats, type StoredMember } from "./membership.ts";
 import type { ChainOptions } from "./options.ts";

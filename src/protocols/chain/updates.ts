@@ -6,10 +6,10 @@ import {
   rewindProgress,
   replay,
   store,
-} from "../replicated-log/copying.ts";
+} from "../replicated-log/replication.ts";
 import { cutFrom, entryAt, lastIndex } from "../replicated-log/log.ts";
 import { executeOnce } from "../state-machines/sessions.ts";
-import { respondToClients } from "./answers.ts";
+import { respondToClients } from "./responses.ts";
 import { predecessorOf, successorOf } from "./configuration.ts";
 import { sendHeartbeat, writeMember } from "./membership.ts";
 import type { Update, UpdateReply } from "./messages.ts";

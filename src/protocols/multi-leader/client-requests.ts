@@ -7,12 +7,12 @@ import {
 } from "../../runtime/index.ts";
 import type { Stamp } from "../crdt/lww-register.ts";
 import { noteVersion } from "../timestamps/note-version.ts";
-import { publish, deliveredOf } from "./by-operation.ts";
-import { applyLocalUpdate } from "./by-state.ts";
+import { publish, deliveredOf } from "./operation-based.ts";
+import { applyLocalUpdate } from "./state-based.ts";
 import { tick } from "./clock.ts";
 import { contentOf, noteLoser, observeWriter, typeOf, valueOf } from "./contents.ts";
 import type { Prepared } from "./data-type.ts";
-import { skewRedirectTarget } from "./clock-limit.ts";
+import { skewRedirectTarget } from "./max-skew.ts";
 import type { MultiLeaderState } from "./state.ts";
 import { sendDurably } from "./storage.ts";
 

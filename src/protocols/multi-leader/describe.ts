@@ -8,8 +8,8 @@ import {
 } from "../../runtime/index.ts";
 import type { HybridStamp } from "../timestamps/hybrid.ts";
 import type { ClockKind } from "./clock.ts";
-import { deliveredOf } from "./by-operation.ts";
-import type { Stored } from "./by-state.ts";
+import { deliveredOf } from "./operation-based.ts";
+import type { Stored } from "./state-based.ts";
 import { contentOf, typeOf, valueOf } from "./contents.ts";
 import type { AnyMessage, Summary, Update } from "./messages.ts";
 import type { SessionResult, MultiLeaderState } from "./state.ts";

@@ -1,8 +1,8 @@
 import { PersistentMap } from "../../base/index.ts";
 import type { Context, Durable, NodeId } from "../../runtime/index.ts";
 import { HYBRID_START } from "../timestamps/hybrid.ts";
-import { replay } from "./by-operation.ts";
-import { recover } from "./by-state.ts";
+import { replay } from "./operation-based.ts";
+import { recover } from "./state-based.ts";
 import type { MultiLeaderOptions } from "./options.ts";
 import type { Lead, MultiLeaderState } from "./state.ts";
 import { createStorage } from "./storage.ts";

@@ -1,5 +1,5 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { advanceProgress, rewindProgress } from "../replicated-log/copying.ts";
+import { advanceProgress, rewindProgress } from "../replicated-log/replication.ts";
 import { lastIndex } from "../replicated-log/log.ts";
 import { acknowledge } from "./acknowledge.ts";
 import type { AppendReply } from "./messages.ts";

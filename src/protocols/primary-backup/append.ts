@@ -1,5 +1,5 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { resendIndexOf, matchesPrevEntry, replay, store } from "../replicated-log/copying.ts";
+import { resendIndexOf, matchesPrevEntry, replay, store } from "../replicated-log/replication.ts";
 import { lastIndex, sendDurably } from "../replicated-log/log.ts";
 import { triggersBug } from "../bug.ts";
 import { applyUpTo } from "./acknowledge.ts";

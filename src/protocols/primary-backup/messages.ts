@@ -4,7 +4,7 @@ import {
   type ClientRequest,
   type MessageStyle,
 } from "../../runtime/index.ts";
-import type { Batch } from "../replicated-log/copying.ts";
+import type { Batch } from "../replicated-log/replication.ts";
 
 /** Log entries from the primary. An empty batch serves as a heartbeat. */
 export interface Append extends Batch {

@@ -1,5 +1,5 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { batchFrom } from "../replicated-log/copying.ts";
+import { batchFrom } from "../replicated-log/replication.ts";
 import { lastIndex } from "../replicated-log/log.ts";
 import { acknowledge } from "./acknowledge.ts";
 import type { Append } from "./messages.ts";

@@ -1,5 +1,5 @@
 import type { ClientRequest, NodeId } from "../../runtime/index.ts";
-import type { ReplicationProgress } from "../replicated-log/copying.ts";
+import type { ReplicationProgress } from "../replicated-log/replication.ts";
 import type { DurableLog } from "../replicated-log/log.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";
 import type { BugEvidence } from "../bug.ts";

@@ -23,7 +23,7 @@ import {
 } from "../../runtime/index.ts";
 import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
 import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
-import { replay } from "../replicated-log/copying.ts";
+import { replay } from "../replicated-log/replication.ts";
 import {
   commandsOf,
   append,

@@ -5,13 +5,13 @@ import {
   type MicroOperation,
   type NodeId,
 } from "../../runtime/index.ts";
-import { respondIfFinished } from "../multi-version/ended-requests.ts";
+import { respondIfFinished } from "../multi-version/finished-requests.ts";
 import { appendElement, stepsOf, unsupported } from "../multi-version/requests.ts";
 import type { LockReply, Wounded } from "./messages.ts";
 import { nextId, shardOf } from "./placement.ts";
 import { beginReadOnly } from "./read-only.ts";
 import type { CoordinatedTransaction, SpannerState } from "./state.ts";
-import { sendMessage } from "./tell.ts";
+import { sendMessage } from "./send.ts";
 import { abort, prepare } from "./two-phase-commit.ts";
 
 /**

@@ -9,7 +9,7 @@ import { toClientResult } from "../multi-version/requests.ts";
 import type { ReadReply } from "./messages.ts";
 import { groupByShard } from "./placement.ts";
 import type { ReadOnlyTransaction, SpannerState } from "./state.ts";
-import { sendMessage } from "./tell.ts";
+import { sendMessage } from "./send.ts";
 import { timeAt } from "./two-phase-commit.ts";
 
 /** Starts a read-only transaction, which reads all shards at this node's `TT.now().latest` (§4.2.2). */

@@ -6,7 +6,7 @@ import type { Lock } from "./messages.ts";
 import { coordinatorOf } from "./placement.ts";
 import { serveReads } from "./snapshot-reads.ts";
 import type { Participation, SpannerState } from "./state.ts";
-import { sendMessage } from "./tell.ts";
+import { sendMessage } from "./send.ts";
 
 /** Handles a transaction's request to lock and read a key. */
 export function onLock(state: SpannerState, { id, key, mode, step }: Lock, ctx: Context): void {

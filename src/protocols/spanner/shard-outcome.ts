@@ -4,7 +4,7 @@ import { append, isStepPending } from "./log.ts";
 import type { Abort, Commit, Write } from "./messages.ts";
 import { drop } from "./shard-locks.ts";
 import type { Shard, SpannerState } from "./state.ts";
-import { sendMessage } from "./tell.ts";
+import { sendMessage } from "./send.ts";
 
 /** How long old versions are retained, in microseconds. No read takes longer than this. */
 const RETENTION_US = 10_000_000;

@@ -4,7 +4,7 @@ import type { Prepare } from "./messages.ts";
 import { coordinatorOf } from "./placement.ts";
 import { requestAbort, continuePrepare, getOrCreateParticipation } from "./shard-locks.ts";
 import type { Participation, SpannerState } from "./state.ts";
-import { scheduleInquiry, sendMessage } from "./tell.ts";
+import { scheduleInquiry, sendMessage } from "./send.ts";
 
 /** Handles phase 1 on a shard. The transaction cannot prepare if its read locks were lost in a crash. */
 export function onPrepare(state: SpannerState, { id, reads, writes }: Prepare, ctx: Context): void {

@@ -3,7 +3,7 @@ import { committedValue } from "../multi-version/versions.ts";
 import { triggersBug } from "../bug.ts";
 import type { Read } from "./messages.ts";
 import type { BlockedRead, SpannerState } from "./state.ts";
-import { sendMessage } from "./tell.ts";
+import { sendMessage } from "./send.ts";
 
 /**
  * Handles a lock-free read at a timestamp (§4.1.3). The shard promises not to prepare any new transaction at or below

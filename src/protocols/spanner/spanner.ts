@@ -5,7 +5,7 @@ import { onLockReply, onRequest, onWounded } from "./coordinate.ts";
 import { describe, describeMessage } from "./describe.ts";
 import { onePreparedWriter } from "./invariants/one-prepared-writer.ts";
 import { preparedAfterPromise } from "./invariants/prepared-after-promise.ts";
-import { monotonicTimestamps } from "./invariants/timestamps-rise.ts";
+import { monotonicTimestamps } from "./invariants/monotonic-timestamps.ts";
 import { onSynced, type DeferredStep } from "./log.ts";
 import { MESSAGES, type AnyMessage } from "./messages.ts";
 import type { SpannerOptions } from "./options.ts";
@@ -17,7 +17,7 @@ import { onPrepare, onPrepareDurable } from "./shard-prepare.ts";
 import { onRead } from "./snapshot-reads.ts";
 import { restart, start } from "./start.ts";
 import type { SpannerState } from "./state.ts";
-import { sendMessage } from "./tell.ts";
+import { sendMessage } from "./send.ts";
 import { onTimer, TIMERS } from "./timers.ts";
 import { onAbortDurable, onCommitted, onPrepared, awaitCommitTimestamp } from "./two-phase-commit.ts";
 

@@ -1,7 +1,7 @@
 import { PersistentMap, valuesOf } from "../../base/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
 import { acquire, createLockTable } from "../locks/lock-table.ts";
-import { recordOutcome } from "../multi-version/ended-requests.ts";
+import { recordOutcome } from "../multi-version/finished-requests.ts";
 import { stepsOf } from "../multi-version/requests.ts";
 import { triggersBug } from "../bug.ts";
 import { LOG_FILE, type LogRecord } from "./log.ts";

@@ -1,6 +1,6 @@
 import type { ClientRequest, MicroOperation, NodeId, Value } from "../../runtime/index.ts";
 import type { LockMode, LockTable } from "../locks/lock-table.ts";
-import type { FinishedRequests } from "../multi-version/ended-requests.ts";
+import type { FinishedRequests } from "../multi-version/finished-requests.ts";
 import type { Versions } from "../multi-version/versions.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { LogState } from "./log.ts";

@@ -1,5 +1,5 @@
 import type { ClientRequest, Context, MicroOperation, NodeId } from "../../runtime/index.ts";
-import { respondIfFinished } from "../multi-version/ended-requests.ts";
+import { respondIfFinished } from "../multi-version/finished-requests.ts";
 import type { Forward } from "../multi-version/forward.ts";
 import { stepsOf, unsupported } from "../multi-version/requests.ts";
 import type { Transaction, TransactionalState } from "./state.ts";

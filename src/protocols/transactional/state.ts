@@ -1,6 +1,6 @@
 import type { ClientRequest, MicroOperation, NodeId, SyncedSteps, Value } from "../../runtime/index.ts";
 import type { LockTable } from "../locks/lock-table.ts";
-import type { FinishedRequests, RequestOutcome } from "../multi-version/ended-requests.ts";
+import type { FinishedRequests, RequestOutcome } from "../multi-version/finished-requests.ts";
 import type { Versions } from "../multi-version/versions.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { TransactionalOptions } from "./options.ts";

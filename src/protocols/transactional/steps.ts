@@ -1,6 +1,6 @@
 import { toKeyString, type Context, type MicroOperation } from "../../runtime/index.ts";
 import { acquire, type Grant } from "../locks/lock-table.ts";
-import { abort, commit } from "./endings.ts";
+import { abort, commit } from "./commit.ts";
 import { lockOf, valueSeen } from "./isolation.ts";
 import { appendElement } from "../multi-version/requests.ts";
 import type { Transaction, TransactionalState } from "./state.ts";

@@ -5,7 +5,7 @@ import {
   advanceWindow,
   type RollingCounts,
   type RollingWindow,
-} from "./time-slots.ts";
+} from "./rolling-counts.ts";
 
 /**
  * A circuit breaker. After too many failures it rejects calls for a while, then admits a few trial calls.

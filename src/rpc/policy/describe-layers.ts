@@ -1,5 +1,5 @@
 import { pluralize } from "../../base/index.ts";
-import type { RpcClient } from "../caller.ts";
+import type { RpcClient } from "../rpc-client.ts";
 import { describeBreaker } from "./breaker.ts";
 
 /** Returns table rows that describe the state and counters of a caller's policy. */

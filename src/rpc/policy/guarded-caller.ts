@@ -2,11 +2,11 @@ import { dequeue } from "../../base/index.ts";
 import type { ClientResponse, NodeId, Operation } from "../../runtime/index.ts";
 import { arrivalUs, endCall, isSuccess } from "../attempt.ts";
 import type { Call, CallResult, CallOptions } from "../call.ts";
-import type { RpcClient, Route } from "../caller.ts";
+import type { RpcClient, Route } from "../rpc-client.ts";
 import { firstNode, forgetNode, setLeaderHint, nextNode } from "../target.ts";
 import { recordFailure, recordSuccess } from "./budget.ts";
 import type { CallPolicy } from "./call-policy.ts";
-import { callRandom } from "./draw.ts";
+import { callRandom } from "./call-random.ts";
 import {
   findAttemptForResponse,
   hasOwnDeadline,

@@ -1,5 +1,5 @@
 import type { Cooldown, Countdown } from "../../runtime/index.ts";
-import type { RpcClient } from "../caller.ts";
+import type { RpcClient } from "../rpc-client.ts";
 import { limitCooldowns, spentReserveOf } from "../cooldowns.ts";
 import { awaitsMinimumCalls, remainingUntilOpen } from "./breaker.ts";
 

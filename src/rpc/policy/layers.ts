@@ -16,7 +16,7 @@ import type { CallPolicy, Gate } from "./call-policy.ts";
 import { createRateLimitState, rateLimitAllows, type RateLimitState } from "./limit.ts";
 import type { Failure } from "./retry.ts";
 import { throttleAllows } from "./throttle.ts";
-import { createRollingCounts, type RollingCounts } from "./time-slots.ts";
+import { createRollingCounts, type RollingCounts } from "./rolling-counts.ts";
 import type { Trigger } from "./untriggered-layers.ts";
 
 /** The state of a policy, shared by all calls of a caller. Plain data. */

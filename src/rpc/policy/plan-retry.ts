@@ -1,7 +1,7 @@
-import type { RpcClient } from "../caller.ts";
+import type { RpcClient } from "../rpc-client.ts";
 import { tryChargeRetry, retryCostOf } from "./budget.ts";
 import type { CallPolicy } from "./call-policy.ts";
-import { callRandom } from "./draw.ts";
+import { callRandom } from "./call-random.ts";
 import type { GuardedCall } from "./guarded-call.ts";
 import type { PolicyState } from "./layers.ts";
 import { applyRetryAfter, retryBackoffUs, type Failure, type RetryPolicy } from "./retry.ts";

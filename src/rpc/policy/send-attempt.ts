@@ -1,6 +1,6 @@
 import type { Cancel, ClientRequest } from "../../runtime/index.ts";
 import { sessionOf } from "../attempt.ts";
-import type { RpcClient, Route } from "../caller.ts";
+import type { RpcClient, Route } from "../rpc-client.ts";
 import { createRequest } from "../request.ts";
 import type { CallPolicy } from "./call-policy.ts";
 import { hasOwnDeadline, type Attempt, type GuardedCall } from "./guarded-call.ts";

@@ -1,4 +1,4 @@
-import { addCounts, advanceWindow, type RollingCounts, type RollingWindow } from "./time-slots.ts";
+import { addCounts, advanceWindow, type RollingCounts, type RollingWindow } from "./rolling-counts.ts";
 
 /**
  * Client-side adaptive throttling. When a server rejects a caller's requests, the caller probabilistically rejects some

@@ -4,7 +4,7 @@ import type { SettingText } from "../settings/settings.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import type { Expression } from "./expression.ts";
 import { parseExpression } from "./parse-expression.ts";
-import type { KnownNames } from "./questions.ts";
+import type { KnownNames } from "./functions.ts";
 
 /** A claim that applies to a run with overridden settings. */
 export interface VariantClaim {

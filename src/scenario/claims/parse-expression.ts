@@ -2,7 +2,7 @@ import { err, nearestName, ok, parseDuration, type Result } from "../../base/ind
 import { parseMetric, validateTimeSpan } from "../metrics/metric-request.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import type { Call, Expression, Kind, Operator, TimeName } from "./expression.ts";
-import { acceptedArguments, claimFunctions, type ArgumentKind, type KnownNames } from "./questions.ts";
+import { acceptedArguments, claimFunctions, type ArgumentKind, type KnownNames } from "./functions.ts";
 import { tokenize, type Token } from "./tokens.ts";
 
 const MAX_LENGTH = 1000;

@@ -1,9 +1,9 @@
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { ClusterSpec, NodeSpec } from "../../runtime/index.ts";
-import { checksReferencedBy } from "../claims/checks-asked-for.ts";
+import { checksReferencedBy } from "../claims/referenced-checks.ts";
 import { samplingOf, trackedLevelsOf } from "./requested-metrics.ts";
 import { networkOf } from "./network.ts";
-import { withManualScheduling } from "./planned-order.ts";
+import { withManualScheduling } from "./manual-scheduling.ts";
 import { planOf, enabledFaults } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
 import {

@@ -2,7 +2,7 @@ import type { ClusterSpec, Recording } from "../../runtime/index.ts";
 import { RunMetrics } from "../../metrics/index.ts";
 import { CONVERGENCE } from "../evaluate/checks.ts";
 import { callsIn } from "../claims/calls-in.ts";
-import { checksReferencedBy } from "../claims/checks-asked-for.ts";
+import { checksReferencedBy } from "../claims/referenced-checks.ts";
 import type { Call } from "../claims/expression.ts";
 import { partOfRequest, usesTally } from "../metrics/compute-metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";

@@ -1,5 +1,5 @@
 import { mapSelectors } from "./fault-plan.ts";
-import type { Sections } from "../parse/readable-sections.ts";
+import type { Sections } from "../parse/parsed-sections.ts";
 import { callersOf, clientGroupsOf, systemsOf, type System } from "../topology/systems.ts";
 
 /**

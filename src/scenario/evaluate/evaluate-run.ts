@@ -10,8 +10,8 @@ import {
 } from "../../metrics/index.ts";
 import { isSelfCheck, NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
 import type { Claim, ClaimResult } from "../claims/claim.ts";
-import { checksReferencedBy } from "../claims/checks-asked-for.ts";
-import { evaluateClaim } from "../claims/judge-claim.ts";
+import { checksReferencedBy } from "../claims/referenced-checks.ts";
+import { evaluateClaim } from "../claims/evaluate-claim.ts";
 import { describeShortRun } from "../topology/cycles.ts";
 import {
   computeBounds,

@@ -18,10 +18,10 @@ import {
 } from "./compute-metric.ts";
 import { drain, followUp } from "./recovery/follow-up.ts";
 import { discardsOf, fillingCache, spentReserve, type Discards } from "./recovery/recovery-evidence.ts";
-import { latencyBreakdownMetrics } from "./latency-parts.ts";
+import { latencyBreakdownMetrics } from "./latency-breakdown.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { Bounds, RunView } from "./metric.ts";
-import { errorBudgetAt, groupsOf } from "./objective-metrics.ts";
+import { errorBudgetAt, groupsOf } from "./slo-metrics.ts";
 import { countOverdue, exceedsUnserved, inFlightStarts } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
 import { requestLog } from "./request-log.ts";

@@ -1,12 +1,12 @@
 import { deliveryMetrics } from "./stores/delivery-metrics.ts";
 import { discardedWritesMetric } from "./stores/discarded-writes.ts";
 import { electionMetrics } from "./stores/election-metrics.ts";
-import { latencyBreakdownMetrics } from "./latency-parts.ts";
+import { latencyBreakdownMetrics } from "./latency-breakdown.ts";
 import { lostUpdates } from "./stores/lost-updates.ts";
 import { messageMetrics } from "./message-metrics.ts";
 import type { Metric } from "./metric.ts";
 import { skippedFaultsMetric } from "./skipped-faults.ts";
-import { sloMetrics } from "./objective-metrics.ts";
+import { sloMetrics } from "./slo-metrics.ts";
 import { operationMetrics } from "./operation-metrics.ts";
 import { recoveryMetrics } from "./recovery/recovery.ts";
 import { resurrectedKeys } from "./stores/resurrected-keys.ts";

@@ -1,6 +1,6 @@
 import { countLeading, formatPercent, valueAt } from "../../base/index.ts";
 import { measureNode, type Node, type NodeId } from "../../runtime/index.ts";
-import { gaugeMaxMetric, timeUntilMetric } from "./level-metrics.ts";
+import { gaugeMaxMetric, timeUntilMetric } from "./gauge-metrics.ts";
 import { sampledMetricFields, type Metric, type RunView } from "./metric.ts";
 
 /** The metrics of services. They are computed from samples, and are exact at sample times and at the end of the run. */

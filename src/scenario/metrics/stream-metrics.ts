@@ -9,7 +9,7 @@ import {
   type Node,
   type PendingUpdate,
 } from "../../runtime/index.ts";
-import { gaugeMaxMetric, timeUntilMetric } from "./level-metrics.ts";
+import { gaugeMaxMetric, timeUntilMetric } from "./gauge-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { counterMetric, measureAt } from "./service-metrics.ts";
 

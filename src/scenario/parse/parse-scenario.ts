@@ -1,7 +1,7 @@
 import { err, ok, pushAll, type InputError, type Result } from "../../base/index.ts";
 import { applySettings } from "../settings/apply-settings.ts";
 import { checkNames } from "../validate/names.ts";
-import type { Sections } from "./readable-sections.ts";
+import type { Sections } from "./parsed-sections.ts";
 import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
 import { missing, toProblems, unknownKey } from "./schema-diagnostics.ts";
 import { schemasAt } from "../schema/json-schema.ts";

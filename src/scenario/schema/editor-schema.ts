@@ -1,5 +1,5 @@
 import { describeChecks } from "./describe-checks.ts";
-import { claimFunctions } from "../claims/questions.ts";
+import { claimFunctions } from "../claims/functions.ts";
 import { documentJsonSchema } from "./json-schema.ts";
 import { METRIC_CLAUSES } from "../metrics/metric-request.ts";
 import { metrics } from "../metrics/registry.ts";

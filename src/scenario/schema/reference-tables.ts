@@ -4,7 +4,7 @@ const HEADER = ["key", "meaning", "written as", "unless given"];
 
 /** Renders one top-level key as Markdown. The text is generated from the JSON Schema, so it cannot become outdated. */
 export function describeSection(name: string, schema: JsonSchema, required: boolean): string[] {
-  const intro = `${capitalize(schema.description ?? "")}.${required ? " Required." : ""}`;
+  const intro = `${capitalize(schema.description ?? "")}${required ? " Required." : ""}`;
   const forms = formsOf(schema);
   const written =
     forms.length === 0 ? [`Written as ${describeSyntax(schema)}.${formatDefault(schema)}`, ""] : [];
@@ -84,9 +84,9 @@ function describeKeyedForms(forms: readonly JsonSchema[], shared: readonly strin
     const others = own
       .filter(([key]) => key !== name)
       .map(([key, value]) =>
-        `${code(key)}${form.required?.includes(key) === true ? " (required)" : ""} ${value.description ?? ""}`.trim(),
+        `${code(key)}${form.required?.includes(key) === true ? " (required)" : ""}: ${value.description ?? ""}`.trim(),
       );
-    return [code(name), capitalize(schema.description ?? ""), describeSyntax(schema), others.join("; ")];
+    return [code(name), capitalize(schema.description ?? ""), describeSyntax(schema), others.join(" ")];
   });
   return table(["one of", "meaning", "written as", "with"], rows);
 }

@@ -1,5 +1,5 @@
 import { describeChecks } from "./describe-checks.ts";
-import { claimFunctions } from "../claims/questions.ts";
+import { claimFunctions } from "../claims/functions.ts";
 import { ENGINE } from "../engine.ts";
 import { documentJsonSchema } from "./json-schema.ts";
 import { metrics } from "../metrics/registry.ts";
@@ -115,7 +115,7 @@ function sectionsPart(): string[] {
     const crossReference = SECTION_CROSS_REFERENCES[name];
     return crossReference === undefined
       ? describeSection(name, schema, required.includes(name))
-      : [`## ${code(name)}`, "", `${schema.description}.`, "", crossReference, ""];
+      : [`## ${code(name)}`, "", schema.description ?? "", "", crossReference, ""];
   });
 }
 

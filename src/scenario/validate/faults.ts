@@ -1,7 +1,7 @@
 import { formatDuration } from "../../base/index.ts";
 import { SELECTOR_KEYWORDS } from "../../runtime/index.ts";
 import { checkTargetedFault } from "./targeted-faults.ts";
-import type { Nodes, Sections } from "../parse/readable-sections.ts";
+import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import {
   countInjections,
   earliestUs,

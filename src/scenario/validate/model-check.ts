@@ -1,5 +1,5 @@
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
-import type { Nodes, Sections } from "../parse/readable-sections.ts";
+import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 
 /** Reports unknown roles in conditions, and symmetry or operations that no program supports. */
 export function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagnostic[] {

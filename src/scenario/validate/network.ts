@@ -2,7 +2,7 @@ import { pushAll } from "../../base/index.ts";
 import { CLIENT_MESSAGES, hasConnections, SELECTOR_KEYWORDS } from "../../runtime/index.ts";
 import type { Path } from "../parse/source-location.ts";
 import { unknownItems, unknownKeys, type Diagnostic } from "../parse/diagnostic.ts";
-import type { Nodes, Sections } from "../parse/readable-sections.ts";
+import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 
 /** Keywords that select several nodes in `links`. */
 export const LINK_KEYWORDS = ["replicas", "clients", "all"];

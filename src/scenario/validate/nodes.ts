@@ -6,7 +6,7 @@ import { toProblems } from "../parse/schema-diagnostics.ts";
 import { valueAtPath, type Path } from "../parse/source-location.ts";
 import { unknownItems, unknownKeys, unknownValue, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
-import type { Nodes, Sections } from "../parse/readable-sections.ts";
+import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import { callersOf, type System } from "../topology/systems.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
 

@@ -1,6 +1,6 @@
 import { hasPath, type Path } from "../parse/source-location.ts";
 import type { Diagnostic } from "../parse/diagnostic.ts";
-import type { Nodes } from "../parse/readable-sections.ts";
+import type { Nodes } from "../parse/parsed-sections.ts";
 import type { ClientGroup } from "../topology/systems.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
 

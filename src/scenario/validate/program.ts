@@ -3,7 +3,7 @@ import { nodesNamedBy } from "../compile/fault-plan.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
-import { systemsSelectedBy, type Nodes, type Sections } from "../parse/readable-sections.ts";
+import { systemsSelectedBy, type Nodes, type Sections } from "../parse/parsed-sections.ts";
 import { callersOf, type System } from "../topology/systems.ts";
 
 /** Reports unmet program requirements: too few nodes, no support for clients, no roles, or an unknown command. */

@@ -7,7 +7,7 @@ import { workloadChecksOf } from "../evaluate/checks.ts";
 import { hasPath, type Path } from "../parse/source-location.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
-import type { Nodes, Sections } from "../parse/readable-sections.ts";
+import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import { callersOf, type ClientGroup, type System } from "../topology/systems.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
 

@@ -1,7 +1,7 @@
 import type * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
 import type { WorkloadKind } from "../../workloads/index.ts";
-import { systemsSelectedBy, type Nodes } from "../parse/readable-sections.ts";
+import { systemsSelectedBy, type Nodes } from "../parse/parsed-sections.ts";
 import { earliestUs } from "../compile/fault-plan.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import type { Path } from "../parse/source-location.ts";

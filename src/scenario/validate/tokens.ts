@@ -1,7 +1,7 @@
 import type { Path } from "../parse/source-location.ts";
 import type { Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
-import type { Nodes } from "../parse/readable-sections.ts";
+import type { Nodes } from "../parse/parsed-sections.ts";
 import { callersOf, type ClientGroup, type System } from "../topology/systems.ts";
 
 /** Reports clients that send session tokens to a store that ignores them and can return stale data. */

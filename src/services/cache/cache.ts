@@ -23,7 +23,7 @@ import {
   type NodeDescription,
   type Program,
 } from "../../runtime/index.ts";
-import { respond } from "../answer.ts";
+import { respond } from "../respond.ts";
 import { slabInsert, slabRemove } from "../slab.ts";
 import { purge } from "./entries.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";

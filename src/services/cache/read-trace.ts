@@ -1,6 +1,6 @@
 import { decodeUtf8, err, ok, unknownName, type InputError, type Result } from "../../base/index.ts";
 import { FieldReader, SEPARATORS, type Span } from "./field-reader.ts";
-import { ByteInterner } from "./text-numbers.ts";
+import { ByteInterner } from "./byte-interner.ts";
 
 /** A sequence of key accesses. */
 export interface KeyTrace {

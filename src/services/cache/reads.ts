@@ -1,6 +1,6 @@
 import { addCallLatency, callDownstream, LATENCY_COMPONENT, type CallResult } from "../../rpc/index.ts";
 import type { Context } from "../../runtime/index.ts";
-import { respond, type ServiceResponse } from "../answer.ts";
+import { respond, type ServiceResponse } from "../respond.ts";
 import { slabInsert } from "../slab.ts";
 import { startTtl, storeEntry, lifetimeOption, accessEntry } from "./entries.ts";
 import { cacheLatency, type PendingRequest, type CacheState, type Entry, type Task } from "./state.ts";

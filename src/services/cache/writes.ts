@@ -1,6 +1,6 @@
 import { addCallLatency, callDownstream, RETRY_CONTEXT, type CallResult } from "../../rpc/index.ts";
 import type { ClientRequest, Context, Value } from "../../runtime/index.ts";
-import { respond } from "../answer.ts";
+import { respond } from "../respond.ts";
 import { slabInsert } from "../slab.ts";
 import { deleteEntry, storeEntry } from "./entries.ts";
 import { requestContextOf } from "./reads.ts";

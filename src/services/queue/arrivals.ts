@@ -1,7 +1,7 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
 import { findOriginal, addIdempotencyKey } from "../../rpc/index.ts";
 import { queueUntilSynced, isLoad, isProbe, isRetry, type Context } from "../../runtime/index.ts";
-import { respond } from "../answer.ts";
+import { respond } from "../respond.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
 

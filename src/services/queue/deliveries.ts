@@ -1,6 +1,6 @@
 import { createRequest, sessionSlot, sessionAt } from "../../rpc/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../runtime/index.ts";
-import { isFinalResponse } from "../answer.ts";
+import { isFinalResponse } from "../respond.ts";
 import { slabInsert, slabSize } from "../slab.ts";
 import { HEARTBEAT_INTERVAL_US, suspect, expireAllDeliveries } from "./consumers.ts";
 import { suspectStore, findLeader } from "./failover.ts";

@@ -9,7 +9,7 @@ import {
   type SystemCall,
 } from "../../runtime/index.ts";
 import { queuePresetSchema } from "./presets.ts";
-import { queuePresetFields, type RequeueByCause, type RequeuePosition } from "./knobs.ts";
+import { queuePresetFields, type RequeueByCause, type RequeuePosition } from "./preset-fields.ts";
 
 /** Queue options with presets and defaults resolved. Times are in microseconds. */
 export interface QueueOptions {

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { findPreset, type Versioned } from "../../rpc/index.ts";
-import { queuePresetFields, type QueuePresetOptions } from "./knobs.ts";
+import { queuePresetFields, type QueuePresetOptions } from "./preset-fields.ts";
 
 /** The default behavior of a real message broker, expressed as scenario options. */
 export interface QueuePreset extends Versioned {

@@ -1,5 +1,5 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { respond, type ServiceResponse } from "../answer.ts";
+import { respond, type ServiceResponse } from "../respond.ts";
 import type { ServiceState } from "./state.ts";
 
 /** The latest request of a session that was addressed to this specific process, and its response. */

@@ -16,8 +16,8 @@ import {
   type Context,
   type NodeId,
 } from "../../runtime/index.ts";
-import { attemptKey } from "../attempt-number.ts";
-import type { ServiceResponse } from "../answer.ts";
+import { attemptKey } from "../attempt-key.ts";
+import type { ServiceResponse } from "../respond.ts";
 import { deadlineOf } from "../deadline.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { slabInsert, slabRemove } from "../slab.ts";

@@ -31,7 +31,7 @@ import { littlesLaw } from "./littles-law.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import { ineffectiveServiceOptions, serviceHonors, type ServiceOptions } from "./options.ts";
 import { takeCompleted } from "./processor-sharing.ts";
-import { reconfigureService, RECONFIGURABLE_OPTIONS } from "./change.ts";
+import { reconfigureService, RECONFIGURABLE_OPTIONS } from "./reconfigure.ts";
 import { onCallEnded, onCancel, onQueueTimeout, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";
 import { onPause, resampleServiceTimes, startProcess } from "./work.ts";

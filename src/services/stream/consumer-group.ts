@@ -1,7 +1,7 @@
 import { DenseMap } from "../../base/index.ts";
 import type { ClientRequest, Context, NodeId, Saturation } from "../../runtime/index.ts";
 import { createSlab, type Slab } from "../slab.ts";
-import type { PersistedGroup } from "./kept.ts";
+import type { PersistedGroup } from "./persisted-group.ts";
 import type { GroupOptions } from "./options.ts";
 
 /**

@@ -10,7 +10,7 @@ import {
   type Member,
 } from "./consumer-group.ts";
 import { deliverAll, endDelivery, timerKey, withdraw } from "./deliveries.ts";
-import { cells } from "./kept.ts";
+import { cells } from "./persisted-group.ts";
 import { rebalance } from "./rebalance.ts";
 import { syncToken, type StreamState } from "./state.ts";
 

@@ -10,7 +10,7 @@ import {
   type Context,
   type NodeId,
 } from "../../runtime/index.ts";
-import { respond } from "../answer.ts";
+import { respond } from "../respond.ts";
 import { deliver } from "./deliveries.ts";
 import { addMessage } from "./partition-log.ts";
 import { syncToken, type StreamState } from "./state.ts";

@@ -3,7 +3,7 @@ import { initialCallId } from "../../rpc/index.ts";
 import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../runtime/index.ts";
 import { addUnconfirmed, countUnsettled, createGroup, settle, type ConsumerGroup } from "./consumer-group.ts";
 import type { StreamOptions } from "./options.ts";
-import { loadPersistedGroup } from "./kept.ts";
+import { loadPersistedGroup } from "./persisted-group.ts";
 import { fileOf, firstRetained, openLog, type PartitionLog, type LogRecord } from "./partition-log.ts";
 
 /** A producer waiting for a sync, or undefined for a write that needs no acknowledgment. */

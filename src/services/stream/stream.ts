@@ -8,7 +8,7 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { MAX_DOWNSTREAM_SYSTEMS } from "../../rpc/index.ts";
-import { onPoll, onReply, onRetry, replay } from "./answers.ts";
+import { onPoll, onReply, onRetry, replay } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
 import { describeStream } from "./describe.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";

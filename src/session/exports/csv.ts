@@ -1,8 +1,8 @@
 import { csvLine } from "../../base/index.ts";
 import { EventKind } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
-import { formatTraceEvent, formatMessagePayload } from "../words.ts";
-import { nodeName, type ExportInput } from "./facts.ts";
+import { formatTraceEvent, formatMessagePayload } from "../event-labels.ts";
+import { nodeName, type ExportInput } from "./export-input.ts";
 import { kindName, pendingKindName } from "./kind-name.ts";
 import { isMessage } from "./record-lists.ts";
 

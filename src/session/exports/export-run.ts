@@ -1,7 +1,7 @@
 import { standaloneText } from "../../scenario/index.ts";
 import { runName } from "../run-name.ts";
 import { csvRows } from "./csv.ts";
-import { savedRunOf, type ExportInput } from "./facts.ts";
+import { savedRunOf, type ExportInput } from "./export-input.ts";
 import type { ExportedFile, ExportFormat } from "./format.ts";
 import { jepsenLines } from "./jepsen.ts";
 import { otlpPieces } from "./otlp.ts";

@@ -1,5 +1,5 @@
 import type { FaultSpan } from "../api.ts";
-import type { ExportInput } from "./facts.ts";
+import type { ExportInput } from "./export-input.ts";
 import { LANE, line, type SliceLine } from "./trace-event.ts";
 
 /** Returns the faults that have a duration. Ongoing faults end at the end of the computed run. */

@@ -8,8 +8,8 @@ import {
   keyNames,
   withKeyNames,
 } from "../../scenario/index.ts";
-import { formatEmbeddedRun } from "./carried-run.ts";
-import type { ExportInput } from "./facts.ts";
+import { formatEmbeddedRun } from "./embedded-run.ts";
+import type { ExportInput } from "./export-input.ts";
 
 /**
  * Yields the history in Jepsen's format: one EDN map per line, with `:time` in nanoseconds. Keyed operations have

@@ -1,6 +1,6 @@
 import { valuesOf } from "../../base/index.ts";
 import { toOperations, toCanonicalJson, type Operation } from "../../history/index.ts";
-import type { ExportInput } from "./facts.ts";
+import type { ExportInput } from "./export-input.ts";
 import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
 
 /**

@@ -2,7 +2,7 @@ import { valuesOf } from "../../base/index.ts";
 import { EventKind, type RecordedEntry } from "../../runtime/index.ts";
 import { toOperations, type Operation } from "../../history/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
-import type { ExportInput } from "./facts.ts";
+import type { ExportInput } from "./export-input.ts";
 import { isMessage } from "./record-lists.ts";
 
 /** A client operation with the trace events at which it started and completed. */

@@ -1,8 +1,8 @@
 import { EventKind, isDrop, type FaultPayload } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
-import { formatTraceEvent, formatMessagePayload } from "../words.ts";
-import { EMBEDDED_RUN_KEY } from "./carried-run.ts";
-import { savedRunOf, type ExportInput } from "./facts.ts";
+import { formatTraceEvent, formatMessagePayload } from "../event-labels.ts";
+import { EMBEDDED_RUN_KEY } from "./embedded-run.ts";
+import { savedRunOf, type ExportInput } from "./export-input.ts";
 import { faultSlices } from "./fault-spans.ts";
 import { kindName, pendingKindName } from "./kind-name.ts";
 import { operationSlices } from "./operation-slices.ts";

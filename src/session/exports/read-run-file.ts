@@ -2,7 +2,7 @@ import type * as z from "zod";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { findJsonLocation, parseJsonText, type Value } from "../../history/index.ts";
 import type { SavedRun } from "../api.ts";
-import { savedRunSchema } from "./saved-run-shape.ts";
+import { savedRunSchema } from "./saved-run-schema.ts";
 
 /** The current file format version. Older versions are upgraded by `MIGRATIONS`. */
 const CURRENT_VERSION = 1;

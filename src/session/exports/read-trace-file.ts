@@ -1,6 +1,6 @@
 import { err, shellQuote, type InputError, type Result } from "../../base/index.ts";
 import { parseJsonText } from "../../history/index.ts";
-import { EMBEDDED_RUN_KEY } from "./carried-run.ts";
+import { EMBEDDED_RUN_KEY } from "./embedded-run.ts";
 import { CSV_HEADER } from "./csv.ts";
 import type { SavedRun } from "../api.ts";
 import { readSavedRun } from "./read-run-file.ts";

@@ -1,6 +1,6 @@
 import { valuesOf } from "../../base/index.ts";
 import type { Note } from "../../runtime/index.ts";
-import type { ExportInput } from "./facts.ts";
+import type { ExportInput } from "./export-input.ts";
 import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
 
 /** Yields each node's status over time as consecutive slices: its role and term, down, or paused. */

@@ -1,7 +1,7 @@
 import { pendingMessages } from "../../runtime/index.ts";
 import { ENGINE, type Advance, type Run } from "../../scenario/index.ts";
 import { faultSpansOf } from "../fault-spans.ts";
-import type { ExportInput } from "./facts.ts";
+import type { ExportInput } from "./export-input.ts";
 
 /**
  * The facts that an export is made from. A run that a budget or `--until` ended before its document did gets no fingerprint:

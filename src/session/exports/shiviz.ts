@@ -1,7 +1,7 @@
 import { isDrop } from "../../runtime/index.ts";
-import { formatTraceEvent } from "../words.ts";
-import { formatEmbeddedRun } from "./carried-run.ts";
-import type { ExportInput } from "./facts.ts";
+import { formatTraceEvent } from "../event-labels.ts";
+import { formatEmbeddedRun } from "./embedded-run.ts";
+import type { ExportInput } from "./export-input.ts";
 import { messagesByCause, type RecordLists } from "./record-lists.ts";
 import { VectorClocks } from "./vector-clocks.ts";
 

@@ -1,4 +1,4 @@
-import { shrinkList } from "../../../src/experiments/shrink/fewer.ts";
+import { shrinkList } from "../../../src/experiments/shrink/primitives.ts";
 import type { Pass } from "../../../src/experiments/shrink/shrink.ts";
 
 /** A number or an arbitrarily nested list of numbers. */

@@ -9,14 +9,14 @@ import {
   type SweepJob,
   type SweepRow,
 } from "../../../src/experiments/index.ts";
-import { locateThreshold, reconcile } from "../../../src/experiments/threshold/locate-boundary.ts";
+import { locateThreshold, reconcile } from "../../../src/experiments/threshold/locate-threshold.ts";
 import type { Trials } from "../../../src/experiments/threshold/trials.ts";
 import { RandomStreams } from "../../../src/kernel/index.ts";
 import {
   searchThreshold,
   type ThresholdSearchState,
-} from "../../../src/ui/pages/threshold/search-boundary.ts";
-import type { WorkerPool } from "../../../src/ui/run/worker-pool/crew.ts";
+} from "../../../src/ui/pages/threshold/search-threshold.ts";
+import type { WorkerPool } from "../../../src/ui/run/worker-pool/worker-pool.ts";
 
 const plan: ThresholdPlan = {
   parameter: "load",

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { ThresholdPlan } from "../../../src/experiments/threshold/boundary-plan.ts";
+import type { ThresholdPlan } from "../../../src/experiments/threshold/threshold-plan.ts";
 import { parseSearchCondition } from "../../../src/experiments/threshold/condition.ts";
-import type { ThresholdEstimate } from "../../../src/experiments/threshold/locate-boundary.ts";
+import type { ThresholdEstimate } from "../../../src/experiments/threshold/locate-threshold.ts";
 import { SafeValueSearch } from "../../../src/experiments/threshold/safe-value.ts";
 
 const plan: ThresholdPlan = {

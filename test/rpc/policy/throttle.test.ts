@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { callPolicy } from "../../../src/rpc/index.ts";
 import { throttleAllows, recordThrottleResult } from "../../../src/rpc/policy/throttle.ts";
-import { createRollingCounts } from "../../../src/rpc/policy/time-slots.ts";
+import { createRollingCounts } from "../../../src/rpc/policy/rolling-counts.ts";
 import { Drawn } from "./library-clock.ts";
 
 const { adaptiveThrottling } = callPolicy.parse({ adaptiveThrottling: { multiplier: 2, window: "2min" } });

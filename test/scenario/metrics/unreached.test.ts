@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { claimFunctions, type ArgumentKind } from "../../../src/scenario/claims/questions.ts";
+import { claimFunctions, type ArgumentKind } from "../../../src/scenario/claims/functions.ts";
 import { createRun, type Run, type RunOptions } from "../../../src/scenario/index.ts";
 import { metrics } from "../../../src/scenario/metrics/registry.ts";
 import { open } from "../open.ts";

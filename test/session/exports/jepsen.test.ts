@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { checkLinearizable, models } from "../../../src/checkers/index.ts";
 import { readHistory, toOperations, writeJsonLines, type LocatedEntry } from "../../../src/history/index.ts";
-import { checkHistory } from "../../../src/judge/index.ts";
+import { checkHistory } from "../../../src/checkers/report/index.ts";
 import { createRun, parseScenario } from "../../../src/scenario/index.ts";
 import { type ExportInput } from "../../../src/session/exports/index.ts";
 import { exportText, factsOf, smallScenario } from "./facts-of.ts";

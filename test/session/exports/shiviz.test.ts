@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { EventKind, isDrop } from "../../../src/runtime/index.ts";
-import { savedRunOf } from "../../../src/session/exports/facts.ts";
+import { savedRunOf } from "../../../src/session/exports/export-input.ts";
 import { exportText, factsOf } from "./facts-of.ts";
 
 const facts = factsOf();

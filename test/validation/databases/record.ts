@@ -1,4 +1,4 @@
-import type { RecordedEntry } from "../../../src/judge/index.ts";
+import type { RecordedEntry } from "../../../src/checkers/report/index.ts";
 import { RandomStreams } from "../../../src/kernel/index.ts";
 import type { Database, Isolation, Session } from "./server.ts";
 

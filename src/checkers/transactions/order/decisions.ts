@@ -1,4 +1,4 @@
-import { DecisionQueue } from "./recent-first.ts";
+import { DecisionQueue } from "./decision-queue.ts";
 
 /** A disjunction of literals. The first two are watched. */
 interface Clause {

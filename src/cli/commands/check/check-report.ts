@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { writeReport, type CheckReport } from "../../../judge/index.ts";
+import { writeReport, type CheckReport } from "../../../checkers/report/index.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { fileProblem } from "../../io-error.ts";
 import { printInputErrors } from "../../output/print.ts";

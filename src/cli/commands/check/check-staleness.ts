@@ -6,7 +6,7 @@ import {
   type Result,
 } from "../../../base/index.ts";
 import type { StalenessBound } from "../../../checkers/index.ts";
-import type { StalenessReport } from "../../../judge/index.ts";
+import type { StalenessReport } from "../../../checkers/report/index.ts";
 import { thousands } from "../../output/print.ts";
 
 /** For people: one line. */

@@ -6,7 +6,7 @@ import {
   validateCheckOptions,
   type CheckReport,
   type HistoryCheckOptions,
-} from "../../../judge/index.ts";
+} from "../../../checkers/report/index.ts";
 import { describeComparison } from "./describe-comparison.ts";
 import { readBound } from "./check-staleness.ts";
 import { describeCheck } from "./describe-check.ts";

@@ -5,7 +5,7 @@ import {
   type CheckReport,
   type ExpectedReadResult,
   type WitnessOperation,
-} from "../../../judge/index.ts";
+} from "../../../checkers/report/index.ts";
 import { describeFacts } from "./describe-facts.ts";
 import { placeOf, type StartUs } from "./describe-location.ts";
 import { describeReading } from "./describe-reading.ts";

@@ -1,4 +1,4 @@
-import type { Comparison, CheckReport } from "../../../judge/index.ts";
+import type { Comparison, CheckReport } from "../../../checkers/report/index.ts";
 
 const VERDICTS: Readonly<Record<Comparison["verdict"], string>> = {
   same: "✓ the same",

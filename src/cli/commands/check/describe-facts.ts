@@ -6,7 +6,7 @@ import type {
   ReportedOccurrence,
   ReportedOperation,
   CheckReport,
-} from "../../../judge/index.ts";
+} from "../../../checkers/report/index.ts";
 import { describeStaleness } from "./check-staleness.ts";
 import { endOf, lineAt, type StartUs } from "./describe-location.ts";
 import { thousands } from "../../output/print.ts";

@@ -1,4 +1,4 @@
-import type { ReportedOperation } from "../../../judge/index.ts";
+import type { ReportedOperation } from "../../../checkers/report/index.ts";
 
 /** Operations are shown with their places in the file, and with times since its first entry, at `startUs`. */
 export type StartUs = number | undefined;

@@ -1,6 +1,6 @@
 import { pluralize } from "../../../base/index.ts";
 import { FORMAT_TITLES } from "../../../history/index.ts";
-import type { ParseSummary } from "../../../judge/index.ts";
+import type { ParseSummary } from "../../../checkers/report/index.ts";
 import { thousands } from "../../output/print.ts";
 
 /** For people: one line, then one for each note. */

@@ -1,7 +1,7 @@
 import type { LocatedEntry } from "../../entry.ts";
 import { sortByTime } from "../../normalize/time-order.ts";
 import { toKeyString, type Value } from "../../value.ts";
-import type { InterpretedCall } from "./etcd-meaning.ts";
+import type { InterpretedCall } from "./interpret-etcd.ts";
 
 /**
  * Converts calls to history entries in time order. As in Porcupine, intervals that touch are concurrent: a call made at

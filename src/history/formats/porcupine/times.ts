@@ -2,7 +2,7 @@ import { shorten } from "../../../base/index.ts";
 import { parseIsoDateUs } from "../../normalize/date-us.ts";
 import { HistorySyntaxError } from "../source.ts";
 import { toCanonicalJson } from "../../value.ts";
-import type { TimestampField } from "./moments.ts";
+import type { TimestampField } from "./timestamp-fields.ts";
 
 interface TimeFields {
   readonly offset: number;

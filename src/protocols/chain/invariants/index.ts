@@ -1,5 +1,5 @@
 import type { Invariant } from "../../../runtime/index.ts";
-import { durability } from "./acknowledged-survives.ts";
+import { durability } from "./durability.ts";
 import { logMatching } from "./log-matching.ts";
 import { updatePropagation } from "./update-propagation.ts";
 

@@ -4,7 +4,7 @@ import { PageHead } from "../../views/header/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
 import { isFile } from "../../shared/navigation/is-file.ts";
-import { encodeAnswers } from "./answer-text.ts";
+import { encodeAnswers } from "./submission-code.ts";
 import {
   questionKey,
   setAnswers,
@@ -14,7 +14,7 @@ import {
 } from "../../run/state/answers-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
 import { QrCode } from "./qr-code.tsx";
-import { resolveAnswer } from "./question-of.ts";
+import { resolveAnswer } from "./resolve-answer.ts";
 import "./answers.css";
 
 /** Shows a student's predictions and the options for submitting them. No data leaves the browser. */

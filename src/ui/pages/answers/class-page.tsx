@@ -5,7 +5,7 @@ import { DoneIcon } from "../../shared/components/icons.tsx";
 import { questionKey } from "../../run/state/answers-store.ts";
 import { clearSubmissions, importSubmissions, useClass, type ImportResult } from "./class-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
-import { resolveAnswer } from "./question-of.ts";
+import { resolveAnswer } from "./resolve-answer.ts";
 import { tallyAnswers, type Tally } from "./tally.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./answers.css";

@@ -1,5 +1,5 @@
-import { createPersistedStore } from "../../shared/components/create-kept.ts";
-import { decodeFirstValid, findSubmissionCodes } from "./answer-text.ts";
+import { createPersistedStore } from "../../shared/components/persisted-store.ts";
+import { decodeFirstValid, findSubmissionCodes } from "./submission-code.ts";
 import type { Answers } from "../../run/state/answers-store.ts";
 
 /** Student submissions, persisted in this browser. */

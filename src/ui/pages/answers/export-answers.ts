@@ -1,6 +1,6 @@
 import { csvLine } from "../../../base/index.ts";
 import type { Answers } from "../../run/state/answers-store.ts";
-import { resolveAnswer } from "./question-of.ts";
+import { resolveAnswer } from "./resolve-answer.ts";
 
 const COLUMNS = ["class", "student", "lesson", "question", "answer", "right", "reason"] as const;
 

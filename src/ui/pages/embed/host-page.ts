@@ -1,5 +1,5 @@
-import { goTo } from "../../shared/navigation/address.ts";
-import { useRouteError } from "../../shared/navigation/refusal-store.ts";
+import { goTo } from "../../shared/navigation/url.ts";
+import { useRouteError } from "../../shared/navigation/route-error-store.ts";
 import { usePlayhead, playheadNow } from "../../run/state/playhead-store.ts";
 import { pause, play, seek, seekEvent } from "../../run/state/player.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";

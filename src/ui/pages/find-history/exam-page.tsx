@@ -6,7 +6,7 @@ import { EXAM_PAIRS, examSheet } from "./exam-pairs.ts";
 import { callerOf, toPageWitness } from "./found-witness.ts";
 import { formatExamQuestion } from "./question-text.ts";
 import { useSearch } from "./use-search.ts";
-import { HistoryExplanation } from "./why-so.tsx";
+import { HistoryExplanation } from "./history-explanation.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 import "../handout/handout.css";

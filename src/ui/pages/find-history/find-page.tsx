@@ -14,7 +14,7 @@ import {
 import { callerOf, historyLines, operationLines, toPageWitness } from "./found-witness.ts";
 import { formatExamQuestion, inlineModelTitle } from "./question-text.ts";
 import { useSearch, type Search } from "./use-search.ts";
-import { HistoryExplanation } from "./why-so.tsx";
+import { HistoryExplanation } from "./history-explanation.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 

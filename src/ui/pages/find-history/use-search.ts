@@ -1,7 +1,7 @@
 import { proxy } from "comlink";
 import { useEffect, useState } from "react";
 import type { HistorySearchResult, SearchProgress, HistoryQuery } from "../../../experiments/index.ts";
-import { startExperimentWorker } from "../../run/worker-pool/laboratory-worker.ts";
+import { startExperimentWorker } from "../../run/worker-pool/experiment-worker.ts";
 
 export type Search =
   | { readonly phase: "idle" }

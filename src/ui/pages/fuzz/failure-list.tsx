@@ -5,7 +5,7 @@ import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { goTo } from "../../shared/navigation/address.ts";
+import { goTo } from "../../shared/navigation/url.ts";
 
 interface Props {
   readonly failures: readonly Failure[];

@@ -1,5 +1,5 @@
 import { Fuzzer, type FuzzResult, type FuzzTarget } from "../../../experiments/index.ts";
-import type { WorkerPool } from "../../run/worker-pool/crew.ts";
+import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 
 /** Lists the properties that the fuzzer checks in every run, for display. */
 export function checkedProperties({ demanded, workload }: FuzzTarget): readonly string[] {

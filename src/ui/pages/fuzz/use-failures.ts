@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "react";
 import { formatInputError, type InputError, type Result } from "../../../base/index.ts";
 import type { FuzzResult, FuzzedScenario } from "../../../experiments/index.ts";
-import { startWorkerPool } from "../../run/worker-pool/crew.ts";
+import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import { loadRunSource, type ScenarioRef, type RunSource } from "../../run/worker-pool/run-source.ts";
 import { checkedProperties, searchFailures } from "./search-failures.ts";
 

@@ -6,9 +6,9 @@ import { OpenFile } from "../../views/file-import/open-file.tsx";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { DoneIcon, Logo, PlayIcon } from "../../shared/components/icons.tsx";
 import { ExerciseList } from "../../views/exercises/exercise-list.tsx";
-import { CourseSection } from "./path-section.tsx";
-import { deleteCourse, useSavedCourses } from "../../views/courses/own-paths.ts";
-import { START_COURSE } from "../../views/courses/paths.ts";
+import { CourseSection } from "./course-section.tsx";
+import { deleteCourse, useSavedCourses } from "../../views/courses/saved-courses.ts";
+import { START_COURSE } from "../../views/courses/courses.ts";
 import { useCompletedLessons } from "../../views/courses/progress.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { Preview } from "../../views/scenario-list/preview.tsx";
@@ -27,7 +27,7 @@ import { describeTopic } from "../../views/scenario-list/topics.ts";
 import "./gallery.css";
 
 // Saved runs are loaded after the gallery has rendered.
-const SavedRunsSection = onDemand(async () => (await import("./kept-section.tsx")).KeptSection);
+const SavedRunsSection = onDemand(async () => (await import("./saved-runs-section.tsx")).KeptSection);
 
 const SideBySide = onDemand(async () => (await import("./side-by-side.tsx")).SideBySide);
 

@@ -3,7 +3,7 @@ import { DropFile } from "../../views/file-import/drop-file.tsx";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { ChooseHistory } from "./choose-history.tsx";
 import { readHistoryLink, type LinkedHistory } from "./history-link.ts";
-import { CheckResultPage } from "./judged-page.tsx";
+import { CheckResultPage } from "./check-result-page.tsx";
 import { openedHistory } from "../../views/file-import/opened-history.ts";
 import "./history.css";
 

@@ -2,7 +2,7 @@ import { useState, type ReactNode } from "react";
 import { classifyCap, MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
 import { validateSeed } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
-import { formatCellLabels } from "./cell-words.ts";
+import { formatCellLabels } from "./cell-labels.ts";
 import { cellHash } from "./open-cell.ts";
 import { cellId, CELL_COUNT, useMatrix, type Matrix } from "./use-matrix.ts";
 import "./matrix.css";

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "react";
 import { MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
-import { startWorkerPool } from "../../run/worker-pool/crew.ts";
+import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 
 /** The cells computed so far. */
 export interface Matrix {

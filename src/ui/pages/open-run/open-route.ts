@@ -1,5 +1,5 @@
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
-import { sendToEngine } from "../../run/engine/link.ts";
+import { sendToEngine } from "../../run/engine/connection.ts";
 import { openRun, openSaved, showErrors } from "../../run/engine/run-controller.ts";
 import { readPrediction, type GalleryHead, type Prediction } from "../../shared/catalog/scenarios.ts";
 import { showOpeningLine, beginRun } from "../../views/lesson/begin-run.ts";
@@ -12,10 +12,10 @@ import { runNow } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
-import { historyEntryState } from "../../shared/navigation/address.ts";
-import { setRunOrigin, defaultSelection, type OpenRequest } from "../../run/link/opened.ts";
-import { resolveRoute } from "./opening.ts";
-import { setRouteError } from "../../shared/navigation/refusal-store.ts";
+import { historyEntryState } from "../../shared/navigation/url.ts";
+import { setRunOrigin, defaultSelection, type OpenRequest } from "../../run/link/run-origin.ts";
+import { resolveRoute } from "./resolve-route.ts";
+import { setRouteError } from "../../shared/navigation/route-error-store.ts";
 import type { RunRoute } from "../../shared/navigation/route.ts";
 
 /**
@@ -90,7 +90,7 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   if (hidesLesson) commitPrediction("skipped", "");
   const needsPosition = place !== undefined || "saved" in run;
   const positionModule = needsPosition
-    ? await import("../../run/link/place.ts").catch(notifyPositionLoadFailed)
+    ? await import("../../run/link/position.ts").catch(notifyPositionLoadFailed)
     : undefined;
   if (isCanceled()) return false;
   // The position and fingerprint apply only to the run as opened. The user may edit it before the simulation finishes.

@@ -1,6 +1,6 @@
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
-import type { CheckReport } from "../../../judge/index.ts";
+import type { CheckReport } from "../../../checkers/report/index.ts";
 import { followTheme } from "../../shared/theme/theme-store.ts";
 import { ReportPage } from "./report-page.tsx";
 import "../../shared/theme/tokens.css";

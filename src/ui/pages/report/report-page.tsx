@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
-import type { CheckReport } from "../../../judge/index.ts";
-import { CheckedHistory } from "../../views/check-report/judged-history.tsx";
-import { CopyByHand } from "../../shared/components/copy-by-hand.tsx";
+import type { CheckReport } from "../../../checkers/report/index.ts";
+import { CheckedHistory } from "../../views/check-report/checked-history.tsx";
+import { CopyByHand } from "../../shared/components/manual-copy-dialog.tsx";
 import { useDeniedCopy } from "../../shared/components/copy-text.ts";
 import { Hatches } from "../../shared/components/hatches.tsx";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";

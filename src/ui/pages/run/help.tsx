@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { Dialog } from "../../shared/components/dialog.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { SHORTCUT_ROWS } from "../../views/playback/key-lines.ts";
+import { SHORTCUT_ROWS } from "../../views/playback/shortcut-table.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./help.css";
 

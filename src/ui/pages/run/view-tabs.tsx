@@ -10,7 +10,7 @@ import { Computing } from "./computing.tsx";
 import { panelId, TabList, tabId } from "./tab-list.tsx";
 import { VIEWS } from "./views.ts";
 
-const CountedView = onDemand(async () => (await import("./counted-view.tsx")).NoEventsNotice);
+const CountedView = onDemand(async () => (await import("./no-events-notice.tsx")).NoEventsNotice);
 
 /** Views that are empty until the simulation reaches the playhead. */
 const RUN_DATA_VIEWS: readonly string[] = ["space-time", "events", "history", "charts"];

@@ -10,7 +10,7 @@ import {
 } from "../../../experiments/index.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { saveFile } from "../../shared/components/save-file.ts";
-import type { SweepScenario } from "./use-document.ts";
+import type { SweepScenario } from "./use-sweep-scenario.ts";
 import type { Sweep } from "./use-sweep.ts";
 
 interface Props {

@@ -1,6 +1,6 @@
 import { useId, type ReactNode } from "react";
 import type { Measure } from "./measure.ts";
-import type { SweepUrl } from "../../views/experiments/sweep-address.ts";
+import type { SweepUrl } from "../../views/experiments/sweep-url.ts";
 
 interface Props {
   readonly results: readonly Measure[];

@@ -18,15 +18,15 @@ import {
   formatCombination,
   shortPaths,
   formatCellEstimate,
-} from "./measure-words.ts";
+} from "./measure-labels.ts";
 import { RunTable } from "./run-table.tsx";
 import { Scatters } from "./sample/scatter.tsx";
-import type { SweepUrl } from "../../views/experiments/sweep-address.ts";
+import type { SweepUrl } from "../../views/experiments/sweep-url.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 import { isNumericAxis } from "./charts/layout.ts";
 import { TradeOff } from "./charts/trade-off.tsx";
 import { toValuesForm } from "./form/values-form.ts";
-import type { SweepScenario } from "./use-document.ts";
+import type { SweepScenario } from "./use-sweep-scenario.ts";
 import { Warnings } from "./warnings.tsx";
 
 interface Props {

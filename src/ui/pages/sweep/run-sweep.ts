@@ -1,5 +1,5 @@
 import type { SweepRow, SweepSource } from "../../../experiments/index.ts";
-import type { WorkerPool } from "../../run/worker-pool/crew.ts";
+import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 
 /** Wall-clock interval at which a worker reports its results. */

@@ -11,9 +11,9 @@ import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import type { CheckResult } from "../../../scenario/index.ts";
 import { isMoreBetter, worstFirst, type Measure } from "./measure.ts";
-import { isProportionMeasure, formatCombination, formatMeasureValue } from "./measure-words.ts";
+import { isProportionMeasure, formatCombination, formatMeasureValue } from "./measure-labels.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
-import { useRunOpener, type SweepRunContext } from "./use-moments.ts";
+import { useRunOpener, type SweepRunContext } from "./use-run-opener.ts";
 
 interface Props extends SweepRunContext {
   readonly runs: SweepRuns;

@@ -7,7 +7,7 @@ import {
   type SweepSource,
 } from "../../../experiments/index.ts";
 import { toFactorTexts } from "./sensitivity/factor-text.ts";
-import type { SweepUrl } from "../../views/experiments/sweep-address.ts";
+import type { SweepUrl } from "../../views/experiments/sweep-url.ts";
 
 type SweepInput = Pick<SweepUrl, "vary" | "sample" | "metrics" | "seeds">;
 

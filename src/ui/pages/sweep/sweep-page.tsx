@@ -8,16 +8,16 @@ import {
   type SetStateAction,
 } from "react";
 import { PageHead } from "../../views/header/page-head.tsx";
-import { historyEntryState, goTo, replaceUrl } from "../../shared/navigation/address.ts";
-import { OptimizeView } from "./optimize/cheapest-view.tsx";
-import { SensitivityView } from "./sensitivity/matter-view.tsx";
-import { parseSweepPlan } from "./form/read-plan.ts";
+import { historyEntryState, goTo, replaceUrl } from "../../shared/navigation/url.ts";
+import { OptimizeView } from "./optimize/optimize-view.tsx";
+import { SensitivityView } from "./sensitivity/sensitivity-view.tsx";
+import { parseSweepPlan } from "./form/parse-plan.ts";
 import { Results } from "./results.tsx";
 import { useVariations } from "./sample/use-variations.ts";
-import { parseSweepUrl, sweepHash, type SweepUrl } from "../../views/experiments/sweep-address.ts";
-import { SweepDetails } from "./sweep-facts.tsx";
+import { parseSweepUrl, sweepHash, type SweepUrl } from "../../views/experiments/sweep-url.ts";
+import { SweepDetails } from "./sweep-details.tsx";
 import { metricsOf, SweepForm, type Draft } from "./form/sweep-form.tsx";
-import { useSweepScenario, type SweepScenario } from "./use-document.ts";
+import { useSweepScenario, type SweepScenario } from "./use-sweep-scenario.ts";
 import { useSweep } from "./use-sweep.ts";
 import { initialParamValues } from "./form/values-form.ts";
 import "./sweep.css";

@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from "react";
 import { hashValue } from "../../../base/index.ts";
 import { countCombinations, type PreparedSweep, type SweepRow } from "../../../experiments/index.ts";
-import { startWorkerPool } from "../../run/worker-pool/crew.ts";
+import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import { runSweep } from "./run-sweep.ts";
 import { evictOldSweeps, cacheRows, loadCachedRows } from "./sweep-store.ts";
 import { SweepRuns, type SweepPlan } from "./sweep-runs.ts";
-import type { SweepScenario } from "./use-document.ts";
+import type { SweepScenario } from "./use-sweep-scenario.ts";
 
 /** State of a sweep that has started. */
 export interface Sweep {

@@ -1,6 +1,6 @@
 import type { LoadSearchPlan } from "../../../experiments/index.ts";
 import { UNKNOWN_CAPACITY } from "./capacity.ts";
-import type { ThresholdSearchState } from "./search-boundary.ts";
+import type { ThresholdSearchState } from "./search-threshold.ts";
 
 /**
  * A range of loads with the same outcome.

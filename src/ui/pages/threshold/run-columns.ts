@@ -1,4 +1,4 @@
-import type { ThresholdRun } from "./search-boundary.ts";
+import type { ThresholdRun } from "./search-threshold.ts";
 
 /** The runs at one load, ordered as recovered, not recovered, and inconclusive. */
 export interface RunColumn {

@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
-import { formatTestedLoad } from "./boundary-words.ts";
+import { formatTestedLoad } from "./threshold-labels.ts";
 import { runColumns } from "./run-columns.ts";
-import type { ThresholdRun } from "./search-boundary.ts";
+import type { ThresholdRun } from "./search-threshold.ts";
 
 interface Props {
   readonly runs: readonly ThresholdRun[];

@@ -6,12 +6,12 @@ import type { FaultSpans } from "./fault-spans.ts";
 import { FlightIndex } from "./flight-index.ts";
 import { isMessage, NO_CAUSE } from "./kinds.ts";
 import { LaneIndex } from "./lane-index.ts";
-import { KeyEventIndex } from "./moments.ts";
+import { KeyEventIndex } from "./key-events.ts";
 import { NodeHistory } from "./node-history.ts";
 import { Operations } from "./operations.ts";
 import type { Note, RecordedEntry } from "./progress.ts";
 import { Samples } from "./samples.ts";
-import { BackendHealthHistory } from "./taken-out.ts";
+import { BackendHealthHistory } from "./backend-health.ts";
 
 /** The trace data in one engine response. */
 export type RunChunk = Pick<Progress, "columns" | "notes" | "history" | "violations" | "faults" | "pending">;

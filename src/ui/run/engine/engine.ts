@@ -3,7 +3,7 @@ import { wrap } from "comlink";
 // oxlint-disable-next-line import/default
 import workerAddress from "../../../../workers/session.worker.ts?worker&url";
 import type { SessionApi } from "../../../session/index.ts";
-import { createRequestTracker } from "./answers.ts";
+import { createRequestTracker } from "./request-tracker.ts";
 import { startWorker } from "./start-worker.ts";
 
 /**

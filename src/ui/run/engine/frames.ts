@@ -1,7 +1,7 @@
 import type { Frame } from "../../../session/index.ts";
 import { playheadNow } from "../state/playhead-store.ts";
 import type { RunState } from "../state/run-store.ts";
-import { queryEngine, hasEngine } from "./link.ts";
+import { queryEngine, hasEngine } from "./connection.ts";
 
 /** Minimum interval between frame requests during playback. */
 const MIN_FRAME_INTERVAL_MS = 70;

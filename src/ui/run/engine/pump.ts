@@ -12,7 +12,7 @@ import {
   type BranchRun,
 } from "./branch-runs.ts";
 import { frameLoop } from "./frames.ts";
-import { queryEngine, currentGeneration, isCurrent } from "./link.ts";
+import { queryEngine, currentGeneration, isCurrent } from "./connection.ts";
 
 /**
  * Advances the engine until the displayed run and then the compared run are complete, and fetches frames at the

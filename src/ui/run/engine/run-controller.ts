@@ -39,7 +39,7 @@ import {
   sendToEngine,
   stopEngine,
   whileOpening,
-} from "./link.ts";
+} from "./connection.ts";
 import { offerMoreTime } from "./offer-more-time.ts";
 import { requestComparedFrame, requestFrame, inUse, pump, whileChanging } from "./pump.ts";
 

@@ -1,5 +1,5 @@
 import type { SavedRun } from "../../../session/index.ts";
-import type { Bookmark } from "../state/marks-store.ts";
+import type { Bookmark } from "../state/bookmarks-store.ts";
 import type { DiagramFilter } from "../state/filter-store.ts";
 import type { Selection } from "../state/selection-store.ts";
 import type { ViewState } from "../state/view-store.ts";

@@ -5,7 +5,7 @@ import { LINK_VERSION, shortHash } from "./link-json.ts";
 import type { LinkState } from "./link-state.ts";
 import { migrations, type JsonObject } from "./migrations.ts";
 import { unpack } from "./pack.ts";
-import { positionSchema } from "./place-shape.ts";
+import { positionSchema } from "./position-schema.ts";
 
 /** Decodes untrusted input. The result is always either a valid state or an error message. */
 

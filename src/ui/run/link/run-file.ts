@@ -11,7 +11,7 @@ import {
 } from "../../../session/index.ts";
 import { toLinkJson } from "./link-json.ts";
 import type { LinkState } from "./link-state.ts";
-import { positionSchema } from "./place-shape.ts";
+import { positionSchema } from "./position-schema.ts";
 
 /** Serializes a run in the format that the command line and the session read. The UI state is stored under `page`. */
 export function serializeRunFile(state: LinkState): string {

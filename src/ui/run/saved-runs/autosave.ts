@@ -1,8 +1,8 @@
 import type { LinkState } from "../link/link-state.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
-import { historyEntryState } from "../../shared/navigation/address.ts";
-import { currentRunOrigin } from "../link/opened.ts";
-import { storeUnnamedRun } from "./library.ts";
+import { historyEntryState } from "../../shared/navigation/url.ts";
+import { currentRunOrigin } from "../link/run-origin.ts";
+import { storeUnnamedRun } from "./stored-runs.ts";
 
 let hasReportedFailure = false;
 

@@ -1,8 +1,8 @@
 import { formatSeconds } from "../../shared/format/time.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
-import { historyEntryState, goTo } from "../../shared/navigation/address.ts";
+import { historyEntryState, goTo } from "../../shared/navigation/url.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
-import { listStoredRuns } from "./library.ts";
+import { listStoredRuns } from "./stored-runs.ts";
 
 /** Maximum age of an autosave that is offered. Older ones appear only in the gallery. */
 const RECENT_MS = 7 * 24 * 3_600_000;

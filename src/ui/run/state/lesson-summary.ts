@@ -1,5 +1,5 @@
 import { details } from "virtual:gallery-details";
-import { formatWordList } from "../../shared/format/listed.ts";
+import { formatWordList } from "../../shared/format/list.ts";
 import { scenarioFile, type GalleryHead } from "../../shared/catalog/scenarios.ts";
 import { expectedViolations } from "./expected-violations.ts";
 

@@ -3,7 +3,7 @@ import type { BranchInfo } from "../../../session/index.ts";
 import { runOf } from "../../run/engine/branch-runs.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useCompared } from "../../run/state/run-store.ts";
-import { groupKeyEvents } from "../timeline/moment-groups.ts";
+import { groupKeyEvents } from "../timeline/key-event-groups.ts";
 import type { TimelineRows, TimeScale } from "../timeline/timeline-scale.ts";
 import type { BranchRow } from "./branch-tree.ts";
 

@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
 import { selectionNow } from "../../run/state/selection-store.ts";
 import { addComponent } from "./add-component.ts";
-import { applyBuilderEdit } from "./moves.ts";
+import { applyBuilderEdit } from "./edits.ts";
 import { DragWire } from "./drag-wire.tsx";
-import { ComponentIcon } from "./piece-icon.tsx";
-import { EditError } from "./refusal.tsx";
+import { ComponentIcon } from "./component-icon.tsx";
+import { EditError } from "./edit-error.tsx";
 import { Trial } from "./trial.tsx";
 import type { Kind } from "./systems.ts";
 import "./build.css";

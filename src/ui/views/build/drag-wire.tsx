@@ -1,5 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { applyBuilderEdit } from "./moves.ts";
+import { applyBuilderEdit } from "./edits.ts";
 import { connect } from "./wiring.ts";
 
 /** A connection being dragged from a component to the pointer, in viewport pixels. */

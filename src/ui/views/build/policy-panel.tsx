@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { AttemptsBar } from "./attempts-bar.tsx";
-import { applyBuilderEdit } from "./moves.ts";
+import { applyBuilderEdit } from "./edits.ts";
 import {
   explicitPolicyValue,
   POLICY_FIELDS,
@@ -12,7 +12,7 @@ import {
   withPreset,
   withValue,
 } from "./policy.ts";
-import { EditError } from "./refusal.tsx";
+import { EditError } from "./edit-error.tsx";
 import { componentsOf, mapAt, type Component, type Data } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 

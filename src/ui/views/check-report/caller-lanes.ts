@@ -1,4 +1,4 @@
-import type { ReportedOperation } from "../../../judge/index.ts";
+import type { ReportedOperation } from "../../../checkers/report/index.ts";
 
 /** Operations drawn in one row. */
 export interface CallerLane {

@@ -1,6 +1,6 @@
 import type { Relation } from "../../../checkers/index.ts";
-import type { WitnessOperation } from "../../../judge/index.ts";
-import { formatRelation } from "../consistency-map/relation-words.ts";
+import type { WitnessOperation } from "../../../checkers/report/index.ts";
+import { formatRelation } from "../consistency-map/relation-labels.ts";
 import { placeArrows, type PlacedJoin } from "../consistency-map/witness/witness-layout.ts";
 import type { ChartLayout, ChartViewport } from "./chart-layout.ts";
 

@@ -1,4 +1,4 @@
-import type { Fault } from "../../../judge/index.ts";
+import type { Fault } from "../../../checkers/report/index.ts";
 import { clip, clipEnd } from "../consistency-map/clip.ts";
 import { linearScale, type LinearScale } from "../../shared/components/linear-scale.ts";
 import type { Axis, AxisRange, Tick } from "./axis.ts";

@@ -1,6 +1,6 @@
 import { TRANSACTION } from "../../../history/index.ts";
-import type { ReportedOperation, ReportedWitness, WitnessOperation } from "../../../judge/index.ts";
-import { isWrongRead } from "./operation-words.ts";
+import type { ReportedOperation, ReportedWitness, WitnessOperation } from "../../../checkers/report/index.ts";
+import { isWrongRead } from "./operation-labels.ts";
 
 /** The start or end of an operation or fault, located in the history by entry, line and time where available. */
 export interface HistoryPoint {

@@ -5,9 +5,9 @@ import type {
   ReportedElement,
   ElementsSummary,
   ReportedOperation,
-} from "../../../judge/index.ts";
+} from "../../../checkers/report/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { formatOperationLines } from "./operation-words.ts";
+import { formatOperationLines } from "./operation-labels.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /** Maximum number of items listed individually. */

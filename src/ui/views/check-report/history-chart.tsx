@@ -1,11 +1,11 @@
 import { useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
-import type { Fault, ReportedOperation } from "../../../judge/index.ts";
+import type { Fault, ReportedOperation } from "../../../checkers/report/index.ts";
 import { useTextWidth } from "../consistency-map/use-text-width.ts";
 import { useSize } from "../../shared/components/use-size.ts";
 import { createAxis, hasTimestamps, type Axis } from "./axis.ts";
 import { laneByCaller } from "./caller-lanes.ts";
 import { Faults, Ticks } from "./chart-marks.tsx";
-import { createChartNavigation } from "./chart-moves.ts";
+import { createChartNavigation } from "./chart-navigation.ts";
 import { ChartTools } from "./chart-tools.tsx";
 import { drawnOperations, NO_WITNESS } from "./drawn-operations.ts";
 import {
@@ -15,7 +15,7 @@ import {
   operationAt,
   placeLanes,
 } from "./history-layout.ts";
-import { useVisibleRange } from "./use-shown.ts";
+import { useVisibleRange } from "./use-visible-range.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {

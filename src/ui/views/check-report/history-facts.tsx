@@ -1,9 +1,9 @@
 import type { ReactNode } from "react";
 import { pluralize, formatTime } from "../../../base/index.ts";
-import type { CheckReport } from "../../../judge/index.ts";
+import type { CheckReport } from "../../../checkers/report/index.ts";
 import { FORMAT_TITLES } from "../../../history/index.ts";
 import { Convergence, Elements } from "./element-facts.tsx";
-import { formatOperationLines } from "./operation-words.ts";
+import { formatOperationLines } from "./operation-labels.ts";
 import { formatInteger, formatTimestamp } from "../../shared/format/time.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 

@@ -1,5 +1,5 @@
 import { countLeading } from "../../../base/index.ts";
-import type { Fault, ReportedOperation } from "../../../judge/index.ts";
+import type { Fault, ReportedOperation } from "../../../checkers/report/index.ts";
 import { clip, clipEnd } from "../consistency-map/clip.ts";
 import { linearScale, type LinearScale } from "../../shared/components/linear-scale.ts";
 import type { Axis, AxisRange } from "./axis.ts";

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import type { CheckReport } from "../../../judge/index.ts";
+import type { CheckReport } from "../../../checkers/report/index.ts";
 import { useIsNarrow } from "../../shared/components/use-media.ts";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 

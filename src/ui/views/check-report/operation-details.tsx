@@ -6,8 +6,8 @@ import type {
   CheckReport,
   ExpectedReadResult,
   WitnessOperation,
-} from "../../../judge/index.ts";
-import { formatRelation } from "../consistency-map/relation-words.ts";
+} from "../../../checkers/report/index.ts";
+import { formatRelation } from "../consistency-map/relation-labels.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { witnessTransactionName, NO_WITNESS } from "./drawn-operations.ts";
 import {
@@ -16,7 +16,7 @@ import {
   isWrongRead,
   formatOperationLines,
   formatOperationTimes,
-} from "./operation-words.ts";
+} from "./operation-labels.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {

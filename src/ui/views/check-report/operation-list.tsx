@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
-import type { ReportedWitness, CheckReport } from "../../../judge/index.ts";
+import type { ReportedWitness, CheckReport } from "../../../checkers/report/index.ts";
 import { witnessTransactionName } from "./drawn-operations.ts";
-import { formatOperationLines, formatOperationTimes } from "./operation-words.ts";
+import { formatOperationLines, formatOperationTimes } from "./operation-labels.ts";
 
 interface Props {
   readonly witness: ReportedWitness;

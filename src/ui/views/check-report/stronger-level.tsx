@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { levelsOf, weakerThan } from "../../../checkers/index.ts";
-import type { CheckReport } from "../../../judge/index.ts";
+import type { CheckReport } from "../../../checkers/report/index.ts";
 
 interface Props {
   readonly judgement: CheckReport;

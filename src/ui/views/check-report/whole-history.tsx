@@ -1,5 +1,5 @@
 import { useState, type ReactNode } from "react";
-import type { CheckReport } from "../../../judge/index.ts";
+import type { CheckReport } from "../../../checkers/report/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { NO_WITNESS } from "./drawn-operations.ts";
 import { HistoryChart } from "./history-chart.tsx";

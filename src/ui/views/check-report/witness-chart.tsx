@@ -1,15 +1,15 @@
 import { useId, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
-import type { Fault, ReportedOperation, ReportedWitness } from "../../../judge/index.ts";
+import type { Fault, ReportedOperation, ReportedWitness } from "../../../checkers/report/index.ts";
 import { useTextWidth } from "../consistency-map/use-text-width.ts";
 import { useSize } from "../../shared/components/use-size.ts";
 import { createAxis, hasTimestamps, defaultAxisKind, type Axis } from "./axis.ts";
 import { hasRelationLabels, layoutArrows } from "./chart-arrows.ts";
 import { layoutChart } from "./chart-layout.ts";
 import { ArrowLine, ArrowLabel, BarMark, Faults, Lanes, Ticks } from "./chart-marks.tsx";
-import { createChartNavigation } from "./chart-moves.ts";
+import { createChartNavigation } from "./chart-navigation.ts";
 import { ChartTools } from "./chart-tools.tsx";
 import { drawnOperations } from "./drawn-operations.ts";
-import { useVisibleRange } from "./use-shown.ts";
+import { useVisibleRange } from "./use-visible-range.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "../consistency-map/witness/witness.css";
 

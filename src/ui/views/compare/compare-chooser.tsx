@@ -8,7 +8,7 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { seek } from "../../run/state/player.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
-import { defaultComparisonScenario } from "./likely-other.ts";
+import { defaultComparisonScenario } from "./default-comparison.ts";
 import "../../shared/components/dialog.css";
 import "./compare.css";
 

@@ -3,7 +3,7 @@ import { ConeLine } from "../diagram/cone-line.tsx";
 import { DiagramFilter, SpaceTimePlot } from "../diagram/space-time.tsx";
 import { ZoomTools } from "../diagram/zoom-tools.tsx";
 import { useIsPhone } from "../../shared/components/use-media.ts";
-import { ComparedRunProvider, useIsComparedRunActive } from "./other-side.tsx";
+import { ComparedRunProvider, useIsComparedRunActive } from "./compared-run-provider.tsx";
 import "./compare.css";
 
 /** Shows the space-time diagrams of both runs, stacked on the same time axis. */

@@ -1,6 +1,6 @@
 import { Suspense, type ReactNode } from "react";
 import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
-import { TopologyView } from "../topology/stage.tsx";
+import { TopologyView } from "../topology/topology-view.tsx";
 import { useCompared } from "../../run/state/run-store.ts";
 import { useCompareChooser } from "./compare-store.ts";
 
@@ -10,7 +10,7 @@ const SpaceTime = onDemandWithoutSuspense(
   async () => (await loadDiagram()).SpaceTime,
   <p className="table-empty quiet">Fetching the diagram…</p>,
 );
-const CompareStage = onDemand(async () => (await import("./compare-stage.tsx")).CompareTopology);
+const CompareStage = onDemand(async () => (await import("./compare-topology.tsx")).CompareTopology);
 const CompareDiagram = onDemand(async () => (await import("./compare-diagram.tsx")).CompareDiagram);
 const Difference = onDemand(async () => (await import("./compare-panels.tsx")).NodeDifference);
 const Verdicts = onDemand(async () => (await import("./compare-panels.tsx")).CompareVerdicts);

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { Family } from "../../../checkers/index.ts";
-import type { ModelStates, Status } from "./lit.ts";
+import type { ModelStates, Status } from "./model-states.ts";
 import { StatusShape } from "./status-mark.tsx";
 
 interface Props {

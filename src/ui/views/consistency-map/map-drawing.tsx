@@ -8,9 +8,9 @@ import {
   type PlacedEdge,
   type PlacedModel,
 } from "./layout.ts";
-import { MODEL_STATUS_LABELS, type ModelStates } from "./lit.ts";
+import { MODEL_STATUS_LABELS, type ModelStates } from "./model-states.ts";
 import { MapList } from "./map-list.tsx";
-import { nextModel, type MapDirection } from "./move.ts";
+import { nextModel, type MapDirection } from "./keyboard-navigation.ts";
 import { StatusShape } from "./status-mark.tsx";
 import { useTextWidth } from "./use-text-width.ts";
 

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { findMapModel, MAP_MODELS, weakerOf, type MapModel } from "./hierarchy.ts";
-import type { ModelStates } from "./lit.ts";
+import type { ModelStates } from "./model-states.ts";
 import { ModelPanel } from "./model-panel.tsx";
 import { StatusMark } from "./status-mark.tsx";
 import { lowercaseTitle } from "./verdicts.ts";

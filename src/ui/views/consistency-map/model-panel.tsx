@@ -4,12 +4,12 @@ import { formatInteger } from "../../shared/format/time.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { CostFacts } from "./cost-facts.tsx";
 import { findMapModel, weakerOf, type MapModel } from "./hierarchy.ts";
-import { witnessedBy, type ModelStates } from "./lit.ts";
+import { witnessedBy, type ModelStates } from "./model-states.ts";
 import { StatusMark } from "./status-mark.tsx";
 import { lowercaseTitle } from "./verdicts.ts";
 import { WitnessSection } from "./witness/witness-section.tsx";
-import { resolveWitness, type ResolvedWitness } from "./witness/witness-of.ts";
-import { sessionGuaranteeDefinition, describeRelaxation } from "./weaker-words.ts";
+import { resolveWitness, type ResolvedWitness } from "./witness/resolve-witness.ts";
+import { sessionGuaranteeDefinition, describeRelaxation } from "./model-descriptions.ts";
 import { useKnownLevels } from "./use-levels.ts";
 
 interface Props {

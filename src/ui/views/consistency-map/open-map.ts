@@ -1,5 +1,5 @@
 import { useEffect } from "react";
-import { historyEntryState, onEntry, pushEntry } from "../../shared/navigation/address.ts";
+import { historyEntryState, onEntry, pushEntry } from "../../shared/navigation/url.ts";
 import { pause } from "../../run/state/player.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
-import { MODEL_STATUS_LABELS, type Status } from "./lit.ts";
+import { MODEL_STATUS_LABELS, type Status } from "./model-states.ts";
 
 const VERDICTS = { holds: "valid", violated: "invalid", unknown: "unknown" } as const;
 

@@ -2,7 +2,7 @@ import { mapLevelsOf } from "./hierarchy.ts";
 import { useEffect, type ReactNode } from "react";
 import { callsMultipleSystems } from "../../run/data/groups.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { checkRunConsistency } from "./judge-run.ts";
+import { checkRunConsistency } from "./check-run.ts";
 import type { RunLevels } from "./levels-store.ts";
 import { openMap } from "./open-map.ts";
 import { useKnownLevels } from "./use-levels.ts";

@@ -1,7 +1,7 @@
 import { useEffect } from "react";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { checkRunConsistency } from "./judge-run.ts";
+import { checkRunConsistency } from "./check-run.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
 
 /** Interval between interim checks while a run is being computed. */

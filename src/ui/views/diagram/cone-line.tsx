@@ -6,7 +6,7 @@ import { formatNamedVector, useLogicalTimes } from "./use-logical-times.ts";
 import { crossPath, glyphPath, type Family } from "../../shared/components/glyphs.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
-import { EventLabel } from "../common/event-words.tsx";
+import { EventLabel } from "../common/event-label.tsx";
 
 /** Status line below the diagram. Shows the selected or hovered event and the glyph legend. */
 export function ConeLine(): ReactNode {

@@ -2,7 +2,7 @@ import type { KeyboardEvent, ReactNode } from "react";
 import { formatInteger } from "../../shared/format/time.ts";
 import { useRetry } from "../../shared/components/use-retry.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { formatEventLabel } from "../../run/data/event-words.ts";
+import { formatEventLabel } from "../../run/data/event-labels.ts";
 import { filterNow, setFilter, useFilter, type DiagramFilter } from "../../run/state/filter-store.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { pause, seekEvent } from "../../run/state/player.ts";
@@ -11,7 +11,7 @@ import { select } from "../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../run/state/use-seen-event.ts";
 import { useLaneWindow } from "./lane-window.ts";
 import { MessageFilter, NodeFilter } from "./filter-menus.tsx";
-import { currentSearch } from "./search-now.ts";
+import { currentSearch } from "./search-cache.ts";
 import "./filter-bar.css";
 
 /** Toolbar above the diagram: event search, message and node filters, timestamp kind, and lane height. */

@@ -10,14 +10,14 @@ import { useView } from "../../run/state/view-store.ts";
 import { themeKey, useTheme } from "../../shared/theme/theme-store.ts";
 import { ConeLine } from "./cone-line.tsx";
 import { drawDiagram } from "./drawing/draw.ts";
-import { DrawScheduler } from "./drawing/drawing-frame.ts";
+import { DrawScheduler } from "./drawing/draw-scheduler.ts";
 import { pointAt, useGestures, type Pointer } from "./gestures.ts";
 import { fitCanvas } from "../../shared/components/fit-canvas.ts";
 import { scrollLanes, useLaneWindow } from "./lane-window.ts";
 import { paletteFor } from "./drawing/palette.ts";
 import type { Scene } from "./scene.ts";
-import { DiagramDescription } from "./shown.tsx";
-import { sceneOf, type Surface } from "./scene-now.ts";
+import { DiagramDescription } from "./diagram-description.tsx";
+import { sceneOf, type Surface } from "./build-scene.ts";
 import { ZoomTools } from "./zoom-tools.tsx";
 import "./space-time.css";
 

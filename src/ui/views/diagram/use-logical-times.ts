@@ -1,7 +1,7 @@
 import { useRetry } from "../../shared/components/use-retry.ts";
 import { useFilter } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { currentLogicalTimes } from "./times-now.ts";
+import { currentLogicalTimes } from "./logical-time-cache.ts";
 
 /** Vector timestamp: for each node name, the number of its events that happen before or equal the given event. */
 type NamedVector = readonly (readonly [name: string, count: number])[];

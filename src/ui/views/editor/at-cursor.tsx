@@ -4,7 +4,7 @@ import { seek } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { isSaved, useDraft } from "./draft.ts";
 import { explanationAt } from "./hover-help.ts";
-import { entryOnLine } from "./place.ts";
+import { entryOnLine } from "./yaml-location.ts";
 
 const LOOKUP_DELAY_MS = 120;
 

@@ -8,8 +8,8 @@ import { basicSetup } from "codemirror";
 import { completeScenario } from "./completions.ts";
 import { useDraft, write, type Draft } from "./draft.ts";
 import { hoverHelp } from "./hover-help.ts";
-import { lastChangeHighlight, highlightChangedLines } from "./last-move.ts";
-import { editorTheme } from "./look.ts";
+import { lastChangeHighlight, highlightChangedLines } from "./last-change.ts";
+import { editorTheme } from "./editor-theme.ts";
 import { toDiagnostics } from "./problems.ts";
 
 /** CodeMirror extensions. Edits are written to the draft store, and draft changes are applied to the editor. */

@@ -6,8 +6,8 @@ import {
   type CompletionResult,
 } from "@codemirror/autocomplete";
 import type { EditorView } from "@codemirror/view";
-import { currentScenarioSchema } from "./format.ts";
-import { completionLocations, type YamlLocation } from "./place.ts";
+import { currentScenarioSchema } from "./scenario-schema.ts";
+import { completionLocations, type YamlLocation } from "./yaml-location.ts";
 import { suggestionsAt, type Suggestion } from "./suggest.ts";
 
 /** Returns completions at the cursor, from the schema and the names defined in the scenario. */

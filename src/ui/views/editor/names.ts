@@ -1,5 +1,5 @@
 import { knownPaths, type JsonSchema } from "../../../session/index.ts";
-import type { YamlLocation } from "./place.ts";
+import type { YamlLocation } from "./yaml-location.ts";
 
 /** Node selectors for faults. A test checks that they match the engine's. */
 export const SELECTORS: Readonly<Record<string, string>> = {
@@ -67,7 +67,7 @@ export function keyNamesFor({ path, data }: YamlLocation): readonly Name[] {
 }
 
 function describesNode({ description = "", type, enum: values }: JsonSchema): boolean {
-  return type === "string" && values === undefined && /\b(replica|node)\b/.test(description);
+  return type === "string" && values === undefined && /\b(replica|node)\b/i.test(description);
 }
 
 /** Returns the replicas of all systems, or of one system if the path points into it. */

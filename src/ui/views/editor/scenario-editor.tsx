@@ -1,13 +1,13 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hasLesson, startWriting, useLesson } from "../../run/state/lesson-store.ts";
-import { useIsUnsolvedExercise } from "../exercises/sealed.ts";
+import { useIsUnsolvedExercise } from "../exercises/exercise-state.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { AtCursor } from "./at-cursor.tsx";
 import { openEditor } from "./code-editor.ts";
 import { isSaved, keepMine, takeTheirs, useDraft, write } from "./draft.ts";
-import { loadScenarioSchema } from "./format.ts";
+import { loadScenarioSchema } from "./scenario-schema.ts";
 import { Problem, ProblemList } from "./problem-list.tsx";
 import "./editor.css";
 

@@ -1,4 +1,4 @@
-import type { ProtocolExercises } from "./mistake.ts";
+import type { ProtocolExercises } from "./exercise-bug.ts";
 
 /** Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version, 2014. */
 export const raft: ProtocolExercises = {

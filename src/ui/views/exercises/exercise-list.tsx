@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { DoneIcon } from "../../shared/components/icons.tsx";
 import { useCompletedLessons } from "../courses/progress.ts";
 import { exercises } from "./exercise.ts";
-import { exerciseHash, exerciseStorageKey } from "./sealed.ts";
+import { exerciseHash, exerciseStorageKey } from "./exercise-state.ts";
 import "./mistakes.css";
 
 /** Lists the exercises by protocol and number, with a check mark for solved ones. */

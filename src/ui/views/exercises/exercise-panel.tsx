@@ -1,13 +1,13 @@
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
-import { formatWordList } from "../../shared/format/listed.ts";
-import { saveLessonAnswer } from "../lesson/keep-answer.ts";
+import { formatWordList } from "../../shared/format/list.ts";
+import { saveLessonAnswer } from "../lesson/save-answer.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { markLessonCompleted, useCompletedLessons } from "../courses/progress.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { exerciseAfter, findExercise, type Exercise } from "./exercise.ts";
 import { Explanation } from "./explanation.tsx";
-import { exerciseHash, exerciseStorageKey } from "./sealed.ts";
-import { useViolationNotice } from "./use-way-back.ts";
+import { exerciseHash, exerciseStorageKey } from "./exercise-state.ts";
+import { useViolationNotice } from "./use-violation-notice.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./mistakes.css";
 

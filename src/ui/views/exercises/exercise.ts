@@ -1,6 +1,6 @@
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { multiPaxos, raft } from "./consensus.ts";
-import type { ExerciseBug, ProtocolExercises } from "./mistake.ts";
+import type { ExerciseBug, ProtocolExercises } from "./exercise-bug.ts";
 import { abd, chain, primaryBackup, quorum } from "./replication.ts";
 import { spanner, transactional, twoPhase } from "./transactions.ts";
 import { causal, multiLeader } from "./weak-consistency.ts";

@@ -1,9 +1,9 @@
 import { err, ok, type Result } from "../../../base/index.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
-import type { OpenRequest } from "../../run/link/opened.ts";
+import type { OpenRequest } from "../../run/link/run-origin.ts";
 import { findExercise } from "./exercise.ts";
 import { exerciseText } from "./exercise-text.ts";
-import { exerciseFile } from "./sealed.ts";
+import { exerciseFile } from "./exercise-state.ts";
 
 const TASK =
   "The code of this cluster breaks one rule of its protocol. Inject faults until a check is violated, then say which rule it is.";

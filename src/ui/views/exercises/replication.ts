@@ -1,4 +1,4 @@
-import type { ProtocolExercises } from "./mistake.ts";
+import type { ProtocolExercises } from "./exercise-bug.ts";
 
 const ACKNOWLEDGED_TOO_SOON = "A replica acknowledges a write before it is on its disk.";
 

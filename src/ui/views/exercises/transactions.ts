@@ -1,4 +1,4 @@
-import type { ProtocolExercises } from "./mistake.ts";
+import type { ProtocolExercises } from "./exercise-bug.ts";
 
 const NOT_DURABLE = "A commit is acknowledged before it is on the disk.";
 const DIRTY = "A transaction reads values that another one has not committed.";

@@ -1,4 +1,4 @@
-import type { ProtocolExercises } from "./mistake.ts";
+import type { ProtocolExercises } from "./exercise-bug.ts";
 
 const BY_ARRIVAL =
   "A replica applies updates in the order of arrival, also one that depends on a missing one.";

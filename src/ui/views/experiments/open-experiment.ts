@@ -21,5 +21,5 @@ export function openSweep(name?: string): void {
 
 /** Opens the fuzzer, which searches for faults that violate the current run's checks. */
 export function openFuzzer(): void {
-  openExperiment(async () => (await import("./open-failures.ts")).openFuzzPage());
+  openExperiment(async () => (await import("./open-fuzz.ts")).openFuzzPage());
 }

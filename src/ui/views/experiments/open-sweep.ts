@@ -1,8 +1,8 @@
-import { currentScenarioRef } from "../../run/worker-pool/document-now.ts";
-import { isUnsolvedExercise } from "../exercises/sealed.ts";
+import { currentScenarioRef } from "../../run/worker-pool/current-scenario.ts";
+import { isUnsolvedExercise } from "../exercises/exercise-state.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
-import { goTo } from "../../shared/navigation/address.ts";
-import { sweepHash } from "./sweep-address.ts";
+import { goTo } from "../../shared/navigation/url.ts";
+import { sweepHash } from "./sweep-url.ts";
 
 /**
  * Opens a sweep of the current run, including its edits.

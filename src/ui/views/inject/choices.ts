@@ -1,4 +1,4 @@
-import { styleOfRole } from "../common/role-look.ts";
+import { styleOfRole } from "../common/role-style.ts";
 import { groupsOf } from "../../run/data/groups.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";

@@ -1,5 +1,5 @@
 import type { LinkFrame } from "../../../session/index.ts";
-import { formatWordList } from "../../shared/format/listed.ts";
+import { formatWordList } from "../../shared/format/list.ts";
 import { formatTimestamp } from "../../shared/format/time.ts";
 import type { NodeStatus } from "../../run/data/node-history.ts";
 import {

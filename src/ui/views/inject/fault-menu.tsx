@@ -8,7 +8,7 @@ import { choicesFor } from "./choices.ts";
 import { formatFaultTarget, type FaultChoice } from "./fault-entries.ts";
 import { FaultFormPanel } from "./fault-form-panel.tsx";
 import { closeFaultMenu, useFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
-import { menuContainer } from "./menu-place.ts";
+import { menuContainer } from "./menu-container.ts";
 import { PlanItems } from "./plan-items.tsx";
 import "./fault-menu.css";
 

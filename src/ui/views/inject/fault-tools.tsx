@@ -5,7 +5,7 @@ import { redo, undo } from "../../run/engine/run-controller.ts";
 import { RedoIcon, UndoIcon } from "../../shared/components/icons.tsx";
 import { useIsPhone } from "../../shared/components/use-media.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { InjectLabel } from "./inject-words.tsx";
+import { InjectLabel } from "./inject-label.tsx";
 import { InjectMenu } from "./on-demand.ts";
 import "./fault-tools.css";
 

@@ -7,8 +7,8 @@ import { select } from "../../run/state/selection-store.ts";
 import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS } from "./targets.ts";
 import { FaultItem } from "./fault-menu.tsx";
 import { openFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
-import { InjectLabel } from "./inject-words.tsx";
-import { menuContainer } from "./menu-place.ts";
+import { InjectLabel } from "./inject-label.tsx";
+import { menuContainer } from "./menu-container.ts";
 import { beginPartition } from "./partition-store.ts";
 
 /**

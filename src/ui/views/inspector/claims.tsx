@@ -4,7 +4,7 @@ import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { VariantClaims } from "./tries.tsx";
+import { VariantClaims } from "./variant-claims.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /**

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { isLeadingRole } from "../../../base/index.ts";
-import { formatPhase } from "../common/role-look.ts";
+import { formatPhase } from "../common/role-style.ts";
 import { shortName } from "../../shared/components/short-name.ts";
 import { groupsOf, nameInGroup, spokenName, type NodeGroup } from "../../run/data/groups.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";

@@ -1,9 +1,9 @@
 import { Suspense, useEffect, useState, type ReactNode } from "react";
 import type { EventDetail } from "../../../session/index.ts";
 import { formatNamedVector, useLogicalTimes } from "../diagram/use-logical-times.ts";
-import { currentLightCone } from "../diagram/scene-now.ts";
+import { currentLightCone } from "../diagram/build-scene.ts";
 import { eventDetail } from "../../run/engine/run-controller.ts";
-import { formatWordList } from "../../shared/format/listed.ts";
+import { formatWordList } from "../../shared/format/list.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";

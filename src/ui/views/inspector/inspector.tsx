@@ -1,6 +1,6 @@
 import { Suspense, useEffect, useRef, type ReactNode } from "react";
 import { NodeDifference, OrBothVerdicts } from "../compare/on-demand.tsx";
-import { useBookmarks } from "../../run/state/marks-store.ts";
+import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
@@ -37,7 +37,7 @@ const GroupPanel = onDemandWithoutSuspense(
 const ComponentPanel = onDemandWithoutSuspense(
   async () => (await import("../build/component-panel.tsx")).ComponentPanel,
 );
-const MarksList = onDemand(async () => (await import("../bookmarks/marks-list.tsx")).BookmarkList);
+const MarksList = onDemand(async () => (await import("../bookmarks/bookmark-list.tsx")).BookmarkList);
 
 /** Side panel with the selection, verdicts, and parameters. */
 export function Inspector(): ReactNode {

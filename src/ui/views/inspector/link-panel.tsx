@@ -3,7 +3,7 @@ import { useShallow } from "zustand/react/shallow";
 import { pluralize, formatTime } from "../../../base/index.ts";
 import type { LinkFrame } from "../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
-import { formatEventLabel } from "../../run/data/event-words.ts";
+import { formatEventLabel } from "../../run/data/event-labels.ts";
 import { LinkRecords, quantile } from "../../run/data/link-records.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
-import { styleOfRole, formatPhase } from "../common/role-look.ts";
+import { styleOfRole, formatPhase } from "../common/role-style.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";

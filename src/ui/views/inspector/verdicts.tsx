@@ -3,7 +3,7 @@ import { pluralize } from "../../../base/index.ts";
 import { formatCoverage } from "../../../metrics/index.ts";
 import type { CheckView, Conclusion, RunReport } from "../../../session/index.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
-import { formatWordList } from "../../shared/format/listed.ts";
+import { formatWordList } from "../../shared/format/list.ts";
 import { formatMetricWithUnit } from "../../shared/format/metric.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { openFuzzer } from "../experiments/open-experiment.ts";
@@ -15,7 +15,7 @@ import { formatClientOperation, type Operation } from "../../run/data/operations
 import { goToEvent } from "../../run/state/go-to.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { useUserChanges } from "./use-changed.ts";
+import { useUserChanges } from "./use-user-changes.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);

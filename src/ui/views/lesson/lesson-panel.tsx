@@ -1,5 +1,5 @@
 import { lazy, Suspense, type ReactNode } from "react";
-import { useExerciseName } from "../exercises/sealed.ts";
+import { useExerciseName } from "../exercises/exercise-state.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { setView } from "../../run/state/view-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -9,7 +9,7 @@ import "./lesson.css";
 
 // Load the Markdown parser with the first lesson. A run without a lesson does not need it.
 const Reading = onDemandWithoutSuspense(
-  async () => (await import("./reading.tsx")).LessonBody,
+  async () => (await import("./lesson-body.tsx")).LessonBody,
   <p className="quiet">Fetching the lesson…</p>,
 );
 

@@ -2,7 +2,7 @@ import { marked, type Token, type Tokens } from "marked";
 import { findScenarioByTitle } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { findTerms, termNamed } from "../glossary/find-terms.ts";
-import { GlossaryTerm } from "../glossary/term-word.tsx";
+import { GlossaryTerm } from "../glossary/glossary-term.tsx";
 import type { Term } from "../glossary/terms.ts";
 import { createElement, Fragment, type ReactNode } from "react";
 

@@ -1,5 +1,5 @@
 import { useEffect, type ReactNode } from "react";
-import { defaultSelection } from "../../run/link/opened.ts";
+import { defaultSelection } from "../../run/link/run-origin.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import { endOpening } from "./begin-run.ts";

@@ -5,10 +5,10 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { play } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
-import { AWAITING_PREDICTION_TEXT } from "../playback/play-or-ask.ts";
-import { saveLessonAnswer } from "./keep-answer.ts";
+import { AWAITING_PREDICTION_TEXT } from "../playback/play-actions.ts";
+import { saveLessonAnswer } from "./save-answer.ts";
 import { askedAtUs, commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
-import { RecentKeyEvents } from "./so-far.tsx";
+import { RecentKeyEvents } from "./recent-key-events.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /**

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { ParamInfo } from "../../../session/index.ts";
-import { VariantClaims, runWithSettings } from "../inspector/tries.tsx";
+import { VariantClaims, runWithSettings } from "../inspector/variant-claims.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import "../inspector/inspector.css";
 

@@ -7,10 +7,10 @@ import { pause, seek, toEnd, toStart } from "../../run/state/player.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { select, selectionNow } from "../../run/state/selection-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { bookmarkAndAnnounce } from "../bookmarks/mark-here.ts";
-import { controlHandlesKey } from "./own-keys.ts";
-import { toggleReversePlayback, playOrFocusQuestion, playOrPause } from "./play-or-ask.ts";
-import { stepAndAnnounce, stepKeyEventAndAnnounce } from "./step-and-say.ts";
+import { bookmarkAndAnnounce } from "../bookmarks/add-bookmark.ts";
+import { controlHandlesKey } from "./reserved-keys.ts";
+import { toggleReversePlayback, playOrFocusQuestion, playOrPause } from "./play-actions.ts";
+import { stepAndAnnounce, stepKeyEventAndAnnounce } from "./step-and-announce.ts";
 
 /** Global shortcuts. They apply unless the focused control handles the key itself. */
 const globalShortcuts: Readonly<Record<string, (event: KeyboardEvent) => void>> = {

@@ -13,7 +13,7 @@ import { useTheme } from "../../shared/theme/theme-store.ts";
 import { faultLabels, type FaultLabels } from "./fault-labels.ts";
 import { faultMarks, thinMarks, type FaultMark } from "./fault-mark-list.ts";
 import { FaultMarks } from "./fault-marks.tsx";
-import { KeyEventMarks } from "./moment-marks.tsx";
+import { KeyEventMarks } from "./key-event-marks.tsx";
 import {
   textWidth,
   timelineEnds,

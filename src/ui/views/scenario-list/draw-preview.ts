@@ -6,7 +6,7 @@ import { drawMessages } from "../diagram/drawing/draw-messages.ts";
 import { drawOperations } from "../diagram/drawing/draw-operations.ts";
 import { layoutLanes } from "../diagram/lanes.ts";
 import { paletteFor } from "../diagram/drawing/palette.ts";
-import { nameColumnWidth } from "../diagram/name-room.ts";
+import { nameColumnWidth } from "../diagram/name-column.ts";
 import type { Scene } from "../diagram/scene.ts";
 import { linearScale } from "../../shared/components/linear-scale.ts";
 import { groupsOf } from "../../run/data/groups.ts";

@@ -1,4 +1,4 @@
-import { findCourse } from "../courses/paths.ts";
+import { findCourse } from "../courses/courses.ts";
 
 /**
  * Folders of `scenarios/`, in gallery order. `courses/` defines each topic's title and lesson order. An unlisted folder

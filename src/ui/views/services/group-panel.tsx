@@ -9,13 +9,13 @@ import { cacheLoad } from "./data/cache-load.ts";
 import { isMeasured, MAX_SHOWN_GROUPS, type CallGroup } from "./data/call-graph.ts";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
-import { IncidentList } from "./load-story-list.tsx";
+import { IncidentList } from "./incident-list.tsx";
 import { Partitions } from "./data/partitions.tsx";
-import { CacheReadBreakdown } from "./data/read-shares.tsx";
+import { CacheReadBreakdown } from "./data/cache-read-breakdown.tsx";
 import type { RunLoad } from "./data/run-load.ts";
 import { systemAt } from "./data/phase-at.ts";
 import { clientsOf } from "./data/service-point.ts";
-import { LatencyBreakdownBar } from "./time-shares-bar.tsx";
+import { LatencyBreakdownBar } from "./latency-breakdown-bar.tsx";
 import { useLoad, type LoadNow } from "./data/use-load.ts";
 import "./group-panel.css";
 

@@ -7,7 +7,7 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
-import { RecoveryThresholdButton } from "./breaking-point-button.tsx";
+import { RecoveryThresholdButton } from "./recovery-threshold-button.tsx";
 import type { CallGroup } from "./data/call-graph.ts";
 import { limitApplies, estimateThroughputLimit, type ThroughputLimit } from "./data/bottleneck.ts";
 import { scaleTop } from "./charts/scale-top.ts";

@@ -6,7 +6,7 @@ import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
-import { RecoveryThresholdButton } from "./breaking-point-button.tsx";
+import { RecoveryThresholdButton } from "./recovery-threshold-button.tsx";
 import { outcomeAt } from "./data/outcome-at.ts";
 
 /** Shows the recovery verdict and its reason once the playhead has reached it. */

@@ -1,12 +1,12 @@
 import { useEffect, useMemo, useState, type ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { resetLinkPosition } from "../../run/link/without-place.ts";
+import { resetLinkPosition } from "../../run/link/reset-position.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { shortestHashFor } from "../../run/link/state-now.ts";
+import { shortestHashFor } from "../../run/link/capture-state.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile } from "../../shared/navigation/is-file.ts";
-import { currentRunOrigin } from "../../run/link/opened.ts";
+import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { DownloadRun } from "./download-run.tsx";

@@ -4,7 +4,7 @@ import { exportRun } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { saveFile } from "../../shared/components/save-file.ts";
 import { useIsPhone } from "../../shared/components/use-media.ts";
-import { exportImage, type ImageFormat, type ImageSubject } from "../image-export/picture.ts";
+import { exportImage, type ImageFormat, type ImageSubject } from "../image-export/export-image.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import "./export-menu.css";

@@ -7,7 +7,7 @@ import { ClassSection } from "./class-section.tsx";
 import { DownloadRun } from "./download-run.tsx";
 import { DownloadScenario } from "./download-scenario.tsx";
 import { ExportMenu } from "./export-menu.tsx";
-import { SaveRunForm } from "./keep-form.tsx";
+import { SaveRunForm } from "./save-run-form.tsx";
 import { LinkSection } from "./link-section.tsx";
 import { setShareOpen } from "./share-store.ts";
 import { useShared, type Shared } from "./use-shared.ts";

@@ -2,7 +2,7 @@ import { formatFaultLabel } from "../../../base/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import type { Columns } from "../../run/data/columns.ts";
 import { EventKind } from "../../run/data/kinds.ts";
-import { eventKindLabel } from "../../run/data/event-words.ts";
+import { eventKindLabel } from "../../run/data/event-labels.ts";
 import { hasWord, searchWords, tokensOf } from "./search-words.ts";
 
 /**

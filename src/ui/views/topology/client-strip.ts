@@ -1,6 +1,6 @@
 import { CHAR_WIDTH_EM } from "../../shared/components/short-name.ts";
 import type { GroupPart } from "./group-zones.ts";
-import type { Point } from "./layout/stage-layout.ts";
+import type { Point } from "./layout/topology-layout.ts";
 
 /**
  * Layout of the clients next to one system. Groups are stacked vertically, each as a grid of squares under its name.

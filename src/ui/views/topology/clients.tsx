@@ -1,7 +1,7 @@
 import type { KeyboardEvent, ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import { TRANSACTION } from "../../../history/index.ts";
-import { wrapWords } from "../../shared/components/fit-words.ts";
+import { wrapWords } from "../../shared/components/fit-text.ts";
 import { shortName } from "../../shared/components/short-name.ts";
 import { spokenName } from "../../run/data/groups.ts";
 import {
@@ -16,7 +16,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { countLabelLines } from "./client-strip.ts";
 import { nameSizeIn } from "./layout/name-size.ts";
-import type { Point } from "./layout/stage-layout.ts";
+import type { Point } from "./layout/topology-layout.ts";
 
 interface Props {
   readonly clients: readonly number[];

@@ -3,8 +3,8 @@ import { addToGroup } from "../../../base/index.ts";
 import type { LinkFrame } from "../../../session/index.ts";
 import { isSystem, type NodeGroup } from "../../run/data/groups.ts";
 import { LinkFault } from "./links.tsx";
-import { pointAlongLink } from "./on-the-way.ts";
-import type { Point } from "./layout/stage-layout.ts";
+import { pointAlongLink } from "./link-geometry.ts";
+import type { Point } from "./layout/topology-layout.ts";
 
 interface Props {
   readonly groups: readonly NodeGroup[];

@@ -2,13 +2,13 @@ import type { KeyboardEvent, MouseEvent, ReactNode } from "react";
 import { CHAR_WIDTH_EM, shortName } from "../../shared/components/short-name.ts";
 import { isLeadingRole } from "../../../base/index.ts";
 import type { NodeFrame, NodeInfo } from "../../../session/index.ts";
-import { formatWordList } from "../../shared/format/listed.ts";
+import { formatWordList } from "../../shared/format/list.ts";
 import { isSystem } from "../../run/data/groups.ts";
 import type { NodePhase } from "../../run/data/node-history.ts";
 import type { GroupLayout } from "./layout/group-layout.ts";
 import type { GroupPart } from "./group-zones.ts";
-import { NO_MAJORITY, formatSideCaption } from "./side-words.ts";
-import type { Point } from "./layout/stage-layout.ts";
+import { NO_MAJORITY, formatSideCaption } from "./side-labels.ts";
+import type { Point } from "./layout/topology-layout.ts";
 
 interface Props {
   readonly layout: GroupLayout;

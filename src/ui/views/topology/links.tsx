@@ -1,8 +1,8 @@
 import { memo, type MouseEvent, type ReactNode } from "react";
 import type { LinkFrame } from "../../../session/index.ts";
 import { crossPath } from "../../shared/components/glyphs.ts";
-import { pointAlongLink } from "./on-the-way.ts";
-import type { Point } from "./layout/stage-layout.ts";
+import { pointAlongLink } from "./link-geometry.ts";
+import type { Point } from "./layout/topology-layout.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {

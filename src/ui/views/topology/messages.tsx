@@ -8,8 +8,8 @@ import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { pointAlongLink, fractionAtWall } from "./on-the-way.ts";
-import type { Point, TopologyLayout } from "./layout/stage-layout.ts";
+import { pointAlongLink, fractionAtWall } from "./link-geometry.ts";
+import type { Point, TopologyLayout } from "./layout/topology-layout.ts";
 
 interface Props {
   readonly layout: TopologyLayout;

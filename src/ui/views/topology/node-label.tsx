@@ -1,10 +1,10 @@
 import { memo, type ReactNode } from "react";
 import type { NodeFrame } from "../../../session/index.ts";
-import { wrapWords } from "../../shared/components/fit-words.ts";
-import { formatPhase, phaseTextClass } from "../common/role-look.ts";
+import { wrapWords } from "../../shared/components/fit-text.ts";
+import { formatPhase, phaseTextClass } from "../common/role-style.ts";
 import { termColor } from "../../shared/components/term-color.ts";
 import type { NodePhase } from "../../run/data/node-history.ts";
-import { NAME_LINE, type LabelSide } from "./layout/stage-layout.ts";
+import { NAME_LINE, type LabelSide } from "./layout/topology-layout.ts";
 
 type LogCells = NonNullable<NodeFrame["log"]>;
 

@@ -1,10 +1,10 @@
 import { memo, type KeyboardEvent, type MouseEvent, type ReactNode } from "react";
 import type { NodePhase } from "../../run/data/node-history.ts";
 import { crossPath } from "../../shared/components/glyphs.ts";
-import { styleOfRole, formatPhase } from "../common/role-look.ts";
+import { styleOfRole, formatPhase } from "../common/role-style.ts";
 import { shortName } from "../../shared/components/short-name.ts";
 import { spokenName } from "../../run/data/groups.ts";
-import type { Point } from "./layout/stage-layout.ts";
+import type { Point } from "./layout/topology-layout.ts";
 import { useSide } from "../../run/state/sides.ts";
 
 interface Props {

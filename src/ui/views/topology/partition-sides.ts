@@ -1,5 +1,5 @@
 import { addToGroup } from "../../../base/index.ts";
-import type { TopologyInput } from "./layout/stage-layout.ts";
+import type { TopologyInput } from "./layout/topology-layout.ts";
 
 /** The sides of one active partition. A node on none of the sides can reach all of them. */
 type Partition = readonly (readonly number[])[];

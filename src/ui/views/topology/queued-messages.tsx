@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import type { NodeFrame } from "../../../session/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import type { Point, TopologyLayout } from "./layout/stage-layout.ts";
+import type { Point, TopologyLayout } from "./layout/topology-layout.ts";
 
 interface Props {
   readonly frames: readonly NodeFrame[] | undefined;

@@ -1,7 +1,7 @@
 import { useMemo, type ReactNode } from "react";
 import { isLeadingRole } from "../../../base/index.ts";
 import type { NodeInfo } from "../../../session/index.ts";
-import { formatWordList } from "../../shared/format/listed.ts";
+import { formatWordList } from "../../shared/format/list.ts";
 import { groupsOf, isSystem, type NodeGroup } from "../../run/data/groups.ts";
 import type { NodePhase } from "../../run/data/node-history.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";

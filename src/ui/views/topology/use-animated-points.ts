@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "react";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
-import type { Point } from "./layout/stage-layout.ts";
+import type { Point } from "./layout/topology-layout.ts";
 
 const DURATION_MS = 320;
 

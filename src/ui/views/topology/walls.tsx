@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
-import { fitCaptionLines, type SideCaption } from "./side-words.ts";
-import { FOOT_LINE, type TopologyLayout } from "./layout/stage-layout.ts";
+import { fitCaptionLines, type SideCaption } from "./side-labels.ts";
+import { FOOT_LINE, type TopologyLayout } from "./layout/topology-layout.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {

@@ -3,7 +3,7 @@ import {
   decodeFirstValid,
   findSubmissionCodes,
   encodeAnswers,
-} from "../../../../src/ui/pages/answers/answer-text.ts";
+} from "../../../../src/ui/pages/answers/submission-code.ts";
 import { recordAnswer, useAnswers, type Answers } from "../../../../src/ui/run/state/answers-store.ts";
 import {
   clearSubmissions,
@@ -11,7 +11,7 @@ import {
   useClass,
 } from "../../../../src/ui/pages/answers/class-store.ts";
 import { toCsv } from "../../../../src/ui/pages/answers/export-answers.ts";
-import { resolveAnswer } from "../../../../src/ui/pages/answers/question-of.ts";
+import { resolveAnswer } from "../../../../src/ui/pages/answers/resolve-answer.ts";
 import { tallyAnswers } from "../../../../src/ui/pages/answers/tally.ts";
 
 const LESSON = "replication/one-copy";

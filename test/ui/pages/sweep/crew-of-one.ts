@@ -1,5 +1,5 @@
 import { createExperimentWorker } from "../../../../src/experiments/index.ts";
-import type { WorkerPool } from "../../../../src/ui/run/worker-pool/crew.ts";
+import type { WorkerPool } from "../../../../src/ui/run/worker-pool/worker-pool.ts";
 
 /** Does the work of a page's workers in the test itself. */
 export function crewOfOne(): WorkerPool {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { CellSummary, SweepRow } from "../../../../src/experiments/index.ts";
 import { heatScale } from "../../../../src/ui/pages/sweep/charts/heat-scale.ts";
 import { worstCell, worstFirst, worstDecile } from "../../../../src/ui/pages/sweep/measure.ts";
-import { measureTitle, formatCellEstimate } from "../../../../src/ui/pages/sweep/measure-words.ts";
+import { measureTitle, formatCellEstimate } from "../../../../src/ui/pages/sweep/measure-labels.ts";
 import { paretoFront } from "../../../../src/ui/pages/sweep/charts/pareto-front.ts";
 import {
   cellAt,

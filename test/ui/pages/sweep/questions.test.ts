@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { formatOptimizeResult } from "../../../../src/experiments/index.ts";
-import { formatCombination } from "../../../../src/ui/pages/sweep/measure-words.ts";
+import { formatCombination } from "../../../../src/ui/pages/sweep/measure-labels.ts";
 import {
   runOptimization,
   INITIAL_OPTIMIZATION_STATE,
   type OptimizationState,
-} from "../../../../src/ui/pages/sweep/optimize/find-cheapest.ts";
+} from "../../../../src/ui/pages/sweep/optimize/run-optimization.ts";
 import {
   runSensitivityAnalysis,
   INITIAL_SENSITIVITY_STATE,
   type SensitivityState,
-} from "../../../../src/ui/pages/sweep/sensitivity/find-matter.ts";
+} from "../../../../src/ui/pages/sweep/sensitivity/run-sensitivity.ts";
 import { crewOfOne } from "./crew-of-one.ts";
 
 const text = `lightcone: 1

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseValueList } from "../../../../src/experiments/index.ts";
-import { parseSweepPlan, parseVariedValues } from "../../../../src/ui/pages/sweep/form/read-plan.ts";
+import { parseSweepPlan, parseVariedValues } from "../../../../src/ui/pages/sweep/form/parse-plan.ts";
 import {
   changeForm,
   initialParamValues,

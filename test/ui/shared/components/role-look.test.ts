@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { styleOfRole, formatPhase } from "../../../../src/ui/views/common/role-look.ts";
+import { styleOfRole, formatPhase } from "../../../../src/ui/views/common/role-style.ts";
 import { NodeHistory } from "../../../../src/ui/run/data/node-history.ts";
 
 const note = (node: number, text: string, value: number): Parameters<NodeHistory["add"]>[0] => ({

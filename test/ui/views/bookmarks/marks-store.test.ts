@@ -6,7 +6,7 @@ import {
   renameBookmark,
   setBookmarks,
   useBookmarks,
-} from "../../../../src/ui/run/state/marks-store.ts";
+} from "../../../../src/ui/run/state/bookmarks-store.ts";
 import { usePlayhead } from "../../../../src/ui/run/state/playhead-store.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
 import { infoOf } from "../../run/data/infos.ts";

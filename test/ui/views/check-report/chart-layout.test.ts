@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { checkHistory } from "../../../../src/judge/index.ts";
+import { checkHistory } from "../../../../src/checkers/report/index.ts";
 import { createAxis, defaultAxisKind } from "../../../../src/ui/views/check-report/axis.ts";
 import { layoutChart } from "../../../../src/ui/views/check-report/chart-layout.ts";
 import { drawnOperations } from "../../../../src/ui/views/check-report/drawn-operations.ts";
-import { zoomRange } from "../../../../src/ui/views/check-report/stretch.ts";
+import { zoomRange } from "../../../../src/ui/views/check-report/axis-range.ts";
 import { judged, violated, withoutTimes } from "./recorded.ts";
 
 const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6, hasWords: false };

@@ -1,5 +1,9 @@
 import { expect, test } from "vitest";
-import { checkHistory, type ReportedOperation, type RecordedEntry } from "../../../../src/judge/index.ts";
+import {
+  checkHistory,
+  type ReportedOperation,
+  type RecordedEntry,
+} from "../../../../src/checkers/report/index.ts";
 import { createAxis } from "../../../../src/ui/views/check-report/axis.ts";
 import { laneByCaller, laneName } from "../../../../src/ui/views/check-report/caller-lanes.ts";
 import { drawnOperations, NO_WITNESS } from "../../../../src/ui/views/check-report/drawn-operations.ts";

@@ -3,7 +3,7 @@ import {
   type ReportedLevel,
   type CheckReport,
   type RecordedEntry,
-} from "../../../../src/judge/index.ts";
+} from "../../../../src/checkers/report/index.ts";
 
 const operation = (
   process: string,

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RunInfo } from "../../../../src/session/index.ts";
-import { cachedDensity } from "../../../../src/ui/views/diagram/density-now.ts";
+import { cachedDensity } from "../../../../src/ui/views/diagram/density-cache.ts";
 import { densityOf, type DensityQuery } from "../../../../src/ui/views/diagram/density.ts";
 import type { Lane } from "../../../../src/ui/views/diagram/lanes.ts";
 import { timeColumns, type TimeColumns } from "../../../../src/ui/views/diagram/time-columns.ts";

@@ -4,7 +4,11 @@ import { SELECTOR_KEYWORDS } from "../../../../src/runtime/index.ts";
 import { scenarioJsonSchema } from "../../../../src/scenario/index.ts";
 import { explain } from "../../../../src/ui/views/editor/explain.ts";
 import { SELECTORS } from "../../../../src/ui/views/editor/names.ts";
-import { entryOnLine, yamlLocationAt, completionLocations } from "../../../../src/ui/views/editor/place.ts";
+import {
+  entryOnLine,
+  yamlLocationAt,
+  completionLocations,
+} from "../../../../src/ui/views/editor/yaml-location.ts";
 import { suggestionsAt } from "../../../../src/ui/views/editor/suggest.ts";
 import { isThorough } from "../../../thorough.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { createLoadChart } from "../../../../src/ui/views/services/charts/chart-of.ts";
+import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
 import { loadInfo, samplesOf } from "./load-infos.ts";
 

@@ -3,7 +3,7 @@ import { EventKind } from "../../../../src/runtime/index.ts";
 import { createSession, type RunInfo, type SessionApi } from "../../../../src/session/index.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { CallLoop } from "../../../../src/ui/views/services/graph/call-loop.tsx";
-import { createLoadChart } from "../../../../src/ui/views/services/charts/chart-of.ts";
+import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
 import {
   exchangeOf,
   formatGoodput,
@@ -18,7 +18,10 @@ import {
   estimateThroughputLimit,
   type ThroughputLimit,
 } from "../../../../src/ui/views/services/data/bottleneck.ts";
-import { formatMedianLatencies, incidentTimeline } from "../../../../src/ui/views/services/load-story.ts";
+import {
+  formatMedianLatencies,
+  incidentTimeline,
+} from "../../../../src/ui/views/services/incident-timeline.ts";
 import { loadOf, type RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
 import { scaleTop } from "../../../../src/ui/views/services/charts/scale-top.ts";
 import { layoutCallLoop } from "../../../../src/ui/views/services/graph/graph-layout.ts";

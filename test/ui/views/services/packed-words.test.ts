@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { packLabels } from "../../../../src/ui/views/services/graph/packed-words.ts";
+import { packLabels } from "../../../../src/ui/views/services/graph/pack-labels.ts";
 
 const words = [["300 new a second", "300 new"], ["12 answered"], ["288 errors"]];
 

@@ -5,7 +5,7 @@ import {
   clientLatencyBreakdown,
   residenceTimeBreakdown,
   LATENCY_COMPONENTS,
-} from "../../../../src/ui/views/services/data/time-shares.ts";
+} from "../../../../src/ui/views/services/data/latency-breakdown.ts";
 import { LATENCY_COMPONENT } from "../../../../src/rpc/index.ts";
 import { loadInfo, samplesOf } from "./load-infos.ts";
 

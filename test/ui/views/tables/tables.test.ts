@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { RunInfo } from "../../../../src/session/index.ts";
-import { eventKindLabel } from "../../../../src/ui/run/data/event-words.ts";
+import { eventKindLabel } from "../../../../src/ui/run/data/event-labels.ts";
 import { EventKind, NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
 import { eventFilter } from "../../../../src/ui/views/tables/event-filter.ts";
 import { Matches } from "../../../../src/ui/views/tables/matches.ts";

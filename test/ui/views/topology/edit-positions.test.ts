@@ -3,7 +3,10 @@ import {
   toRelativePosition,
   withPositions,
 } from "../../../../src/ui/views/topology/editing/edit-positions.ts";
-import { layoutTopology, type TopologyInput } from "../../../../src/ui/views/topology/layout/stage-layout.ts";
+import {
+  layoutTopology,
+  type TopologyInput,
+} from "../../../../src/ui/views/topology/layout/topology-layout.ts";
 
 const names = ["n1", "n2", "n3", "c1"];
 const input = (sides: number[][] = [[0, 1, 2]]): TopologyInput => ({

@@ -1,7 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { pointAlongLink, fractionAtWall } from "../../../../src/ui/views/topology/on-the-way.ts";
-import { layoutTopology, type TopologyInput } from "../../../../src/ui/views/topology/layout/stage-layout.ts";
+import { pointAlongLink, fractionAtWall } from "../../../../src/ui/views/topology/link-geometry.ts";
+import {
+  layoutTopology,
+  type TopologyInput,
+} from "../../../../src/ui/views/topology/layout/topology-layout.ts";
 
 const stage = (
   replicas: number,

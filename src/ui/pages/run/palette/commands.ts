@@ -5,7 +5,7 @@ import { redo, undo } from "../../../run/engine/run-controller.ts";
 import { beginPartition } from "../../../views/inject/partition-store.ts";
 import { openFuzzer, openSweep } from "../../../views/experiments/open-experiment.ts";
 import { openMap } from "../../../views/consistency-map/open-map.ts";
-import { bookmarkAndAnnounce } from "../../../views/bookmarks/mark-here.ts";
+import { bookmarkAndAnnounce } from "../../../views/bookmarks/add-bookmark.ts";
 import { setShareOpen } from "../../../views/share/share-store.ts";
 import { setEditing } from "../../../views/topology/editing/edit-store.ts";
 import { pause, toEnd, toStart } from "../../../run/state/player.ts";
@@ -13,8 +13,8 @@ import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import { setView, useView } from "../../../run/state/view-store.ts";
 import { toggleDark, toggleProjector } from "../../../shared/theme/theme-store.ts";
-import { toggleReversePlayback, playOrFocusQuestion } from "../../../views/playback/play-or-ask.ts";
-import { stepAndAnnounce, stepKeyEventAndAnnounce } from "../../../views/playback/step-and-say.ts";
+import { toggleReversePlayback, playOrFocusQuestion } from "../../../views/playback/play-actions.ts";
+import { stepAndAnnounce, stepKeyEventAndAnnounce } from "../../../views/playback/step-and-announce.ts";
 import type { PaletteItem } from "./item.ts";
 
 /** Returns the app's commands with their keyboard shortcuts. */

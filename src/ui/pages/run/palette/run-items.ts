@@ -1,15 +1,15 @@
 import type { RunInfo } from "../../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
-import { formatPhase } from "../../../views/common/role-look.ts";
-import { goToBookmark } from "../../../views/bookmarks/go-to-mark.ts";
-import { useBookmarks } from "../../../run/state/marks-store.ts";
+import { formatPhase } from "../../../views/common/role-style.ts";
+import { goToBookmark } from "../../../views/bookmarks/go-to-bookmark.ts";
+import { useBookmarks } from "../../../run/state/bookmarks-store.ts";
 import {
   KEY_EVENT_KINDS,
   NARRATED_KINDS,
   type KeyEvent,
   type KeyEventKind,
   type KeyEventIndex,
-} from "../../../run/data/moments.ts";
+} from "../../../run/data/key-events.ts";
 import {
   Operations,
   formatClientOperation,
@@ -22,7 +22,7 @@ import { pause, seek } from "../../../run/state/player.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import type { PaletteItem } from "./item.ts";
-import { parseTypedPosition } from "./place.ts";
+import { parseTypedPosition } from "./position.ts";
 
 /**
  * Limits on the items per kind, which keep the search fast enough for every keystroke. Only the most recently played

@@ -2,7 +2,7 @@ import type { RunInfo } from "../../../../session/index.ts";
 import { anotherSeed, runWithSeed } from "../../../views/editor/run-with-seed.ts";
 import { chooseFiles } from "../../../views/file-import/opened-file.ts";
 import { runFileName, serializeRunFile } from "../../../run/link/run-file.ts";
-import { shortestHashFor, captureLinkState } from "../../../run/link/state-now.ts";
+import { shortestHashFor, captureLinkState } from "../../../run/link/capture-state.ts";
 import { MAX_LINK_LENGTH } from "../../../run/link/write-link.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { copyText } from "../../../shared/components/copy-text.ts";

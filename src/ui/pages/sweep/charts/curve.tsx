@@ -13,7 +13,7 @@ import {
   shortPaths,
   shortValue,
   formatCellEstimate,
-} from "../measure-words.ts";
+} from "../measure-labels.ts";
 import { cellAt, isNumericAxis, needsLogScale, valueIndicesOf, axisPositions } from "./layout.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 

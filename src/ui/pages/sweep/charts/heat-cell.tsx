@@ -2,7 +2,7 @@ import { memo, type KeyboardEvent, type ReactNode } from "react";
 import type { PreparedSweep, SweepSet } from "../../../../experiments/index.ts";
 import { HEAT_STEPS } from "./heat-scale.ts";
 import type { Measure, CellEstimate } from "../measure.ts";
-import { formatMeasureNumber, formatCombination, formatCellEstimate } from "../measure-words.ts";
+import { formatMeasureNumber, formatCombination, formatCellEstimate } from "../measure-labels.ts";
 
 interface Props {
   readonly cell: number;

@@ -3,7 +3,7 @@ import type { PreparedSweep, Variations } from "../../../../experiments/index.ts
 import { HeatCell } from "./heat-cell.tsx";
 import type { HeatScale } from "./heat-scale.ts";
 import { getCellEstimate, type Measure } from "../measure.ts";
-import { measureTitle, shortPaths, shortValue } from "../measure-words.ts";
+import { measureTitle, shortPaths, shortValue } from "../measure-labels.ts";
 import { cellAt, valueIndicesOf } from "./layout.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";

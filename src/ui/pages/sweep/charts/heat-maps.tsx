@@ -8,7 +8,7 @@ import {
   isProportionMeasure,
   measureTitle,
   formatCombination,
-} from "../measure-words.ts";
+} from "../measure-labels.ts";
 import { valueIndicesOf } from "./layout.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 

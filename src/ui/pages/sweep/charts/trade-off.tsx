@@ -4,7 +4,7 @@ import { linearScale, type LinearScale } from "../../../shared/components/linear
 import { useSize } from "../../../shared/components/use-size.ts";
 import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
 import { isMoreBetter, getCellEstimate, type Measure } from "../measure.ts";
-import { formatMeasureNumber, measureTitle, formatCombination } from "../measure-words.ts";
+import { formatMeasureNumber, measureTitle, formatCombination } from "../measure-labels.ts";
 import { paretoFront, type TradeOffPoint } from "./pareto-front.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 

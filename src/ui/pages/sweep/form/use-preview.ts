@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import type { Result } from "../../../../base/index.ts";
 import type { PreparedSweep, InvalidSweep, SweepSource, Variations } from "../../../../experiments/index.ts";
-import { startWorkerPool } from "../../../run/worker-pool/crew.ts";
+import { startWorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import { timeRuns } from "../run-sweep.ts";
 import { SweepRuns } from "../sweep-runs.ts";
 

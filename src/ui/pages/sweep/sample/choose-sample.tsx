@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { SampleMethod } from "../../../../experiments/index.ts";
-import { parseSamplePlan, formatSamplePlan, DEFAULT_SAMPLE_PLAN } from "./read-sample.ts";
+import { parseSamplePlan, formatSamplePlan, DEFAULT_SAMPLE_PLAN } from "./sample-plan.ts";
 
 interface Props {
   readonly sample: string | undefined;

@@ -11,7 +11,7 @@ import {
   formatCombination,
   shortPaths,
   formatCellEstimate,
-} from "../measure-words.ts";
+} from "../measure-labels.ts";
 import { sortedUniqueValues, axisPositions } from "../charts/layout.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 

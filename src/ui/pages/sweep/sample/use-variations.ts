@@ -6,11 +6,11 @@ import {
   type SweepSource,
   type Variations,
 } from "../../../../experiments/index.ts";
-import { startWorkerPool } from "../../../run/worker-pool/crew.ts";
+import { startWorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
-import { formatErrorLines } from "../sensitivity/find-matter.ts";
-import { MAX_SWEEP_RUNS, parseSweepPlan } from "../form/read-plan.ts";
-import { parseVariedFactors, parseSamplePlan } from "./read-sample.ts";
+import { formatErrorLines } from "../sensitivity/run-sensitivity.ts";
+import { MAX_SWEEP_RUNS, parseSweepPlan } from "../form/parse-plan.ts";
+import { parseVariedFactors, parseSamplePlan } from "./sample-plan.ts";
 
 interface Planned {
   /** Undefined if the plan is invalid, too large, or still pending. */

@@ -9,8 +9,8 @@ import {
   type SensitivityResult,
 } from "../../../../experiments/index.ts";
 import type { Measure } from "../measure.ts";
-import { formatEnds, measureTitle, formatMeasureValue } from "../measure-words.ts";
-import type { SensitivityState } from "./find-matter.ts";
+import { formatEnds, measureTitle, formatMeasureValue } from "../measure-labels.ts";
+import type { SensitivityState } from "./run-sensitivity.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
 interface Props {

@@ -5,7 +5,7 @@ import { useTextWidth } from "../use-text-width.ts";
 import { BAR_HEIGHT, BAR_LABEL_GAP } from "./witness-arrow.ts";
 import { layoutWitness, type PlacedBar, type PlacedJoin } from "./witness-layout.ts";
 import { clip } from "../clip.ts";
-import { barOf, drawnPart, type ResolvedWitness } from "./witness-of.ts";
+import { barOf, drawnPart, type ResolvedWitness } from "./resolve-witness.ts";
 import "./witness.css";
 
 interface Props {

@@ -10,7 +10,7 @@ import { setView } from "../../../run/state/view-store.ts";
 import { findMapModel } from "../hierarchy.ts";
 import { leaveMapFor } from "../open-map.ts";
 import { WitnessDrawing } from "./witness-drawing.tsx";
-import { witnessLines, type ResolvedWitness } from "./witness-of.ts";
+import { witnessLines, type ResolvedWitness } from "./resolve-witness.ts";
 
 /** Shows the minimal witness and its explanation, with buttons to view it in the run and copy it as a history. */
 export function WitnessSection({

@@ -1,5 +1,5 @@
 import type { Family } from "../../../shared/components/glyphs.ts";
-import { cachedDensity } from "../density-now.ts";
+import { cachedDensity } from "../density-cache.ts";
 import type { Density } from "../density.ts";
 import { drawLosses } from "./draw-losses.ts";
 import { drawRuns, stepOf } from "../runs.ts";

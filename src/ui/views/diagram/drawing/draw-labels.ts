@@ -1,10 +1,10 @@
 import { axisDigits, formatSeconds } from "../../../shared/format/time.ts";
-import { styleOfRole, formatPhase } from "../../common/role-look.ts";
+import { styleOfRole, formatPhase } from "../../common/role-style.ts";
 import { shortName } from "../../../shared/components/short-name.ts";
 import { Operations, outcomeAt } from "../../../run/data/operations.ts";
 import { visibleFaults } from "./draw-faults.ts";
 import type { Lane } from "../lanes.ts";
-import { lettersIn } from "../name-room.ts";
+import { lettersIn } from "../name-column.ts";
 import { font, stateLabelTime, type Scene } from "../scene.ts";
 
 /** Draws the time axis and its grid lines. */

@@ -1,8 +1,8 @@
-import { styleOfRole } from "../../common/role-look.ts";
+import { styleOfRole } from "../../common/role-style.ts";
 import type { NodePhase } from "../../../run/data/node-history.ts";
 import { drawTerms } from "./draw-terms.ts";
 import type { Lane } from "../lanes.ts";
-import { coneParts, visiblePhases } from "../phases-in-sight.ts";
+import { coneParts, visiblePhases } from "../visible-phases.ts";
 import { seenX, type Scene } from "../scene.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { Lane } from "../lanes.ts";
-import { coneParts, visiblePhases } from "../phases-in-sight.ts";
+import { coneParts, visiblePhases } from "../visible-phases.ts";
 import { font, seenX, type Scene } from "../scene.ts";
 
 const HEIGHT = 2;

@@ -111,7 +111,7 @@ function choicesOf(
 ): readonly string[] | undefined {
   if (values !== undefined) return values.map(formatValue);
   if (type === "boolean") return ["false", "true"];
-  return /\bthe replica\b/.test(description) ? replicasOf(data, path).map(({ name }) => name) : undefined;
+  return /\bthe replica\b/i.test(description) ? replicasOf(data, path).map(({ name }) => name) : undefined;
 }
 
 /**

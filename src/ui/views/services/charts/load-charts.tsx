@@ -4,7 +4,7 @@ import { useRun } from "../../../run/state/run-store.ts";
 import { select, useSelection } from "../../../run/state/selection-store.ts";
 import { BinSlider, useKnownBins } from "./bin-slider.tsx";
 import { abridgeGroups, isMeasured, MAX_SHOWN_GROUPS, type CallGroup } from "../data/call-graph.ts";
-import { createLoadChart, type RowValues } from "./chart-of.ts";
+import { createLoadChart, type RowValues } from "./binned-chart.ts";
 import { LatencyChart } from "./latency-chart.tsx";
 import { LoadPlot } from "./load-plot.tsx";
 import type { RunLoad } from "../data/run-load.ts";

@@ -1,7 +1,7 @@
 import { scaleLinear } from "d3";
 import { memo, type ReactNode } from "react";
 import { isolatedBins, type TimeBins } from "../../charts/time-bins.ts";
-import type { RowValues } from "./chart-of.ts";
+import type { RowValues } from "./binned-chart.ts";
 import { topOf, type LoadRow, type Shape } from "./load-rows.ts";
 import type { PlotArea, Scale } from "./plot-frame.tsx";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";

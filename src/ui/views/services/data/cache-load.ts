@@ -1,6 +1,6 @@
 import { toPercent } from "../../../../base/index.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
-import type { LabelVariants } from "../graph/packed-words.ts";
+import type { LabelVariants } from "../graph/pack-labels.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { RATE_WINDOW_US, type RunLoad, type SampledFact } from "./run-load.ts";
 

@@ -1,7 +1,7 @@
 import { formatTime } from "../../../../base/index.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 import type { CallGroup } from "./call-graph.ts";
-import type { LabelVariants } from "../graph/packed-words.ts";
+import type { LabelVariants } from "../graph/pack-labels.ts";
 import { RATE_WINDOW_US, type RunLoad, type SampledFact } from "./run-load.ts";
 
 /** A stream's load and consumer lag at one sample. Rates are per second, averaged over the last few seconds. */

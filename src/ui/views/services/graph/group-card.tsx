@@ -9,12 +9,12 @@ import { exchangeOf, formatGoodput } from "../exchange.ts";
 import { GroupButton } from "../group-button.tsx";
 import { NodeRow } from "./node-row.tsx";
 import { OPEN_BUTTON_CHARS, OpenButton } from "../open-button.tsx";
-import { packLabels, formatForScreenReader, type LabelVariants } from "./packed-words.ts";
+import { packLabels, formatForScreenReader, type LabelVariants } from "./pack-labels.ts";
 import { isActiveLeader, systemAt } from "../data/phase-at.ts";
 import { NO_COUNTS, withoutTotals, type RunLoad } from "../data/run-load.ts";
 import { ServiceRows } from "../charts/service-rows.tsx";
 import { SystemDrawing } from "./system-drawing.tsx";
-import { formatSystemLabels } from "../system-words.ts";
+import { formatSystemLabels } from "../system-labels.ts";
 import type { LoadNow } from "../data/use-load.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 

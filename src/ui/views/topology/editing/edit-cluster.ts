@@ -4,7 +4,7 @@ import { edit } from "../../../run/engine/run-controller.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { runNow } from "../../../run/state/run-store.ts";
 import { useTopologyEdit, type RelativePosition } from "./edit-store.ts";
-import { describeReferences } from "../named-by.ts";
+import { describeReferences } from "../describe-references.ts";
 
 /**
  * Cluster edits made in the topology view. Each changes the scenario text, which reruns if it is still valid. A node

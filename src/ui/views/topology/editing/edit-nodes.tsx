@@ -3,7 +3,7 @@ import { select } from "../../../run/state/selection-store.ts";
 import { saveNodePosition, removeClusterNode } from "./edit-cluster.ts";
 import { toRelativePosition } from "./edit-positions.ts";
 import { moveTo, setEditing, useTopologyEdit } from "./edit-store.ts";
-import type { Point, TopologyInput, TopologyLayout } from "../layout/stage-layout.ts";
+import type { Point, TopologyInput, TopologyLayout } from "../layout/topology-layout.ts";
 
 interface Props {
   readonly names: readonly string[];

@@ -7,7 +7,7 @@ import {
   type Point,
   type TopologyInput,
   type TopologyLayout,
-} from "../layout/stage-layout.ts";
+} from "../layout/topology-layout.ts";
 
 /** Custom node positions, stored in the scenario as fractions of the view's size. */
 

@@ -1,5 +1,5 @@
 import { evenAngles } from "./ring.ts";
-import type { Column, Point } from "./stage-layout.ts";
+import type { Column, Point } from "./topology-layout.ts";
 
 /** Number of ellipse samples. It is low because the rings are small and many candidates are tried. */
 const FEW_SAMPLES = 120;

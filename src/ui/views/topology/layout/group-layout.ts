@@ -10,9 +10,9 @@ import {
   layoutWithStackedLabels,
   type Placement,
   type RingConstraints,
-} from "./place-ring.ts";
+} from "./ring-layout.ts";
 
-import type { LabelSide, Point, TopologyLayout } from "./stage-layout.ts";
+import type { LabelSide, Point, TopologyLayout } from "./topology-layout.ts";
 
 /**
  * Input for laying out several systems. Each system is a ring or row with its clients next to it, in a grid chosen to

@@ -1,4 +1,4 @@
-import type { Column, Point } from "./stage-layout.ts";
+import type { Column, Point } from "./topology-layout.ts";
 
 /** Positions a column's nodes on an ellipse, with horizontal margin `aside` and vertical margin `over`. */
 export function ringOf(

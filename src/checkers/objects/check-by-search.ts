@@ -1,0 +1,121 @@
+import { toCanonicalJson, type Operation } from "../../history/index.ts";
+import { Budget } from "../budget.ts";
+import { describeOperation } from "../describe.ts";
+import { modelForKey } from "../initial-value.ts";
+import type { LevelOptions } from "../level-result.ts";
+import type { AnyModel } from "../model.ts";
+import { isCounterConsistent } from "../sets/counters.ts";
+import { CausalitySearch, type CausalLevel } from "./causal/causality-search.ts";
+import { setFinders } from "../sets/check-sets.ts";
+import { findUnexplainedProcess } from "./pram-search.ts";
+
+/**
+ * Maximum history lengths for the PRAM search and the causality search. Longer histories are checked only at the
+ * strongest levels.
+ */
+const MAX_PRAM_OPERATIONS = 5_000;
+const MAX_CAUSAL_OPERATIONS = 300;
+
+/**
+ * A verdict without a witness. `stranger` is an operation that is a violation on its own, and `pattern` names that
+ * violation.
+ */
+export interface SearchVerdict {
+  readonly verdict: "valid" | "invalid";
+  readonly why: string;
+  readonly stranger?: Operation;
+  readonly pattern?: string;
+}
+
+/**
+ * Checks PRAM by search, for objects whose results do not reveal the reads-from relation. Returns undefined if the
+ * search is too expensive or if initial values differ by key.
+ */
+export function checkPramBySearch(
+  operations: readonly Operation[],
+  model: AnyModel,
+  options: LevelOptions,
+  callerOf: (operation: Operation) => string,
+): SearchVerdict | undefined {
+  if (operations.length > MAX_PRAM_OPERATIONS || model.under !== undefined) return undefined;
+  const budget = new Budget(options);
+  const process = findUnexplainedProcess(operations, model, budget);
+  if (budget.exceeded !== undefined) return undefined;
+  if (process === undefined)
+    return { verdict: "valid", why: "For each process an order was found that explains its own answers." };
+  const caller = callerOf(operations.find((one) => one.process === process)!);
+  return {
+    verdict: "invalid",
+    why: `No order of what all have changed explains what ${caller} was answered.`,
+  };
+}
+
+/** The step limit for the causality search. */
+const CAUSALITY_STEPS = 100_000;
+
+/**
+ * Checks a causal level by search, for objects whose results do not reveal the reads-from relation. Returns undefined
+ * if the search is too expensive.
+ */
+export function checkCausalBySearch(
+  operations: readonly Operation[],
+  model: AnyModel,
+  level: CausalLevel,
+  options: LevelOptions,
+): SearchVerdict | undefined {
+  const wrong = model.blame && operations.find((one) => one.type === "ok" && model.blame!(one, operations));
+  if (wrong !== undefined)
+    return {
+      verdict: "invalid",
+      why: `${describeOperation(wrong)} ${model.blame!(wrong, operations)}, whatever it has seen.`,
+      stranger: wrong,
+    };
+  if (operations.length > MAX_CAUSAL_OPERATIONS || model.under !== undefined) return undefined;
+  const budget = new Budget(options).child(CAUSALITY_STEPS);
+  const found = new CausalitySearch(operations, model, level, budget).run();
+  if (found === "running") return undefined;
+  return found === "found"
+    ? { verdict: "valid", why: "For each operation a past was found that explains its answer." }
+    : {
+        verdict: "invalid",
+        why: "Whatever each operation may have seen, that does not explain every answer.",
+      };
+}
+
+/** Checks a level using a counter's sums or a queue's elements. Returns undefined if they are inconclusive. */
+export function checkByContent(
+  operations: readonly Operation[],
+  model: AnyModel,
+  name: string,
+  options: LevelOptions,
+): SearchVerdict | undefined {
+  const { amountOf, elementOf } = model;
+  if (elementOf !== undefined && name.startsWith("causal")) {
+    const stranger = findThinAirDequeue(operations, elementOf);
+    if (stranger === undefined) return undefined;
+    const why = `${toCanonicalJson(stranger.output)} was taken out of the queue, and never put in.`;
+    return { verdict: "invalid", why, stranger, pattern: "ThinAirRead" };
+  }
+  if (amountOf === undefined) return undefined;
+  const counter = {
+    amountOf,
+    initialOf: (key: string | undefined) => modelForKey(model, key).init as number,
+  };
+  const isSatisfiable = isCounterConsistent(operations, counter, setFinders[name]!, new Budget(options));
+  if (isSatisfiable === undefined) return undefined;
+  return isSatisfiable
+    ? { verdict: "valid", why: "What was read is the sum of adds that each read may have seen." }
+    : { verdict: "invalid", why: "Whichever adds this level lets the reads see, their sums are others." };
+}
+
+/** Returns a dequeue of an element that was never enqueued. */
+function findThinAirDequeue(
+  operations: readonly Operation[],
+  elementOf: (operation: Operation) => string,
+): Operation | undefined {
+  const nameOf = (one: Operation): string => `${one.key ?? ""} ${elementOf(one)}`;
+  const known = new Set(operations.filter(({ f, type }) => f === "enqueue" && type !== "fail").map(nameOf));
+  return operations.find(
+    (one) => one.f === "dequeue" && one.type === "ok" && one.output !== null && !known.has(nameOf(one)),
+  );
+}

@@ -1,0 +1,327 @@
+import { callerName, type Operation } from "../../history/index.ts";
+import { Budget } from "../budget.ts";
+import { OBJECT_LEVELS, weakerThan } from "../consistency-levels.ts";
+import { formatOperationCount, describeOperation } from "../describe.ts";
+import { describeExceeded, type LevelOptions, type LevelResult } from "../level-result.ts";
+import { isLinearizable } from "../linearizability/linearizable.ts";
+import type { AnyModel } from "../model.ts";
+import { applyAssignment, tryAssignments } from "./assignments.ts";
+import { findConvergenceViolation } from "./causal/causal-convergence.ts";
+import { isCausal } from "./causal/causality-search.ts";
+import { findMemoryViolation } from "./causal/causal-memory.ts";
+import { findCausalViolation } from "./causal/causal.ts";
+import { checkLinearizableLevel } from "./linearizable-level.ts";
+import { findMonotonicReadsViolation } from "./sessions/monotonic-reads.ts";
+import { findMonotonicWritesViolation } from "./sessions/monotonic-writes.ts";
+import { toModelMachine } from "./model-machine.ts";
+import type { ObservedHistory } from "./observed-history.ts";
+import { checkByContent, checkCausalBySearch, checkPramBySearch } from "./check-by-search.ts";
+import { findPramViolation } from "./pram.ts";
+import { findReadYourWritesViolation } from "./sessions/read-your-writes.ts";
+import {
+  describeSiblings,
+  findReadCandidates,
+  hasSiblings,
+  type ReadCandidates,
+  type UnknownReadsFrom,
+} from "./read-candidates.ts";
+import { findTotalOrderViolation, findSequentialViolation, SEARCH_STEPS } from "./sequential.ts";
+import { SequentialSearch } from "./sequential-search.ts";
+import { orderRelations, shrinkOperations } from "./shrink-operations.ts";
+import { shrink, toWitness } from "./shrink.ts";
+import { SetChecker } from "../sets/check-sets.ts";
+import type { FindViolation, Violation } from "./violation.ts";
+import { findWritesFollowReadsViolation } from "./sessions/writes-follow-reads.ts";
+
+/**
+ * The checkers for the levels that are decided from the reads-from relation. To add a level, create a file and list it
+ * here.
+ */
+const finders: Readonly<Record<string, FindViolation>> = {
+  "causal-memory": findMemoryViolation,
+  "causal-convergence": findConvergenceViolation,
+  causal: findCausalViolation,
+  pram: findPramViolation,
+  "writes-follow-reads": findWritesFollowReadsViolation,
+  "monotonic-reads": findMonotonicReadsViolation,
+  "monotonic-writes": findMonotonicWritesViolation,
+  "read-your-writes": findReadYourWritesViolation,
+};
+
+/** Checks a history of single-object operations against the named levels, which must be ordered strongest first. */
+export function checkObjectLevels(
+  operations: readonly Operation[],
+  model: AnyModel,
+  names: readonly string[],
+  options: LevelOptions,
+): Readonly<Record<string, LevelResult>> {
+  const siblings = model.texts === undefined ? undefined : operations.find(hasSiblings);
+  if (siblings !== undefined) {
+    const why = describeSiblings(siblings);
+    return Object.fromEntries(names.map((name) => [name, { verdict: "unknown", why }]));
+  }
+  const check = new ObjectChecker(operations, model, options);
+  for (const name of names) check.check(name);
+  return Object.fromEntries(names.map((name) => [name, check.checkOrInferInvalid(name)]));
+}
+
+const FAILED_CAS_EXPLANATION =
+  "All that was read and written can be put in orders that keep the order of each process, but in none of them was every cas that was refused rightly refused.";
+
+/** For histories with at least this many operations, the cheap levels are checked before stronger ones. */
+const LONG_HISTORY_OPERATIONS = 50_000;
+const CHEAP_LEVELS = ["monotonic-reads", "read-your-writes", "monotonic-writes", "writes-follow-reads"];
+const STRONGEST_LEVELS = ["linearizable", "sequential"];
+/** The steps per operation spent on testing whether a stronger level holds. */
+const PROBE_STEPS_PER_OPERATION = 16;
+/** The step limit for the sequential consistency search that ignores ambiguous reads. */
+const MAX_RELAXED_SEARCH_STEPS = 200_000;
+/** Limits for shrinking a witness. `why` lists the witness's operations only if there are at most `MOST_NAMED`. */
+const MAX_SHRINK_ATTEMPTS = 500;
+const SHRINK_STEPS = 20_000;
+const MAX_LISTED_OPERATIONS = 8;
+
+class ObjectChecker {
+  readonly #operations: readonly Operation[];
+  readonly #model: AnyModel;
+  readonly #options: LevelOptions;
+  readonly #verdictOnly: boolean;
+  readonly #known = new Map<string, LevelResult>();
+  #sets: SetChecker | undefined;
+  #found: { readonly readings: ReadCandidates | UnknownReadsFrom; readonly isCertain: boolean } | undefined;
+
+  /**
+   * @param verdictOnly - Whether the operations are a subset being tested during shrinking, so that only the verdict is
+   *   needed.
+   */
+  constructor(operations: readonly Operation[], model: AnyModel, options: LevelOptions, verdictOnly = false) {
+    this.#verdictOnly = verdictOnly;
+    this.#operations = model.expand?.(operations) ?? operations;
+    this.#model = model.learn?.(operations) ?? model;
+    this.#options = options;
+  }
+
+  /** Returns the candidate writes for each read and whether they are unambiguous. Computed on first use. */
+  #readings(): { readonly readings: ReadCandidates | UnknownReadsFrom; readonly isCertain: boolean } {
+    if (this.#found === undefined) {
+      const readings = findReadCandidates(this.#operations, this.#model);
+      const isCertain = !("why" in readings) && applyAssignment(readings, new Map()).uncertain === undefined;
+      this.#found = { readings, isCertain };
+    }
+    return this.#found;
+  }
+
+  check(name: string): LevelResult {
+    const known = this.#known.get(name);
+    if (known !== undefined) return known;
+    const result = this.#inferValid(name) ?? this.#inferFromCheapLevels(name) ?? this.#checkDirectly(name);
+    this.#known.set(name, result);
+    return result;
+  }
+
+  /** Checks a level, replacing an `unknown` verdict with `invalid` if a weaker level is known to be violated. */
+  checkOrInferInvalid(name: string): LevelResult {
+    const result = this.check(name);
+    if (result.verdict !== "unknown") return result;
+    for (const weaker of weakerThan(OBJECT_LEVELS, name)) {
+      const other = this.#known.get(weaker);
+      if (other?.verdict !== "invalid") continue;
+      return this.#inferInvalid(weaker, other);
+    }
+    return result;
+  }
+
+  /**
+   * For long histories, checks the cheap weak levels first. A violation of any of them implies a violation of this
+   * level.
+   */
+  #inferFromCheapLevels(name: string): LevelResult | undefined {
+    if (name === "linearizable" || this.#operations.length < LONG_HISTORY_OPERATIONS) return undefined;
+    const isCertain = this.#model.isSetRead !== undefined || this.#readings().isCertain;
+    const weaker = isCertain
+      ? weakerThan(OBJECT_LEVELS, name).filter((one) => CHEAP_LEVELS.includes(one))
+      : [];
+    const violated = weaker.find((one) => this.check(one).verdict === "invalid");
+    return violated === undefined ? undefined : this.#inferInvalid(violated, this.#known.get(violated)!);
+  }
+
+  #inferInvalid(weaker: string, result: LevelResult): LevelResult {
+    const why = `It follows from ${weaker}, which is weaker and does not hold. ${result.why}`;
+    return { ...result, why, follows: weaker };
+  }
+
+  /** Returns a `valid` result if a stronger level is known to hold. */
+  #inferValid(name: string): LevelResult | undefined {
+    for (const [stronger, { verdict, why }] of this.#known) {
+      if (verdict !== "valid" || !weakerThan(OBJECT_LEVELS, stronger).includes(name)) continue;
+      return {
+        verdict: "valid",
+        why: `It follows from ${stronger}, which is stronger and holds. ${why}`,
+        follows: stronger,
+      };
+    }
+    return undefined;
+  }
+
+  #checkDirectly(name: string): LevelResult {
+    if (name === "linearizable") return checkLinearizableLevel(this.#operations, this.#model, this.#options);
+    const { isSetRead } = this.#model;
+    if (isSetRead !== undefined) {
+      const nameOf = (operation: Operation): string => this.#nameOf(operation);
+      this.#sets ??= new SetChecker(this.#operations, isSetRead, this.#options, nameOf);
+      return this.#sets.checkLevel(name);
+    }
+    const { readings, isCertain } = this.#readings();
+    // With ambiguous reads, finding a total order is faster than proving that none exists.
+    for (const other of isCertain ? [] : STRONGEST_LEVELS) {
+      if (other === name) break;
+      this.check(other);
+      const inferred = this.#inferValid(name);
+      if (inferred !== undefined) return inferred;
+    }
+    if (name === "sequential") return this.#checkSequential();
+    const find = finders[name]!;
+    if ("why" in readings) return this.#checkWithoutReadsFrom(name, readings.why);
+    return this.#checkWithReadsFrom(readings, name, find);
+  }
+
+  /**
+   * Checks a level when the results do not reveal the reads-from relation. PRAM and the causal levels are decided by
+   * search, and they imply the session guarantees.
+   */
+  #checkWithoutReadsFrom(name: string, why: string): LevelResult {
+    const isSearched = name === "pram" || isCausal(name);
+    for (const stronger of isSearched ? [] : ["pram", "causal"]) {
+      this.check(stronger);
+      const inferred = this.#inferValid(name);
+      if (inferred !== undefined) return inferred;
+    }
+    if (name === "causal-memory") {
+      const pram = this.check("pram");
+      if (pram.verdict === "invalid") return this.#inferInvalid("pram", pram);
+    }
+    const { callerOf = callerName } = this.#options;
+    const found =
+      name === "pram"
+        ? (checkPramBySearch(this.#operations, this.#model, this.#options, callerOf) ??
+          checkByContent(this.#operations, this.#model, name, this.#options))
+        : (checkByContent(this.#operations, this.#model, name, this.#options) ??
+          (isCausal(name)
+            ? checkCausalBySearch(this.#operations, this.#model, name, this.#options)
+            : undefined));
+    if (found === undefined) return { verdict: "unknown", why };
+    const { stranger, pattern, ...result } = found;
+    if (result.verdict === "valid") return result;
+    if (stranger === undefined) return this.#withWitness(result.why, name);
+    return {
+      ...result,
+      witness: { operations: [stranger], relations: [], ...(pattern === undefined ? {} : { pattern }) },
+    };
+  }
+
+  #checkSequential(): LevelResult {
+    const budget = new Budget(this.#options);
+    // A linearization also respects process order, and it is much faster to find.
+    const quick = budget.child(PROBE_STEPS_PER_OPERATION * this.#operations.length);
+    const mayBeLinearizable = !this.#verdictOnly && this.#known.get("linearizable")?.verdict !== "invalid";
+    if (mayBeLinearizable && isLinearizable(this.#operations, this.#model, quick))
+      return { verdict: "valid", why: this.#orderFound() };
+    const { readings, isCertain } = this.#readings();
+    if (!("why" in readings)) {
+      const { refused, candidates } = readings;
+      const { history } = applyAssignment(readings, new Map());
+      const first = isCertain ? budget : budget.child(MAX_RELAXED_SEARCH_STEPS);
+      const violation = findSequentialViolation(history, first);
+      if (violation !== undefined) return this.#explain(history, violation, findSequentialViolation, budget);
+      if (isCertain && budget.exceeded === undefined) {
+        const isBad =
+          refused.length > 0 &&
+          findTotalOrderViolation(history, { refused, candidates }, budget) !== undefined;
+        if (isBad) return this.#withWitness(FAILED_CAS_EXPLANATION, "sequential");
+        if (budget.exceeded === undefined) return { verdict: "valid", why: this.#orderFound() };
+      }
+    }
+    if (budget.exceeded === undefined) {
+      const search = new SequentialSearch(toModelMachine(this.#operations, this.#model));
+      const found = budget.within(SEARCH_STEPS, (childBudget) => search.run(childBudget));
+      if (found === "found") return { verdict: "valid", why: this.#orderFound() };
+      if (found === "exhausted") return this.#withWitness(this.#noOrder(), "sequential");
+    }
+    return {
+      verdict: "unknown",
+      why: `Whether the ${this.#operations.length} operations can be put in one order is not known: ${describeExceeded(budget.exceeded!)}.`,
+      budget: budget.exceeded!,
+    };
+  }
+
+  /**
+   * Builds an `invalid` result when no bad pattern explains the violation. The witness is the smallest violating subset
+   * found.
+   */
+  #withWitness(why: string, name: string): LevelResult {
+    if (this.#verdictOnly) return { verdict: "invalid", why };
+    const options = { ...this.#options, maxSteps: SHRINK_STEPS };
+    let tries = 0;
+    const operations = shrinkOperations(this.#operations, this.#model, (some) =>
+      ++tries > MAX_SHRINK_ATTEMPTS || this.#options.shouldStop?.() === true
+        ? undefined
+        : new ObjectChecker(some, this.#model, options, true).check(name).verdict === "invalid",
+    );
+    const named = operations.map((operation) => this.#nameOf(operation)).join("; ");
+    return {
+      verdict: "invalid",
+      why: operations.length <= MAX_LISTED_OPERATIONS ? `${why} So it is with these alone: ${named}.` : why,
+      witness: { operations, relations: orderRelations(operations, false) },
+    };
+  }
+
+  #orderFound(): string {
+    return `One order of the ${formatOperationCount(this.#operations.length)} was found that keeps the order of each process and explains every answer.`;
+  }
+
+  #noOrder(): string {
+    return `Every order of the ${formatOperationCount(this.#operations.length)} that keeps the order of each process was tried, and none explains every answer.`;
+  }
+
+  #checkWithReadsFrom(readings: ReadCandidates, name: string, find: FindViolation): LevelResult {
+    const budget = new Budget(this.#options);
+    const tried = tryAssignments(readings, find, budget);
+    const size = `${formatOperationCount(readings.layout.operations.length)} of ${readings.layout.processes === 1 ? "1 process" : `${readings.layout.processes} processes`}`;
+    switch (tried.verdict) {
+      case "valid":
+        return {
+          verdict: "valid",
+          why: `Nothing in the ${size} contradicts ${name}${tried.isCertain ? "" : ", for one way to tell who read from whom where a value was written twice"}.`,
+        };
+      case "invalid":
+        return this.#explain(tried.history, tried.violation, find, budget);
+      case "exhausted":
+        return this.#withWitness(
+          `Some values were written more than once, and each of the ${tried.ways} ways to tell who read them from whom contradicts ${name}.`,
+          name,
+        );
+      case "unknown":
+        return {
+          verdict: "unknown",
+          why: `Whether the ${size} satisfy ${name} is not known: ${describeExceeded(budget.exceeded!)}.`,
+          budget: budget.exceeded!,
+        };
+    }
+  }
+
+  #explain(history: ObservedHistory, violation: Violation, find: FindViolation, budget: Budget): LevelResult {
+    if (this.#verdictOnly) return { verdict: "invalid", why: violation.pattern };
+    const small = shrink(history, violation, find, budget);
+    const { operations } = small.history.layout;
+    return {
+      verdict: "invalid",
+      why: small.violation.explain((operation) => this.#nameOf(operations[operation]!)),
+      witness: toWitness(small),
+    };
+  }
+
+  #nameOf(operation: Operation): string {
+    const { callerOf = callerName } = this.#options;
+    return `${describeOperation(operation)} by ${callerOf(operation)}`;
+  }
+}

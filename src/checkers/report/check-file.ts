@@ -1,0 +1,217 @@
+import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  familyOf,
+  validateHistoryForModel,
+  worstLevelVerdict,
+  type LevelResult,
+  type LevelsReport,
+} from "../index.ts";
+import {
+  isEntryFormat,
+  keysAlreadyPresentError,
+  readRecording,
+  readRecordingFromFiles,
+  toOperations,
+  type HistoryFile,
+  type Recording,
+  type TextChunks,
+} from "../../history/index.ts";
+import { runLevelChecks, type Clock } from "./run-checks.ts";
+import { computeReportDetails } from "./report-details.ts";
+import { toFaults } from "./faults.ts";
+import type { CheckReport } from "./check-report.ts";
+import { annotateLevels } from "./annotate-levels.ts";
+import { locateOperation } from "./locate-operation.ts";
+import {
+  resolveExpectation,
+  validateCheckOptions,
+  levelsFor,
+  type HistoryCheckOptions,
+} from "./check-options.ts";
+import { summarizeRecording } from "./parse-summary.ts";
+
+/**
+ * Parses a recorded history in any format, checks it against the requested levels, and reports the cause and location
+ * of each violation. Never throws because of a file's contents.
+ *
+ * An input error refers either to the file or to an option, in which case its `file` is the flag's name. Without a
+ * clock, the check is limited by step count instead of time. Per-client files are merged into one history (see
+ * `historyFilesOf`).
+ */
+export function checkHistoryFile(
+  source: OneFile | readonly HistoryFile[],
+  file: string,
+  question: HistoryCheckOptions,
+  clock: Clock | undefined,
+): Result<CheckReport, InputError[]> {
+  const optionErrors = validateCheckOptions(question);
+  if (optionErrors.length > 0) return err(optionErrors);
+  const read = readSource(source, file, question);
+  if (!read.ok) return read;
+  const checked = checkRecording(read.value, file, question, clock);
+  if (!checked.ok || checked.value.verdict !== "invalid" || !UNDELIMITED_FORMATS.has(read.value.format))
+    return checked;
+  const ends = (isOneFile(source) ? [source] : source.map(({ bytes }) => bytes)).map(lastCharacter);
+  if (ends.every((end) => end === "\n")) return checked;
+  if (ends.some((end) => VALUE_CHARACTER.test(end))) {
+    const complete = isOneFile(source)
+      ? withoutCutLine(source)
+      : source.map(({ name, bytes }) => ({ name, bytes: bytesWithoutCutLine(bytes) }));
+    const reread = readSource(complete, file, question);
+    const again = reread.ok ? checkRecording(reread.value, file, question, clock) : reread;
+    if (!again.ok || again.value.verdict !== "invalid") return ok(toUnknown(checked.value));
+  }
+  const reading = checked.value.read;
+  return ok({ ...checked.value, read: { ...reading, notes: [...reading.notes, MAY_BE_TRUNCATED] } });
+}
+
+type OneFile = string | Uint8Array | TextChunks;
+
+function isOneFile(source: OneFile | readonly HistoryFile[]): source is OneFile {
+  return typeof source === "string" || source instanceof Uint8Array || "pieces" in source;
+}
+
+function readSource(
+  source: OneFile | readonly HistoryFile[],
+  file: string,
+  { independent }: HistoryCheckOptions,
+): ReturnType<typeof readRecording> {
+  const options = independent === undefined ? {} : { independent };
+  return isOneFile(source) ? readRecording(source, file, options) : readRecordingFromFiles(source, options);
+}
+
+/** Formats in which a truncated line can still be a valid entry, such as `read 12` for `read 1234`. */
+const UNDELIMITED_FORMATS: ReadonlySet<Recording["format"]> = new Set([
+  "jepsen-log",
+  "plume",
+  "awdit-test",
+  "dbcop-text",
+]);
+
+const MAY_BE_TRUNCATED =
+  "The last line has no final newline, so the file may be truncated. If it is, a partial last entry may be the cause of this violation.";
+
+const DEPENDS_ON_CUT_LINE =
+  "The last line has no final newline, so its last value may be truncated, and no violation was found without that line. If the line is complete, end the file with a newline.";
+
+/** Matches characters other than delimiters. A file that ends in one may be truncated inside a value. */
+const VALUE_CHARACTER = /[^\s)\]}"]/;
+
+function lastCharacter(source: OneFile): string {
+  if (typeof source === "string") return source.slice(-1);
+  if (source instanceof Uint8Array) return String.fromCharCode(...source.subarray(-1));
+  let last = "";
+  for (const piece of source.pieces()) last = piece || last;
+  return last.slice(-1);
+}
+
+function bytesWithoutCutLine(bytes: Uint8Array): Uint8Array {
+  return VALUE_CHARACTER.test(lastCharacter(bytes)) ? bytes.subarray(0, bytes.lastIndexOf(0x0a) + 1) : bytes;
+}
+
+function withoutCutLine(source: OneFile): OneFile {
+  if (typeof source === "string") return source.slice(0, source.lastIndexOf("\n") + 1);
+  if (source instanceof Uint8Array) return bytesWithoutCutLine(source);
+  return {
+    length: source.length,
+    *pieces() {
+      let pending = "";
+      for (const piece of source.pieces()) {
+        const end = piece.lastIndexOf("\n") + 1;
+        if (end > 0) yield pending + piece.slice(0, end);
+        pending = (end > 0 ? "" : pending) + piece.slice(end);
+      }
+    },
+  };
+}
+
+/**
+ * Changes a report's violations to `unknown` and drops their evidence, because they depend on a line that may be
+ * truncated.
+ */
+function toUnknown({
+  file,
+  model,
+  guess,
+  family,
+  levels,
+  read,
+  faults,
+  operations,
+}: CheckReport): CheckReport {
+  const unknown = { verdict: "unknown", why: DEPENDS_ON_CUT_LINE } as const;
+  const results = Object.entries(levels).map(
+    ([name, level]) => [name, level.verdict === "invalid" ? unknown : level] as const,
+  );
+  return {
+    file,
+    ...unknown,
+    model,
+    ...(guess === undefined ? {} : { guess }),
+    family,
+    verdicts: Object.fromEntries(results.map(([name, { verdict }]) => [name, verdict])),
+    levels: Object.fromEntries(results),
+    occurrences: [],
+    hints: [],
+    read,
+    faults,
+    ...(operations === undefined ? {} : { operations }),
+  };
+}
+
+function checkRecording(
+  recording: Recording,
+  file: string,
+  question: HistoryCheckOptions,
+  clock: Clock | undefined,
+): Result<CheckReport, InputError[]> {
+  const { entries } = recording;
+  if (question.independent === true && !isEntryFormat(recording.format))
+    return err([keysAlreadyPresentError(file)]);
+  const operations = toOperations(entries);
+  const expected = resolveExpectation(question, operations, recording.initial);
+  if (!expected.ok) return expected;
+  const { model, guess, initial } = expected.value;
+  const mismatches = validateHistoryForModel(file, entries, operations, model);
+  if (mismatches.length > 0) return err(mismatches);
+  const family = familyOf(operations, model);
+  const names = levelsFor(question, family, model);
+  if (!names.ok) return names;
+  const outcome = runLevelChecks({ ...expected.value, operations, names: names.value, question, clock });
+  const { levels, linearization, hints } = outcome;
+  const { shouldStop } = outcome.limits;
+  const checked = annotateLevels(levels, {
+    operations,
+    entries,
+    model,
+    initial: initial ?? null,
+    shouldStop,
+  });
+  const facts = computeReportDetails(outcome, { operations, entries, model, initial: initial ?? null });
+  const verdict = worstLevelVerdict(levels);
+  return ok({
+    file,
+    verdict,
+    why: explainVerdict(verdict, levels),
+    model: model.name,
+    ...(guess === undefined ? {} : { guess }),
+    family,
+    verdicts: Object.fromEntries(Object.entries(checked).map(([name, level]) => [name, level.verdict])),
+    levels: checked,
+    ...(levels.anomalies === undefined ? {} : { anomalies: levels.anomalies }),
+    hints,
+    read: summarizeRecording(recording, operations, model),
+    faults: toFaults(recording.faults),
+    ...(question.operations === undefined
+      ? {}
+      : { operations: operations.slice(0, question.operations).map((one) => locateOperation(one, entries)) }),
+    ...facts,
+    ...(linearization === undefined ? {} : { linearization }),
+  });
+}
+
+/** Returns the explanation for a verdict, preferring a level that was checked directly. */
+function explainVerdict(verdict: LevelResult["verdict"], { results }: LevelsReport): string {
+  const matching = Object.values(results).filter((result) => result.verdict === verdict);
+  return (matching.find(({ follows }) => follows === undefined) ?? matching[0])?.why ?? "";
+}

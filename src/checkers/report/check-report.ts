@@ -1,0 +1,145 @@
+import type { BudgetExceeded, Family, LevelResult, LinearizableResult, Relation } from "../index.ts";
+import type { Operation } from "../../history/index.ts";
+import type { ConvergenceReport, ElementsSummary } from "./elements.ts";
+import type { Fault } from "./faults.ts";
+import type { ParseSummary } from "./parse-summary.ts";
+import type { StalenessReport } from "./staleness.ts";
+
+export type Verdict = LevelResult["verdict"];
+
+/**
+ * The result of checking a recorded history: the verdict, its explanation and its evidence. It survives JSON
+ * serialization and `structuredClone`, and its size is bounded except for the values in witnesses. Times are in
+ * microseconds on the history's clock. Line numbers are one-based.
+ */
+export interface CheckReport {
+  /** The history's file name. */
+  readonly file: string;
+  /** The worst verdict among the requested levels. `invalid` is worse than `unknown`. */
+  readonly verdict: Verdict;
+  /** A one-paragraph explanation, taken from the first level with this verdict. */
+  readonly why: string;
+  /** Name of the model that the history was checked against. */
+  readonly model: string;
+  /** A sentence explaining how the model was inferred. Absent if the model was specified. */
+  readonly guess?: string;
+  readonly family: Family;
+  /** The verdict of each level by name, strongest level first. */
+  readonly verdicts: Readonly<Record<string, Verdict>>;
+  readonly levels: Readonly<Record<string, ReportedLevel>>;
+  /** For transactions, the sorted names of the anomalies found, in Adya's terminology. */
+  readonly anomalies?: readonly string[];
+  /**
+   * For an invalid history, the count and first occurrence of each kind of violation that can be counted without a
+   * search per instance.
+   */
+  readonly occurrences: readonly ReportedOccurrence[];
+  /** Sentences describing assumptions that an invalid verdict depends on, or warning about what was not checked. */
+  readonly hints: readonly string[];
+  /** A summary of the parsed file. */
+  readonly read: ParseSummary;
+  /** Faults that were injected while the history was recorded, in order of their start. */
+  readonly faults: readonly Fault[];
+  /** The first operations of the history in invocation order, if requested. */
+  readonly operations?: readonly ReportedOperation[];
+  /** Read staleness, for non-transactional histories in which it can be measured. */
+  readonly staleness?: StalenessReport;
+  /** For sets, the outcome of each element. */
+  readonly elements?: ElementsSummary;
+  /** For non-transactional histories, the agreement among reads made after the last write. */
+  readonly convergence?: ConvergenceReport;
+  /**
+   * The shortest non-linearizable prefix and a linearization of the operations before the violation. Present only if
+   * linearizability is the only requested level.
+   */
+  readonly linearization?: LinearizableResult;
+}
+
+/** The number of occurrences of one kind of violation. */
+export interface ReportedOccurrence {
+  /** An anomaly's name, or `stale read`, `unwritten value`, `key not linearizable`. */
+  readonly name: string;
+  /** A lower bound on the number of independent instances: reads, keys, or cycles with no transaction in common. */
+  readonly count: number;
+  /** The total number of candidates, if known. */
+  readonly of?: number;
+  /** The first operation that exhibits the violation, and the last if there are several. */
+  readonly first: ReportedOperation;
+  readonly last?: ReportedOperation;
+}
+
+/** The result for one consistency level. */
+export interface ReportedLevel {
+  readonly verdict: Verdict;
+  /** A one-paragraph explanation. */
+  readonly why: string;
+  /** The exhausted budget, if the verdict is `unknown`. */
+  readonly budget?: BudgetExceeded;
+  /** The counterexample, if the verdict is `invalid`. */
+  readonly witness?: ReportedWitness;
+  /** The level from which this verdict was derived. Absent if this level was checked directly. */
+  readonly follows?: string;
+}
+
+/** The smallest set of operations found that violates a level on its own. */
+export interface ReportedWitness {
+  /** The operations in invocation order. */
+  readonly operations: readonly WitnessOperation[];
+  /** Ordering constraints between operations, which are identified by their indexes in `operations`. */
+  readonly relations: readonly Relation[];
+  /** The anomaly's name in the literature. */
+  readonly pattern?: string;
+  /**
+   * Nearby operations to display as context, in invocation order. Absent if the level `follows` another level in the
+   * same report, whose witness includes them.
+   */
+  readonly around?: readonly ReportedOperation[];
+}
+
+/** An operation with its source locations. */
+export interface ReportedOperation {
+  /** Index among all operations, in invocation order. */
+  readonly index: number;
+  readonly process: number;
+  /** The client's display name: its name in the file, or a label such as `process 3`. */
+  readonly caller: string;
+  readonly f: string;
+  readonly key?: string;
+  /** `fail` means that the operation definitely did not take effect. `info` means that the outcome is indeterminate. */
+  readonly type: Operation["type"];
+  /** A short description of the call and its result, such as `read x = 3`. */
+  readonly text: string;
+  /**
+   * Indexes of the operation's two entries, which order operations even when timestamps do not. `completeEntry` is -1
+   * if the operation never completed.
+   */
+  readonly invokeEntry: number;
+  readonly completeEntry: number;
+  readonly invokeLine: number;
+  readonly completeLine?: number;
+  /** The `:index` fields of the entries, if the file has them. */
+  readonly invokeIndex?: number;
+  readonly completeIndex?: number;
+  readonly invokeUs?: number;
+  readonly completeUs?: number;
+}
+
+/** A witness operation, including its full input and output. */
+export interface WitnessOperation extends Operation, ReportedOperation {
+  /** For a read, results that it could have returned. The list may be incomplete. */
+  readonly expected?: readonly ExpectedReadResult[];
+}
+
+/** A result that a read could have returned. */
+export interface ExpectedReadResult {
+  /** In a transaction, the key that was read. */
+  readonly key?: string;
+  /** The result, formatted and truncated for display. */
+  readonly text: string;
+  /** The operation that produced this value. Absent for the initial value. */
+  readonly after?: ReportedOperation;
+  /** Whether the read actually returned this result, in which case another operation causes the violation. */
+  readonly isGiven?: true;
+  /** Whether `text` is a condition that every correct result satisfies, such as a bank's total balance. */
+  readonly isRule?: true;
+}

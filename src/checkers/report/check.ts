@@ -1,0 +1,102 @@
+import { InvalidInputError } from "../../base/index.ts";
+import { sortedElements, type Value } from "../../history/index.ts";
+import type { Clock } from "./run-checks.ts";
+import { checkHistoryFile } from "./check-file.ts";
+import type { CheckReport } from "./check-report.ts";
+import type { HistoryCheckOptions } from "./check-options.ts";
+
+/** An entry recorded by a test. Each operation has one entry for its invocation and one for its completion. */
+export interface RecordedEntry {
+  /**
+   * `fail` means that the operation definitely did not take effect. `info` means that the outcome is indeterminate, as
+   * after a timeout.
+   */
+  readonly type: "invoke" | "ok" | "fail" | "info";
+  /** The number or name of a sequential client, which has at most one open operation. */
+  readonly process: number | string;
+  /** The operation name, such as `read`, `write`, `cas`, `add` or `txn`. Valid names depend on the model. */
+  readonly f: string;
+  /** The object's key, if the history has several objects. */
+  readonly key?: string | number;
+  /** The input for `invoke` or the result for `ok`: a JSON value, a `Set` or a `Map`. Undefined is treated as null. */
+  readonly value?: unknown;
+  /** Timestamp in microseconds from an arbitrary origin. Without timestamps, only the order of entries is used. */
+  readonly timeUs?: number;
+  /** The cause of a `fail` or `info`. */
+  readonly error?: unknown;
+}
+
+export interface CheckOptions extends Omit<HistoryCheckOptions, "model" | "level"> {
+  /**
+   * Wall clock in milliseconds. Required with `timeUs`. Without it, the check is limited by step count and gives the
+   * same verdict on every machine.
+   */
+  readonly clock?: Clock;
+}
+
+/**
+ * Checks a history against a model at a consistency level. Intended for tests: assert that the report's `verdict` is
+ * `valid`, and use `why` as the failure message.
+ *
+ * `history` is an array of entries, or a file's text or bytes in any format that is read. `model` and `level` are as in
+ * {@link Question}. Throws an {@link InvalidInputError} when there is nothing to judge by; never for what a history shows.
+ */
+export function checkHistory(
+  history: readonly RecordedEntry[] | string | Uint8Array,
+  model?: string,
+  level?: string,
+  { clock, ...more }: CheckOptions = {},
+): CheckReport {
+  if (more.timeUs !== undefined && clock === undefined) {
+    const problem = "a time limit requires a clock, such as `clock: () => performance.now()`";
+    throw new InvalidInputError([{ file: "timeUs", line: 0, column: 0, problem }]);
+  }
+  const source = typeof history === "string" || history instanceof Uint8Array ? history : toLines(history);
+  const question = {
+    ...more,
+    ...(model === undefined ? {} : { model }),
+    ...(level === undefined ? {} : { level }),
+  };
+  const judged = checkHistoryFile(source, "history", question, clock);
+  if (judged.ok) return judged.value;
+  throw new InvalidInputError(
+    judged.error.map((error) => ({
+      ...error,
+      file: error.file.replace(/^--/, "").replace("max-staleness", "maxStaleness"),
+    })),
+  );
+}
+
+/** One entry a line, so that lines in a judgement are places in the array. */
+function toLines(entries: unknown): string {
+  if (!Array.isArray(entries))
+    throw malformed(0, "expected an array of entries, or the text or bytes of a file");
+  return Array.from(entries, (entry: unknown, index) => {
+    if (typeof entry !== "object" || entry === null)
+      throw malformed(index + 1, "expected an entry such as { process, type, f, value }");
+    try {
+      return JSON.stringify(
+        "value" in entry ? { ...entry, value: entry.value ?? null } : entry,
+        jsonReplacer,
+      );
+    } catch {
+      throw malformed(index + 1, "an entry must be plain data, without circular references");
+    }
+  }).join("\n");
+}
+
+function malformed(line: number, problem: string): InvalidInputError {
+  return new InvalidInputError([{ file: "history", line, column: Math.min(line, 1), problem }]);
+}
+
+/**
+ * Converts values that `JSON.stringify` rejects or turns into `{}` or null, which would make distinct results look
+ * equal.
+ */
+function jsonReplacer(_name: string, value: unknown): unknown {
+  if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  if (typeof value === "number" && !Number.isFinite(value)) return String(value);
+  if (value instanceof Set) return sortedElements([...value] as Value[]);
+  if (value instanceof Map) return Object.fromEntries(value);
+  return value instanceof Error ? value.message : value;
+}

@@ -1,0 +1,103 @@
+import {
+  describeConvergence,
+  describeElements,
+  describeValue,
+  type ElementsReport,
+  type ElementHistory,
+} from "../index.ts";
+import type { Operation } from "../../history/index.ts";
+import type { ReportedOperation } from "./check-report.ts";
+
+/** The outcomes of set elements: counts, plus details for the anomalous elements. */
+export interface ElementsSummary extends Omit<ElementsReport, "elements"> {
+  /** A bounded list, ordered by outcome: lost, unexpected, duplicated, resurrected, stale, never read. */
+  readonly elements: readonly ReportedElement[];
+}
+
+export interface ReportedElement extends Pick<ElementHistory, "key" | "outcome" | "isStale" | "latencyUs"> {
+  /** The element, formatted and truncated for display. */
+  readonly text: string;
+  readonly add?: ReportedOperation;
+  /** The first and last reads that contained the element, and the last read that did not. */
+  readonly firstRead?: ReportedOperation;
+  readonly lastRead?: ReportedOperation;
+  readonly lastMissing?: ReportedOperation;
+  /** The read in which the element reappeared. */
+  readonly returned?: ReportedOperation;
+  /** A read that returned the element more than once. */
+  readonly duplicated?: ReportedOperation;
+}
+
+/** A key whose final reads disagree, although they started after all writes to it had completed. */
+export interface Disagreement {
+  readonly key?: string;
+  readonly answers: readonly { readonly text: string; readonly reads: readonly ReportedOperation[] }[];
+}
+
+export interface ConvergenceReport {
+  /** Number of keys that at least two processes read after the last write. */
+  readonly keys: number;
+  readonly agreeing: number;
+  /** The first few keys whose reads disagree. */
+  readonly disagreements: readonly Disagreement[];
+}
+
+/** Maximum numbers of elements, keys, and reads per distinct result to list in a report. */
+const MAX_ELEMENTS = 100;
+const MAX_KEYS = 20;
+const MAX_READS = 5;
+
+const RANKS = ["lost", "unexpected", "duplicated", "returned", "stale", "never-read"];
+
+type LocateFn = (operation: Operation) => ReportedOperation;
+
+export function reportElements(operations: readonly Operation[], locate: LocateFn): ElementsSummary {
+  const { elements, ...counts } = describeElements(operations);
+  const ranked = RANKS.flatMap((rank) => elements.filter((story) => rankOf(story) === rank));
+  const at = (name: string, index: number | undefined): object =>
+    index === undefined ? {} : { [name]: locate(operations[index]!) };
+  return {
+    ...counts,
+    elements: ranked.slice(0, MAX_ELEMENTS).map((story) => ({
+      ...(story.key === undefined ? {} : { key: story.key }),
+      text: describeValue(story.element),
+      outcome: story.outcome,
+      isStale: story.isStale,
+      ...(story.latencyUs === undefined ? {} : { latencyUs: story.latencyUs }),
+      ...at("add", story.add),
+      ...at("firstRead", story.firstRead),
+      ...at("lastRead", story.lastRead),
+      ...at("lastMissing", story.lastMissing),
+      ...at("returned", story.returned),
+      ...at("duplicated", story.duplicated),
+    })),
+  };
+}
+
+function rankOf({ outcome, duplicated, returned, isStale }: ElementHistory): string {
+  if (outcome === "lost" || outcome === "unexpected") return outcome;
+  if (duplicated !== undefined) return "duplicated";
+  if (returned !== undefined) return "returned";
+  return isStale ? "stale" : outcome;
+}
+
+/** Summarizes whether the final reads agree. Returns undefined if no key has enough reads after its last write. */
+export function reportConvergence(
+  operations: readonly Operation[],
+  locate: LocateFn,
+): ConvergenceReport | undefined {
+  const checked = describeConvergence(operations).filter(({ agrees }) => agrees !== undefined);
+  if (checked.length === 0) return undefined;
+  const diverged = checked.filter(({ agrees }) => agrees === false);
+  return {
+    keys: checked.length,
+    agreeing: checked.length - diverged.length,
+    disagreements: diverged.slice(0, MAX_KEYS).map(({ key, answers }) => ({
+      ...(key === undefined ? {} : { key }),
+      answers: answers.map(({ value, reads }) => ({
+        text: describeValue(value),
+        reads: reads.slice(0, MAX_READS).map((index) => locate(operations[index]!)),
+      })),
+    })),
+  };
+}

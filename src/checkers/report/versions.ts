@@ -1,0 +1,118 @@
+import {
+  toKeyString,
+  microOperationsOf,
+  TRANSACTION,
+  toCanonicalJson,
+  type Operation,
+  type Value,
+} from "../../history/index.ts";
+
+/** A value that an object may have held. */
+export interface Version {
+  readonly value: Value;
+  /** The operation that produced the value, or undefined for the initial value. */
+  readonly after: Operation | undefined;
+  /** Whether the value is a list built by appends. */
+  readonly isList: boolean;
+}
+
+/** Number of operations to scan in each direction from a read. */
+const SEARCH_RADIUS = 10_000;
+
+interface Write {
+  readonly value: Value;
+  readonly isAppend: boolean;
+  readonly writer: Operation;
+}
+
+/**
+ * Returns the values that an object may have held during a read, newest first. These are the values that were not
+ * definitely overwritten before the read began. The result is empty if the last write is outside the scanned range or
+ * the object uses other kinds of operations.
+ */
+export function findVersions(
+  read: Operation,
+  key: string | undefined,
+  operations: readonly Operation[],
+  initial: Value,
+): Version[] {
+  const near = operations.slice(Math.max(0, read.index - SEARCH_RADIUS), read.index + SEARCH_RADIUS);
+  const end = read.completeEntry < 0 ? Infinity : read.completeEntry;
+  const before = near.filter((one) => one.invokeEntry < end && one !== read);
+  const writes = before.flatMap((one) => writeOf(one, key) ?? []);
+  const certain = writes.filter(({ writer }) => isBefore(writer, read));
+  const newest = certain.reduce((latest, { writer }) => Math.max(latest, writer.invokeEntry), -1);
+  const possible = writes.filter(({ writer }) => writer.type !== "ok" || writer.completeEntry > newest);
+  const longest = writes.some(({ isAppend }) => isAppend) ? findLongest(near, key) : undefined;
+  const positionOf = ({ value }: Write): number => longest?.places.get(toCanonicalJson(value)) ?? Infinity;
+  const unread = writes.filter((write) => longest !== undefined && positionOf(write) === Infinity);
+  const places = certain.map(positionOf).filter(Number.isFinite);
+  const settled = places.reduce((highest, position) => Math.max(highest, position), -1);
+  const versions = possible
+    .filter((write) => positionOf(write) >= settled)
+    .reverse()
+    .flatMap((write) => toVersion(write, longest, unread.length === 1) ?? []);
+  const isFirst = certain.length === 0 && read.index <= SEARCH_RADIUS;
+  const isList = longest !== undefined;
+  return isFirst ? [...versions, { value: isList ? [] : initial, after: undefined, isList }] : versions;
+}
+
+function isBefore(one: Operation, other: Operation): boolean {
+  return one.type === "ok" && one.completeEntry < other.invokeEntry;
+}
+
+/** Returns the operation's last write to `key`, if any. */
+function writeOf(writer: Operation, key: string | undefined): Write | undefined {
+  const { f, type, input } = writer;
+  if (type === "fail") return undefined;
+  if (f === TRANSACTION) {
+    const last = microOperationsOf(input)?.findLast(
+      ([step, name]) => step !== "r" && toKeyString(name) === key,
+    );
+    return last === undefined ? undefined : { value: last[2], isAppend: last[0] === "append", writer };
+  }
+  if (writer.key !== key) return undefined;
+  if (f === "cas") return { value: (input as readonly Value[])[1]!, isAppend: false, writer };
+  const isAppend = f === "append" && typeof input !== "string";
+  return isAppend || f === "write" || f === "put" ? { value: input, isAppend, writer } : undefined;
+}
+
+/** The longest list that was read, with the index of each element. */
+interface LongestRead {
+  readonly list: readonly Value[];
+  readonly places: ReadonlyMap<string, number>;
+}
+
+function findLongest(operations: readonly Operation[], key: string | undefined): LongestRead {
+  let longest: readonly Value[] = [];
+  for (const { f, key: own, type, output } of operations) {
+    if (type !== "ok") continue;
+    const reads =
+      f === TRANSACTION
+        ? (microOperationsOf(output) ?? []).filter(
+            ([step, name]) => step === "r" && toKeyString(name) === key,
+          )
+        : [];
+    const values = f === TRANSACTION ? reads.map(([, , value]) => value) : own === key ? [output] : [];
+    for (const value of values)
+      if (Array.isArray(value) && value.length > longest.length) longest = value as readonly Value[];
+  }
+  return { list: longest, places: new Map(longest.map((element, at) => [toCanonicalJson(element), at])) };
+}
+
+/**
+ * Returns the version that a write produced. An append that was never read goes at the end of the list if it is the
+ * only one. If there are several, their order is unknown and the result is undefined.
+ */
+function toVersion(
+  { value, isAppend, writer }: Write,
+  longest: LongestRead | undefined,
+  isOnlyUnread: boolean,
+): Version | undefined {
+  if (!isAppend) return { value, after: writer, isList: false };
+  const { list, places } = longest!;
+  const position = places.get(toCanonicalJson(value));
+  if (position === undefined && !isOnlyUnread) return undefined;
+  const whole = position === undefined ? [...list, value] : list.slice(0, position + 1);
+  return { value: whole, after: writer, isList: true };
+}

@@ -1,0 +1,70 @@
+import { formatDuration } from "../../base/index.ts";
+import { abstractState } from "./abstract-state.ts";
+import type { FaultKind } from "./draw-faults.ts";
+import type { Campaign } from "./draw-trial.ts";
+import { roundToMs, type FuzzRandom } from "./random.ts";
+import type { Trial } from "./run-trial.ts";
+import type { RawScenario, FuzzTarget } from "./fuzz-target.ts";
+
+/** Fault kinds that take a single node out of service. */
+const KINDS = ["crash", "pause", "isolate"] as const satisfies readonly FaultKind[];
+
+/** Probability that a state change triggers a fault. */
+const INJECTION_PROBABILITY = 0.3;
+/** Maximum delay from a state change to its fault: about two message latencies. */
+const MAX_DELAY_US = 12_000;
+/** Minimum fault duration. Faults must last long enough for other nodes to detect them and take over. */
+const MIN_DURATION_US = 50_000;
+const MAX_DURATION_US = 1_200_000;
+
+/**
+ * Injects faults during a run. Shortly after the replicas change state, while messages about the change are still in
+ * flight, it takes out a node, usually the leader. Faults at random times rarely hit several such windows in a row.
+ */
+export class ReactiveNemesis {
+  readonly #subject: FuzzTarget;
+  readonly #untilUs: number;
+  readonly #rng: FuzzRandom;
+  readonly #kinds: readonly (typeof KINDS)[number][];
+  readonly #maxFaults: number;
+  readonly #faults: RawScenario[] = [];
+  readonly #states: Set<string>;
+  #state = "";
+
+  /** Adds each abstract state that it observes to `states`. */
+  constructor(subject: FuzzTarget, { trouble, activeUs }: Campaign, states: Set<string>, rng: FuzzRandom) {
+    this.#states = states;
+    this.#subject = subject;
+    this.#untilUs = activeUs;
+    this.#rng = rng;
+    const drawn = KINDS.filter((kind) => trouble.kinds.includes(kind));
+    this.#kinds = drawn.length > 0 ? drawn : KINDS;
+    this.#maxFaults = 2 + trouble.count;
+  }
+
+  /** The injected faults, in scenario syntax. */
+  get faults(): readonly RawScenario[] {
+    return this.#faults;
+  }
+
+  observe(cluster: Trial["cluster"]): void {
+    if (this.#faults.length === this.#maxFaults || cluster.nowUs >= this.#untilUs) return;
+    const state = abstractState(cluster);
+    if (state === this.#state) return;
+    this.#state = state;
+    this.#states.add(state);
+    if (this.#rng.chance(INJECTION_PROBABILITY)) this.#inject(cluster);
+  }
+
+  #inject(cluster: Trial["cluster"]): void {
+    const atUs = roundToMs(cluster.nowUs + 1_000 + this.#rng.below(MAX_DELAY_US));
+    const maxUs = Math.min(MAX_DURATION_US, this.#untilUs - atUs);
+    if (maxUs < MIN_DURATION_US) return;
+    const kind = this.#rng.pick(this.#kinds);
+    const { hasLeader, replicas } = this.#subject;
+    const node = hasLeader && this.#rng.chance(0.7) ? "leader" : this.#rng.pick(replicas);
+    const forUs = this.#rng.logUniformUs(MIN_DURATION_US, maxUs);
+    cluster.addFault({ atUs, fault: { do: kind, nodes: [node], forUs } }, this.#faults.length);
+    this.#faults.push({ at: formatDuration(atUs), [kind]: node, for: formatDuration(forUs) });
+  }
+}

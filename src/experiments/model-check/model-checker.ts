@@ -1,0 +1,275 @@
+import {
+  compile,
+  hasInstantFsync,
+  toOperation,
+  type Scenario,
+  type StateCondition,
+  type Verdict,
+} from "../../scenario/index.ts";
+import { NO_BOUNDS, type Bounds } from "./bounds.ts";
+import { Condition } from "./conditions.ts";
+import { formatCounterexample } from "./counterexample.ts";
+import { findLivenessViolation } from "./eventually.ts";
+import { pathTo, type PathStep } from "./path.ts";
+import { Search } from "./search.ts";
+
+export type Finding = "holds" | "violated" | "unknown";
+
+/** A property of all interleavings, and its current result. */
+export interface Property {
+  readonly kind: "invariant" | "always" | "sometimes" | "eventually";
+  /** The invariant's name, or the condition. */
+  readonly name: string;
+  finding: Finding;
+  /** The violation, the reason for `unknown`, or a restriction of `holds`. */
+  why?: string;
+  /** Length of the shortest counterexample, or of the shortest witness for `sometimes`. */
+  steps?: number;
+}
+
+type ConditionKind = Exclude<Property["kind"], "invariant">;
+
+/**
+ * The reason that model checking ended: all states were explored, a violation was found, a limit was reached, or it was
+ * interrupted.
+ */
+export type ModelCheckEnd = "complete" | "violation" | "states" | "memory" | "time" | "interrupted";
+
+export interface ModelCheckResult {
+  readonly states: number;
+  readonly transitions: number;
+  readonly depth: number;
+  readonly bytes: number;
+  readonly ended: ModelCheckEnd;
+  /** The bounds that prevented at least one step. */
+  readonly reached: readonly string[];
+  readonly properties: readonly Property[];
+  /** Nodes that make random choices, of which only one outcome was explored. */
+  readonly lucky: readonly string[];
+  /** Settings of the scenario that apply only to runs. */
+  readonly ignored: readonly string[];
+}
+
+/** Returns `valid` only if there are properties and all of them hold. */
+export function modelCheckVerdict({ properties }: ModelCheckResult): Verdict {
+  const findings = properties.map(({ finding }) => finding);
+  if (findings.includes("violated")) return "invalid";
+  return findings.length === 0 || findings.includes("unknown") ? "unknown" : "valid";
+}
+
+/** Maximum number of states that `advanceWithin` expands. */
+const MAX_BATCH = 500;
+
+const RUN_ONLY_SECTIONS = ["network", "workload", "clients", "faults", "nemesis", "claims"];
+const RUN_ONLY_CLUSTER_KEYS = ["initiallyDown", "clocks"];
+
+/** Model checks a scenario's cluster. Call `advance` until it returns false, then call `finish`. */
+export class ModelChecker {
+  readonly search: Search;
+  readonly #scenario: Scenario;
+  readonly #properties: readonly Property[];
+  /** The conditions of the properties that are not invariants. */
+  readonly #conditions = new Map<Property, Condition>();
+  /** The number of ghost states of each invariant after the nodes have started. */
+  readonly #initialGhosts: readonly number[];
+  #checked = 0;
+  #isViolated = false;
+  #counterExample: string | undefined;
+
+  constructor(scenario: Scenario) {
+    this.#scenario = scenario;
+    const spec = compile(scenario);
+    this.search = new Search(spec, boundsOf(scenario, hasInstantFsync(spec.disk)));
+    this.#initialGhosts = this.search.past.watches.map(({ ghosts }) => ghosts.length);
+    const { always = [], sometimes = [], eventually = [] } = scenario.document.modelCheck ?? {};
+    const conditionsByKind = Object.entries({ always, sometimes, eventually }) as [
+      ConditionKind,
+      readonly StateCondition[],
+    ][];
+    this.#properties = [
+      ...this.search.past.watches.map(({ name }) => createProperty("invariant", name)),
+      ...conditionsByKind.flatMap(([kind, conditions]) =>
+        conditions.map((condition) => {
+          const property = createProperty(kind, condition.text);
+          this.#conditions.set(property, new Condition(this.search, condition));
+          return property;
+        }),
+      ),
+    ];
+    this.#check();
+  }
+
+  /** Approximate memory use. */
+  get bytes(): number {
+    return this.search.table.bytes + this.search.cells.bytes;
+  }
+
+  /** Expands at most `count` states. Returns false if no states remain or a property is violated. */
+  advance(count: number): boolean {
+    const { search } = this;
+    for (let left = count; left > 0 && !search.isDone && !this.#isViolated; left--) {
+      search.expandNext();
+      this.#check();
+    }
+    return !search.isDone && !this.#isViolated;
+  }
+
+  /** Expands the next batch of states. Returns why the search has to stop, or undefined if it can continue. */
+  advanceWithin(limits: { readonly states: number; readonly bytes: number }): ModelCheckEnd | undefined {
+    const { table } = this.search;
+    // Each state has several successors, so batches get smaller near the limit.
+    const count = Math.max(1, Math.min(MAX_BATCH, Math.floor((limits.states - table.count) / 16)));
+    if (!this.advance(count)) return "complete";
+    if (table.count >= limits.states) return "states";
+    return this.bytes >= limits.bytes ? "memory" : undefined;
+  }
+
+  /** Returns the result. `ended` is the reason to report if the search neither completed nor found a violation. */
+  finish(ended: ModelCheckEnd): ModelCheckResult {
+    const { search } = this;
+    const isComplete = search.isDone && !this.#isViolated && ended !== "interrupted";
+    const stopped = this.#isViolated ? "violation" : ended;
+    if (isComplete) this.#decideRemaining();
+    const { table, transitions, depth, locals } = search;
+    return {
+      states: table.count,
+      transitions,
+      depth,
+      bytes: table.bytes,
+      ended: isComplete ? "complete" : stopped,
+      reached: this.#reached,
+      properties: this.#properties,
+      lucky: Array.from(locals.lucky, (node) => this.#scenario.replicas[node]!),
+      ignored: this.#ignored,
+    };
+  }
+
+  /** The shortest counterexample, as scenario text. */
+  get counterExample(): string | undefined {
+    return this.#counterExample;
+  }
+
+  get #ignored(): readonly string[] {
+    const written = this.#scenario.written as { readonly cluster?: object };
+    return [
+      ...RUN_ONLY_CLUSTER_KEYS.filter((key) => key in (written.cluster ?? {})).map((key) => `cluster.${key}`),
+      ...RUN_ONLY_SECTIONS.filter((section) => section in written),
+    ];
+  }
+
+  get #reached(): readonly string[] {
+    return [...this.search.allowance.reached, ...this.search.cells.reached];
+  }
+
+  /** Checks the properties in newly discovered states. */
+  #check(): void {
+    const { table, past, replicas } = this.search;
+    for (; this.#checked < table.count && !this.#isViolated; this.#checked++) {
+      const state = this.#checked;
+      const broken = past.violatedIn(table.states[state * table.width + replicas]!);
+      for (const property of this.#properties) {
+        const { kind, name, finding } = property;
+        if (finding !== "unknown") continue;
+        const condition = this.#conditions.get(property);
+        if (kind === "invariant" && broken?.name === name) this.#violate(property, state, broken.message!);
+        if (kind === "always" && !condition!.holds(state))
+          this.#violate(property, state, `there is a state without ${name}`);
+        if (kind === "sometimes" && condition!.holds(state)) {
+          property.finding = "holds";
+          property.steps = pathTo(this.search, table.parents, state).length;
+        }
+      }
+    }
+  }
+
+  #violate(property: Property, state: number, why: string, parents = this.search.table.parents): void {
+    const steps: readonly PathStep[] = pathTo(this.search, parents, state);
+    this.#isViolated = true;
+    property.finding = "violated";
+    property.why = why;
+    property.steps = steps.length;
+    const check = property.kind === "invariant" ? { check: property.name } : {};
+    this.#counterExample = formatCounterexample(this.#scenario, this.search, steps, { what: why, ...check });
+  }
+
+  /** Decides the remaining properties after all states have been explored. */
+  #decideRemaining(): void {
+    const isCertain = this.search.locals.lucky.size === 0;
+    // Liveness cannot be decided if a bound has kept a node from making progress.
+    const isTruncated = this.#reached.some((bound) =>
+      ["maxTimeouts", "maxTerms", "maxEntries"].includes(bound),
+    );
+    const operations = this.#scenario.document.modelCheck?.operations ?? [];
+    const unsuccessful = operations.flatMap((_, index) =>
+      ((this.search.cells.succeeded >> index) & 1) === 0 ? `modelCheck.operations[${index}]` : [],
+    );
+    const neverSucceeded =
+      unsuccessful.length === 0 ? undefined : `${unsuccessful.join(", ")} never succeeded`;
+    for (const [index, property] of this.#properties.entries()) {
+      const { kind, finding } = property;
+      if (finding !== "unknown") continue;
+      // Invariants come first, in the same order as `watches`.
+      const watch = this.search.past.watches[index];
+      if (watch?.servesClients === true) {
+        // If no step changed what the invariant records, it may hold vacuously.
+        if (watch.ghosts.length === this.#initialGhosts[index]) {
+          property.why =
+            operations.length === 0
+              ? "no client operation was explored; list some under `modelCheck.operations`"
+              : `no step changed what it records${neverSucceeded === undefined ? "" : `, and ${neverSucceeded}`}`;
+          continue;
+        }
+        if (operations.length === 0) property.why = "checked without client operations";
+        else if (neverSucceeded !== undefined) property.why = neverSucceeded;
+      }
+      if (kind === "sometimes") {
+        if (!isCertain) continue;
+        property.finding = "violated";
+        property.why = "there is no such state within the bounds";
+        continue;
+      }
+      if (kind === "eventually" && isTruncated) {
+        property.why = "the bounds keep nodes from going on; leave out timeouts, terms and entries";
+        continue;
+      }
+      const violation =
+        kind === "eventually"
+          ? findLivenessViolation(this.search, this.#conditions.get(property)!)
+          : undefined;
+      if (violation !== undefined) {
+        const why = "it may never hold: no message and no time-out leads to it any more";
+        this.#violate(property, violation.state, why, violation.parents);
+      } else if (isCertain) property.finding = "holds";
+    }
+  }
+}
+
+function createProperty(kind: Property["kind"], name: string): Property {
+  return { kind, name, finding: "unknown" };
+}
+
+function boundsOf({ document }: Scenario, isDiskInstant: boolean): Bounds {
+  if (document.modelCheck === undefined) return { ...NO_BOUNDS, isDiskInstant };
+  const {
+    messages,
+    symmetry,
+    eventually,
+    operations,
+    maxCrashes,
+    maxDuplicates,
+    maxTimeouts = Infinity,
+    maxTerms = Infinity,
+    maxEntries = Infinity,
+  } = document.modelCheck;
+  return {
+    messages: messages === "late" && eventually.length > 0 ? "once" : messages,
+    isDiskInstant,
+    operations: operations.map(toOperation),
+    maxCrashes,
+    maxDuplicates,
+    maxTimeouts,
+    maxTerms,
+    maxEntries,
+    isSymmetric: symmetry,
+  };
+}

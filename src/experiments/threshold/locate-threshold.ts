@@ -1,0 +1,118 @@
+import {
+  thresholdInterval,
+  decidedInterval,
+  likelihoodInterval,
+  type ThresholdInterval,
+} from "./threshold-interval.ts";
+import type { ThresholdPlan } from "./threshold-plan.ts";
+import { curveInterval } from "./curve-interval.ts";
+import { pool, type Trials } from "./trials.ts";
+import { fitCurve, logitOf } from "./logistic-curve.ts";
+
+/** The estimate of a threshold from a set of trials. */
+export interface ThresholdEstimate extends ThresholdInterval {
+  /** The trials as measured, in ascending order. */
+  readonly trials: readonly Trials[];
+  /** False if the condition holds more often at higher values. */
+  readonly isFalling: boolean;
+  /** The trials with a decreasing response. If the response increases, they count failures instead. */
+  readonly falling: readonly Trials[];
+  readonly point: number;
+  /** The width of the fitted logistic curve. */
+  readonly width: number;
+  /**
+   * The interval's assumption about the response: only that it is monotonic, or also that it is logistic near the
+   * threshold.
+   */
+  readonly assumes: "falling" | "logistic";
+  readonly isPrecise: boolean;
+  /** Whether the interval is narrow enough, or would be without the undecided runs. */
+  readonly isSettled: boolean;
+}
+
+export function locateThreshold(trials: readonly Trials[], plan: ThresholdPlan): ThresholdEstimate {
+  const { range, isWhole, confidence } = plan;
+  const isFalling = isDecreasing(trials);
+  const falling = toDecreasing(trials, isFalling);
+  const share = isFalling ? plan.share : 1 - plan.share;
+  const { middle, width } = fitCurve(falling, range.low, range.high);
+  const fitted = middle - width * logitOf(share);
+  const curve = isWhole ? undefined : curveInterval(falling, { point: fitted, width }, confidence, share);
+  const interval = curve ?? thresholdInterval(falling, confidence, share);
+  const { low = range.low, high = range.high } = interval;
+  const point = Math.min(high, Math.max(low, fitted));
+  const isPrecise = isNarrow(interval, plan);
+  const isSettled = isPrecise || isNarrow(decidedInterval(falling, confidence, share), plan);
+  return {
+    trials,
+    isFalling,
+    falling,
+    ...interval,
+    point,
+    width,
+    isPrecise,
+    isSettled,
+    assumes: curve === undefined ? "falling" : "logistic",
+  };
+}
+
+/**
+ * Corrects an estimate that `trials` contradict, because the curve fits them badly or because they finished after it was made.
+ * The point moves to the nearest gap between tried values that the trials allow. If its interval has none, the interval is replaced.
+ */
+export function reconcile(
+  estimate: ThresholdEstimate,
+  trials: readonly Trials[],
+  plan: ThresholdPlan,
+): ThresholdEstimate {
+  const falling = toDecreasing(trials, estimate.isFalling);
+  const share = estimate.isFalling ? plan.share : 1 - plan.share;
+  // A curve that fits averages out the noise at single values, so it takes more evidence to overrule it.
+  const allowed = likelihoodInterval(falling, share, estimate.assumes === "logistic" ? 2 : 1);
+  const low = Math.max(estimate.low ?? -Infinity, allowed.low ?? -Infinity);
+  const high = Math.min(estimate.high ?? Infinity, allowed.high ?? Infinity);
+  if (low >= high) {
+    const interval = thresholdInterval(falling, plan.confidence, share);
+    const isPrecise = isNarrow(interval, plan);
+    return reconcile(
+      { ...estimate, trials, falling, ...interval, isPrecise, assumes: "falling" },
+      trials,
+      plan,
+    );
+  }
+  if (low < estimate.point && estimate.point < high) return estimate;
+  const inside = trials.map(({ at }) => at).filter((at) => low < at && at < high);
+  const [from, to] = estimate.point <= low ? [low, inside[0] ?? high] : [inside.at(-1) ?? low, high];
+  return { ...estimate, point: (Math.max(from, plan.range.low) + Math.min(to, plan.range.high)) / 2 };
+}
+
+/** Returns trials with a decreasing response. For an increasing one, it negates the condition. */
+export function toDecreasing(trials: readonly Trials[], isFalling: boolean): readonly Trials[] {
+  return isFalling ? trials : trials.map((one) => ({ ...one, passed: one.runs - one.passed }));
+}
+
+/**
+ * Returns the maximum allowed half-width. A relative precision is unattainable at 0, so a range that includes 0 has an
+ * absolute minimum.
+ */
+export function toleranceAt(value: number, { range, precision }: ThresholdPlan): number {
+  const minValue = range.low <= 0 && range.high >= 0 ? (range.high - range.low) / 20 : 0;
+  return precision * Math.max(Math.abs(value), minValue);
+}
+
+/**
+ * Returns whether an interval meets the precision. One with an open end does so only if it lies entirely outside the
+ * range.
+ */
+function isNarrow({ low, high }: ThresholdInterval, plan: ThresholdPlan): boolean {
+  if (low === undefined || high === undefined) return low === plan.range.high || high === plan.range.low;
+  return (high - low) / 2 <= toleranceAt((low + high) / 2, plan) || (plan.isWhole && high - low <= 1);
+}
+
+/** Returns true unless the condition holds more often at higher values. */
+function isDecreasing(trials: readonly Trials[]): boolean {
+  const all = pool(trials);
+  if (all.passed === 0 || all.passed === all.runs) return true;
+  const center = trials.reduce((sum, { at, runs }) => sum + at * runs, 0) / all.runs;
+  return trials.reduce((sum, { at, passed, runs }) => sum + (at - center) * (passed - runs / 2), 0) <= 0;
+}

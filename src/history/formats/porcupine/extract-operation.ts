@@ -1,0 +1,112 @@
+import { looksLikeTransaction, STEP_LISTS } from "../../normalize/normalize-steps.ts";
+import { TRANSACTION } from "../../transaction.ts";
+import { entryTypeOf } from "../../normalize/aliases.ts";
+import type { Value } from "../../value.ts";
+import { fieldsOf, firstOf } from "./recorded-call.ts";
+import { FIELD_ALIASES } from "./interpret-plain.ts";
+
+/** The client, input and output extracted from a recorded operation. */
+export interface ExtractedOperation {
+  readonly client: Value;
+  readonly input: Value;
+  readonly output: Value;
+}
+
+const CLIENTS = ["clientid", "client", "process", "thread", "worker", "session", "sessionid", "sid"];
+const INPUTS = ["input", "args", "cmd", "command", "request", "invoke", "params"];
+const OUTPUTS = ["output", "result", "response", "res", "reply"];
+/** The fields that describe an operation's outcome, either inside its output or next to it. */
+const OUTCOME_FIELDS = [
+  ...FIELD_ALIASES.outcome,
+  ...FIELD_ALIASES.error,
+  ...FIELD_ALIASES.isThere,
+  ...FIELD_ALIASES.isDone,
+  ...FIELD_ALIASES.isUnknown,
+];
+/** The fields of a standard Porcupine operation. */
+const PORCUPINE_FIELDS = ["clientid", "input", "output", "call", "return"];
+/** Values of `type` that only mark a line as an operation and do not name it. */
+const GENERIC_TYPE = /^(?:op|operation|event|record|call)$/i;
+
+/**
+ * Extracts an operation's input and output from its fields. Porcupine has a dedicated field for each. Other recorders
+ * put the operation name next to those fields, or have no such fields, in which case the whole object is both input and
+ * output.
+ */
+export function extractOperation(record: ReadonlyMap<string, { readonly value: Value }>): ExtractedOperation {
+  if (record.size === PORCUPINE_FIELDS.length && PORCUPINE_FIELDS.every((name) => record.has(name))) {
+    const [client, input, output] = PORCUPINE_FIELDS.map((name) => record.get(name)!.value);
+    return { client: client!, input: fromList(input!), output: output! };
+  }
+  const fields = new Map<string, Value>();
+  for (const [name, { value }] of record) fields.set(name, value);
+  const transaction = extractTransaction(fields);
+  if (transaction !== undefined) return transaction;
+  const list = fields.get("value");
+  const isList = list !== undefined && isListed(list) && firstOf(fields, FIELD_ALIASES.f) === undefined;
+  const given = firstOf(fields, INPUTS) ?? (isList ? list : undefined);
+  const response = firstOf(fields, OUTPUTS);
+  const inputFields = fieldsOf(given);
+  const client = firstOf(fields, CLIENTS) ?? (inputFields && firstOf(inputFields, CLIENTS)) ?? 0;
+  const rest = new Map(
+    Array.from(fields).filter(([name, value]) => {
+      if (INPUTS.includes(name) || OUTPUTS.includes(name) || CLIENTS.includes(name)) return false;
+      return name !== "type" || typeof value !== "string" || !GENERIC_TYPE.test(value);
+    }),
+  );
+  const isNamed = firstOf(rest, FIELD_ALIASES.f) !== undefined;
+  if (given !== undefined && !isNamed)
+    return { client, input: fromList(given), output: withOutcomeFields(rest, response, given) };
+  const whole = Object.fromEntries(rest);
+  const input =
+    given === undefined
+      ? whole
+      : { ...whole, ...(inputFields ? Object.fromEntries(inputFields) : { value: given }) };
+  // Treat a word such as "ok" as the value read only if no other field could hold that value.
+  const isOutcome = entryTypeOf(response) !== undefined && (rest.has("value") || given !== undefined);
+  if (isOutcome) return { client, input, output: { ...whole, outcome: response! } };
+  const hasInputOrOutput = response !== undefined || given !== undefined;
+  return { client, input, output: hasInputOrOutput ? withOutcomeFields(rest, response, given) : input };
+}
+
+/** Extracts a transaction from an object with a list of steps, each of which holds its own input and result. */
+function extractTransaction(fields: ReadonlyMap<string, Value>): ExtractedOperation | undefined {
+  const steps = firstOf(fields, [...STEP_LISTS, "value"]);
+  if (steps === undefined || !looksLikeTransaction(steps)) return undefined;
+  const client = firstOf(fields, CLIENTS) ?? 0;
+  const input = { f: TRANSACTION, value: steps };
+  const isCommitted = fields.get("committed");
+  const outcome = typeof isCommitted === "boolean" ? { outcome: isCommitted ? "ok" : "fail" } : {};
+  return { client, input, output: withOutcomeFields(fields, { ...outcome, value: steps }, undefined) };
+}
+
+/** Merges the output with the outcome fields next to it. */
+function withOutcomeFields(
+  rest: ReadonlyMap<string, Value>,
+  response: Value | undefined,
+  given: Value | undefined,
+): Value {
+  const outcomeFields = Object.fromEntries(
+    Array.from(rest).filter(([name]) => OUTCOME_FIELDS.includes(name)),
+  );
+  const value = response ?? listedResult(given);
+  if (Object.keys(outcomeFields).length === 0) return value ?? null;
+  const fields = fieldsOf(value);
+  if (fields !== undefined) return { ...outcomeFields, ...Object.fromEntries(fields) };
+  return value === undefined || value === null ? outcomeFields : { ...outcomeFields, value };
+}
+
+/** Converts a list such as `["put", "x", 1]` to an operation, key and value. */
+function fromList(given: Value): Value {
+  if (!isListed(given)) return given;
+  const [f, key, value = null] = given;
+  return { f: f!, key: key!, value };
+}
+
+function listedResult(given: Value | undefined): Value | undefined {
+  return given !== undefined && isListed(given) ? given[2] : undefined;
+}
+
+function isListed(given: Value): given is readonly Value[] {
+  return Array.isArray(given) && typeof given[0] === "string" && (given.length === 2 || given.length === 3);
+}

@@ -1,0 +1,177 @@
+import { formatDuration, isCandidateRole, isLeadingRole, valuesOf } from "../../base/index.ts";
+import { toCanonicalJson, type Operation } from "../../history/index.ts";
+import { NO_HISTORY, type CheckResult } from "../evaluate/checks.ts";
+import { formatCoverage } from "../../metrics/index.ts";
+import {
+  computeBounds,
+  computeCoverage,
+  computeMetric,
+  computeNote,
+  whyUnknown,
+} from "../metrics/compute-metric.ts";
+import { partOf, type RunView } from "../metrics/metric.ts";
+import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
+import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
+import { knownMetric } from "../metrics/metric-names.ts";
+import { hasLeader, leaderAt, replicasBySystem, rolesAt } from "../metrics/stores/role-history.ts";
+import type { Call } from "./expression.ts";
+import { MISSING, type Interval } from "./interval.ts";
+import type { ClaimFunctionName } from "./functions.ts";
+
+/** A finished run against which claims are evaluated. */
+export interface ClaimContext {
+  /**
+   * Set if the claim is a search condition: the metrics that an enclosing `and` bounds from below. See
+   * `objectiveValue`.
+   */
+  readonly bounded?: readonly MetricRequest[];
+  /** In a search, the reason why the run is too short for a metric that extends to its end. */
+  readonly shortRun?: string | undefined;
+  /** In a search, whether a metric is unknown if a transient at the end of the run can still change it. */
+  readonly rejectsTransients?: true;
+  /** In a search, whether to assume the best outcome for requests that had not completed when the follow-up ended. */
+  readonly assumesBestCase?: true;
+  readonly view: RunView;
+  readonly checks: readonly CheckResult[];
+}
+
+/**
+ * The result of a claim function. `null` represents `none`. An `unknown` result carries the reason why the value is
+ * unknown.
+ */
+export type ClaimCallResult =
+  | {
+      readonly value: boolean | number | string | null;
+      /** The bounds that replace a censored or missing value in calculations and comparisons. */
+      readonly interval?: Interval;
+      readonly note?: string;
+      /** The text that replaces the value in the evidence. */
+      readonly text?: string;
+    }
+  | { readonly unknown: string };
+
+/**
+ * The implementations of the claim functions. They are separate from the signatures because parsing a scenario does not
+ * need them.
+ */
+export const claimEvaluators: Readonly<
+  Record<ClaimFunctionName, (call: Call, run: ClaimContext) => ClaimCallResult>
+> = {
+  check(call, run) {
+    const check = checkOf(call, run);
+    return check?.why === NO_HISTORY ? { unknown: NO_HISTORY } : { value: check?.verdict ?? "unknown" };
+  },
+  violated(call, run) {
+    const check = checkOf(call, run);
+    if (check === undefined || check.verdict === "unknown")
+      return { unknown: check?.why ?? "the check did not run" };
+    if (check.verdict === "inapplicable") return { unknown: `not applicable: ${check.why}` };
+    return { value: check.verdict === "invalid" };
+  },
+  metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {
+    if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
+    const objective = bounded && objectiveValue(metric!, bounded, view);
+    // An objective value with a coverage includes the eventual outcomes of in-flight requests. Other values are as
+    // uncertain as they are outside a search.
+    const isOpen =
+      objective?.unknown === undefined && (objective?.coverage === undefined || objective.value === null);
+    const unknown = isOpen ? whyUnknown(metric!, view) : undefined;
+    if (unknown !== undefined) return { unknown };
+    // An unbounded value stays unbounded in a longer run, and a metric with an explicit end covers only that time span.
+    if (
+      shortRun !== undefined &&
+      metric!.toUs === undefined &&
+      objective?.value !== Infinity &&
+      metric!.name !== "recovered"
+    )
+      return { unknown: shortRun };
+    if (objective?.unknown !== undefined) return { unknown: objective.unknown };
+    const transient = rejectsTransients && objective && findTransient(metric!, objective, view);
+    if (transient !== undefined)
+      return {
+        unknown: `the run ends in a transient: ${transient}. Use a longer run.until, or limit the metric's time span with to=`,
+      };
+    if (assumesBestCase && objective?.bestCase !== undefined)
+      return objective.bestCase === null
+        ? { value: null, interval: MISSING }
+        : { value: toClaimUnits(metric!, objective.bestCase) };
+    if (objective?.text !== undefined) return { value: objective.value, text: objective.text };
+    const {
+      value,
+      note = [
+        formatCoverage(objective?.coverage ?? computeCoverage(metric!, view)),
+        computeNote(metric!, view),
+      ]
+        .filter(Boolean)
+        .join("; "),
+    } = objective ?? {
+      value: computeMetric(metric!, view),
+    };
+    const answer = {
+      value: value === null ? null : toClaimUnits(metric!, value),
+      ...(note === "" ? {} : { note }),
+    };
+    const bounds = isOpen ? computeBounds(metric!, value, view) : undefined;
+    if (bounds === undefined) return value === null ? { ...answer, interval: MISSING } : answer;
+    const [low, high] = [toClaimUnits(metric!, bounds.low), toClaimUnits(metric!, bounds.high)];
+    return {
+      ...answer,
+      interval: { ...bounds, low, high, isNone: value === null },
+      ...(value === null && { note: `not within ${formatDuration(Math.round(low))}` }),
+    };
+  },
+  leader({ times }, { view }) {
+    if (replicasBySystem(view, hasLeader).length > 1)
+      return { unknown: "several systems have leaders. Use role(…) to ask about one node" };
+    const leader = leaderAt(view.notes, times.at ?? Infinity);
+    return { value: leader === undefined ? null : view.cluster.nameOf(leader.node) };
+  },
+  leaders({ times }, { view }) {
+    const roles = Array.from(rolesAt(view.notes, times.at ?? Infinity).values());
+    return { value: roles.filter(({ isUp, role }) => isUp && isLeadingRole(role)).length };
+  },
+  role: (call, run) => ({ value: roleOf(call, run)?.role || null }),
+  term: (call, run) => ({ value: roleOf(call, run)?.term ?? null }),
+  candidates({ args }, { view }) {
+    const candidacies = view.notes.filter(
+      ({ kind, text, value }) => kind === "role" && isCandidateRole(text) && value === Number(args[0]),
+    );
+    return { value: new Set(candidacies.map(({ node }) => node)).size };
+  },
+  outcome: (call, run) =>
+    run.view.counted === undefined
+      ? { value: operationOf(call, run)?.type ?? null }
+      : { unknown: NO_HISTORY },
+  result(call, run) {
+    if (run.view.counted !== undefined) return { unknown: NO_HISTORY };
+    const output = operationOf(call, run)?.output ?? null;
+    return { value: typeof output === "object" && output !== null ? toCanonicalJson(output) : output };
+  },
+  count({ args, times }, { view }) {
+    const { notes } = partOf(view, { fromUs: times.from, toUs: times.to });
+    return { value: notes.filter(({ kind }) => kind === args[0]).length };
+  },
+};
+
+function checkOf({ args }: Call, { checks }: ClaimContext): CheckResult | undefined {
+  return checks.find(({ name }) => name === args[0]);
+}
+
+/** Converts a metric's value to the units of expressions: microseconds, or events per microsecond. */
+function toClaimUnits(request: MetricRequest, value: number): number {
+  const { unit } = knownMetric(request.name)!;
+  if (unit === "ms") return value * 1000;
+  return unit === "per s" ? value / 1e6 : value;
+}
+
+function roleOf({ args, times }: Call, { view }: ClaimContext): { role: string; term: number } | undefined {
+  const node = view.cluster.nodes.find(({ name }) => name === args[0])!;
+  return rolesAt(view.notes, times.at ?? Infinity).get(node.id);
+}
+
+function operationOf({ args }: Call, { view }: ClaimContext): Operation | undefined {
+  const client = view.cluster.nodes.find(({ name }) => name === args[0])!;
+  const history = valuesOf(view.cluster.history);
+  const own = view.operations.filter((operation) => history[operation.invokeEntry]!.node === client.id);
+  return own[Number(args[1]) - 1];
+}

@@ -1,0 +1,148 @@
+import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
+import { valueAtPath } from "../parse/source-location.ts";
+import type { Sections } from "../parse/parsed-sections.ts";
+import { parseSettingValue } from "../settings/setting-value.ts";
+import { findSetting, type SettingText } from "../settings/settings.ts";
+import type { ScenarioData } from "../parse/yaml-text.ts";
+import { parseClaim, type Claim, type VariantClaim } from "./claim.ts";
+import type { KnownNames } from "./functions.ts";
+
+interface ValidatedClaims {
+  readonly claims: readonly Claim[];
+  readonly elsewhere: readonly VariantClaim[];
+  readonly problems: readonly Diagnostic[];
+}
+
+/**
+ * Parses all claims and selects those that apply to this run. A claim applies if the run has all settings in its `with`
+ * and no other matching claim lists more settings.
+ */
+export function validateClaims(
+  { claims: written = [] }: Sections,
+  yaml: ScenarioData,
+  known: KnownNames & { readonly areClientsKnown: boolean; readonly areReplicasKnown: boolean },
+): ValidatedClaims {
+  const problems: Diagnostic[] = [];
+  const parsed = written.flatMap(({ description, expect, with: settings = {} }, index) => {
+    const unknown = Object.keys(settings).flatMap((name) => validateSettingName(yaml, name, index));
+    problems.push(...unknown);
+    const claim = parseClaim(description, expect, known);
+    if (!claim.ok && known.areReplicasKnown && known.areClientsKnown)
+      problems.push(diagnosticInText(["claims", index, "expect"], claim.error));
+    return claim.ok && unknown.length === 0
+      ? [{ claim: claim.value, settings: Object.entries(settings) }]
+      : [];
+  });
+  const maxSettings = parsed.reduce(
+    (length, { settings }) => (matchesSettings(yaml, settings) ? Math.max(length, settings.length) : length),
+    0,
+  );
+  const isApplicable = ({ settings }: (typeof parsed)[number]): boolean =>
+    settings.length === maxSettings && matchesSettings(yaml, settings);
+  return {
+    claims: parsed
+      .filter(isApplicable)
+      .map(({ claim, settings }) =>
+        isForOtherSettings(claim, settings, yaml) ? { ...claim, isForOtherSettings: true } : claim,
+      ),
+    elsewhere: parsed
+      .filter((one) => !isApplicable(one))
+      .map(({ claim, settings }) => ({
+        description: claim.description,
+        set: settings.map(([name, value]): SettingText => [name, formatSettingValue(value)]),
+      })),
+    problems,
+  };
+}
+
+/**
+ * The sections that determine what is simulated. The seed is excluded, because another seed samples the same system and
+ * so still tests the claim.
+ */
+const MODEL_SECTIONS = [
+  "cluster",
+  "services",
+  "network",
+  "workload",
+  "clients",
+  "faults",
+  "nemesis",
+] as const;
+
+/**
+ * Returns whether a claim comes from the original scenario and the model or the duration has changed beyond the claim's
+ * `with` settings.
+ */
+function isForOtherSettings(
+  { description, expect }: Claim,
+  settings: readonly (readonly [name: string, value: unknown])[],
+  yaml: ScenarioData,
+): boolean {
+  const { data, original = data } = yaml;
+  const claims = valueAtPath(original, ["claims"]);
+  if (original === data || !Array.isArray(claims)) return false;
+  if (
+    !(claims as (Partial<Claim> | null)[]).some(
+      (one) => one?.description === description && one.expect === expect,
+    )
+  )
+    return false;
+  return hasOtherSettings(
+    data,
+    original,
+    settings.map(([name]) => findSetting(yaml, name)),
+  );
+}
+
+/** Returns whether the model or the duration differs between two scenarios, except at the `ignored` paths. */
+export function hasOtherSettings(
+  data: unknown,
+  original: unknown,
+  ignored: readonly unknown[] = [],
+): boolean {
+  const own = new Set(ignored.map((path) => JSON.stringify(path)));
+  const differs = (path: readonly (string | number)[]): boolean => {
+    const values = [data, original].map((root) => valueAtPath(root, path));
+    const [now, before] = values.map((value) => JSON.stringify(value));
+    if (now === before || own.has(JSON.stringify(path))) return false;
+    const keys = values.flatMap<string | number>((value) =>
+      Array.isArray(value) ? Array.from(value.keys()) : value instanceof Object ? Object.keys(value) : [],
+    );
+    const hasScalar = values.some((value) => value !== undefined && !(value instanceof Object));
+    return hasScalar || keys.length === 0 || keys.some((key) => differs([...path, key]));
+  };
+  return differs(["run", "until"]) || MODEL_SECTIONS.some((section) => differs([section]));
+}
+
+function validateSettingName(yaml: ScenarioData, name: string, index: number): Diagnostic[] {
+  const found = findSetting(yaml, name);
+  if (!("problem" in found)) return [];
+  const { nearest, ...refusal } = found;
+  return [
+    {
+      path: ["claims", index, "with", name],
+      atKey: true,
+      ...refusal,
+      names: nearest === undefined ? [] : [nearest],
+    },
+  ];
+}
+
+function matchesSettings(
+  yaml: ScenarioData,
+  settings: readonly (readonly [name: string, value: unknown])[],
+): boolean {
+  return settings.every(([name, value]) => {
+    const path = findSetting(yaml, name);
+    if ("problem" in path) return false;
+    return (
+      JSON.stringify(valueAtPath(yaml.data, path)) ===
+      JSON.stringify(typeof value === "string" ? parseSettingValue(value) : value)
+    );
+  });
+}
+
+/** Formats a value for `--set`. JSON is valid here because it is a subset of YAML. */
+function formatSettingValue(value: unknown): string {
+  return typeof value === "string" ? value : JSON.stringify(value);
+}

@@ -1,0 +1,182 @@
+import { useEffect, useState, type ReactNode } from "react";
+import { ScenarioOptions } from "../../views/scenario-list/scenario-options.tsx";
+import { shownScenarios } from "../../shared/catalog/scenarios.ts";
+import { PageHead } from "../../views/header/page-head.tsx";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { isFile } from "../../shared/navigation/is-file.ts";
+import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
+import { saveCourse } from "../../views/courses/saved-courses.ts";
+import {
+  parseCourseFile,
+  unpackCourse,
+  courseHash,
+  serializeCourse,
+} from "../../views/courses/course-file.ts";
+import { CourseSection } from "../gallery/course-section.tsx";
+import { START_COURSE, type Course, type CourseStep } from "../../views/courses/courses.ts";
+import "./course-page.css";
+
+const EMPTY: Omit<Course, "name"> = { title: "My path", steps: [] };
+
+/** Course editor. Opens a course from a link or creates a new one, and exports it as a link or a file. */
+export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
+  const [path, setPath] = useState(EMPTY);
+  const [problem, setProblem] = useState("");
+  useEffect(() => {
+    if (packed === "") return;
+    void unpackCourse(packed).then((read) => {
+      if (!read.ok) return setProblem(read.error);
+      saveCourse(read.value);
+      setPath(read.value);
+    });
+  }, [packed]);
+  const { steps } = path;
+  const setSteps = (changed: readonly CourseStep[]): void => setPath({ ...path, steps: changed });
+  const validated = parseCourseFile(serializeCourse(path));
+  const link = useLink(path);
+  return (
+    <>
+      <PageHead title="A path of lessons" />
+      <main className="path-page">
+        {problem !== "" && <p role="alert">This path cannot be read: {problem}.</p>}
+        {validated.ok && <CourseSection path={validated.value} onBegin={() => saveCourse(validated.value)} />}
+        <h2>{packed === "" ? "Make a path" : "Change it"}</h2>
+        <label>
+          Title{" "}
+          <input
+            type="text"
+            value={path.title}
+            maxLength={100}
+            onChange={(event) => setPath({ ...path, title: event.currentTarget.value })}
+          />
+        </label>
+        <ol className="path-steps">
+          {steps.map((step, index) => (
+            <li key={step.lesson}>
+              <StepEditor
+                step={step}
+                isFirst={index === 0}
+                onChange={(changed) => setSteps(steps.with(index, changed))}
+                onUp={() => setSteps(steps.with(index - 1, step).with(index, steps[index - 1]!))}
+                onRemove={() => setSteps(steps.toSpliced(index, 1))}
+              />
+            </li>
+          ))}
+        </ol>
+        <AddLesson
+          onAdd={(lesson, title) => {
+            if (steps.every((step) => step.lesson !== lesson))
+              setSteps([...steps, { lesson, ...(title === undefined ? {} : { title }) }]);
+          }}
+        />
+        {steps.length === 0 && START_COURSE !== undefined && (
+          <button
+            type="button"
+            className="textual"
+            onClick={() => setPath({ ...EMPTY, steps: START_COURSE?.steps ?? [] })}
+          >
+            Begin with the lessons of “{START_COURSE.title}”
+          </button>
+        )}
+        {validated.ok && (
+          <p className="path-ways">
+            {!isFile() && (
+              <CopyButton className="primary" text={link} what="the link to this path">
+                Copy link
+              </CopyButton>
+            )}
+            <DownloadButton className="outline" text={serializeCourse(path)} fileName="path.yaml">
+              Download file
+            </DownloadButton>
+          </p>
+        )}
+      </main>
+    </>
+  );
+}
+
+interface StepProps {
+  readonly step: CourseStep;
+  readonly isFirst: boolean;
+  readonly onChange: (step: CourseStep) => void;
+  readonly onUp: () => void;
+  readonly onRemove: () => void;
+}
+
+function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): ReactNode {
+  const entry = shownScenarios.find(({ name }) => name === step.lesson);
+  const title = step.title ?? entry?.title ?? step.lesson;
+  return (
+    <>
+      <b>{title}</b>
+      <span>
+        {!isFirst && (
+          <button type="button" className="textual" aria-label={`${title}: earlier`} onClick={onUp}>
+            Earlier
+          </button>
+        )}{" "}
+        <button type="button" className="textual" aria-label={`${title}: remove`} onClick={onRemove}>
+          Remove
+        </button>
+      </span>
+      {!isFirst && (
+        <input
+          type="text"
+          aria-label={`${title}: why it comes here`}
+          placeholder="Why it comes after the one before"
+          value={step.because ?? ""}
+          onChange={({ currentTarget: { value } }) => {
+            const { because: _, ...rest } = step;
+            onChange(value === "" ? rest : { ...rest, because: value });
+          }}
+        />
+      )}
+    </>
+  );
+}
+
+/** Adds a lesson from the gallery, or a custom lesson by its link. */
+function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string) => void }): ReactNode {
+  const [link, setLink] = useState("");
+  const [title, setTitle] = useState("");
+  const own = /#\/(?:x|run)\/.+$/.exec(link)?.[0];
+  return (
+    <div className="path-add">
+      <select aria-label="Add a lesson" value="" onChange={(event) => onAdd(event.currentTarget.value)}>
+        <option value="">Add a lesson…</option>
+        <ScenarioOptions />
+      </select>
+      <details>
+        <summary>Add a lesson of your own</summary>
+        <label>
+          Its link <input type="text" value={link} onChange={(event) => setLink(event.currentTarget.value)} />
+        </label>
+        <label>
+          Its title{" "}
+          <input type="text" value={title} onChange={(event) => setTitle(event.currentTarget.value)} />
+        </label>
+        <button
+          type="button"
+          className="outline"
+          disabled={own === undefined || title.trim() === ""}
+          onClick={() => onAdd(own!, title.trim())}
+        >
+          Add it
+        </button>
+      </details>
+    </div>
+  );
+}
+
+function useLink(path: Omit<Course, "name">): string {
+  const [link, setLink] = useState("");
+  useEffect(() => {
+    let isCurrent = true;
+    void courseHash(path).then((hash) => isCurrent && setLink(toAbsoluteUrl(hash)));
+    return () => {
+      isCurrent = false;
+    };
+  }, [path]);
+  return link;
+}

@@ -1,0 +1,149 @@
+import { useState, type ReactNode } from "react";
+import { pluralize, shellQuote } from "../../../base/index.ts";
+import type { FuzzResult } from "../../../experiments/index.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import { PageHead } from "../../views/header/page-head.tsx";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { goTo } from "../../shared/navigation/url.ts";
+import { parseFuzzUrl } from "../../views/experiments/fuzz-url.ts";
+import { FailureList } from "./failure-list.tsx";
+import { checkedProperties } from "./search-failures.ts";
+import { SEARCH_MS, useFailures, type FailureSearch } from "./use-failures.ts";
+import "../threshold/boundary.css";
+import "./failures.css";
+
+/** Fuzzes faults, operations, and seeds to find a run that violates one of the scenario's properties. */
+export function FuzzPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
+  const [address] = useState(() => parseFuzzUrl(of, query));
+  const search = useFailures(address);
+  const { document, found, phase, error } = search;
+  const hasNoProperties = document !== undefined && checkedProperties(document.subject).length === 0;
+  if (phase === "failed")
+    return (
+      <>
+        <PageHead title="What breaks it?" />
+        <main className="boundary-refused">
+          <p className="boundary-answer">There is nothing to search.</p>
+          <p role="alert">{error}</p>
+        </main>
+      </>
+    );
+  return (
+    <>
+      <PageHead title="What breaks it?" />
+      <div className="boundary-page">
+        <aside className="boundary-facts" aria-label="What is searched">
+          <SearchDetails search={search} seed={String(search.round)} />
+        </aside>
+        <main>
+          <h2 className="boundary-answer">
+            {hasNoProperties ? "This scenario demands nothing that could break." : formatHeadline(search)}
+          </h2>
+          {!hasNoProperties && <Progress search={search} />}
+          {document !== undefined && (
+            <FailureList failures={found?.failures ?? []} engine={document.engine} />
+          )}
+        </main>
+      </div>
+    </>
+  );
+}
+
+function formatHeadline({ phase, found }: FailureSearch): string {
+  const failures = found?.failures.length ?? 0;
+  if (failures > 0) return failures === 1 ? "This breaks it." : `${failures} ways to break it.`;
+  if (found?.unfinished !== undefined) return "Found something. Its scenario is being made small…";
+  return phase === "running" ? "Nothing has broken it yet." : "Nothing has broken it.";
+}
+
+function Progress({ search }: { readonly search: ReturnType<typeof useFailures> }): ReactNode {
+  const { phase, found, spentMs, stop, again } = search;
+  const runs = pluralize(found?.runs ?? 0, "run");
+  if (phase === "running")
+    return (
+      <p className="boundary-progress">
+        <progress max={SEARCH_MS} value={spentMs} aria-label="Time searched" />
+        {runs}, {Math.max(0, Math.ceil((SEARCH_MS - spentMs) / 1_000))} s left
+        <button type="button" className="textual" onClick={stop}>
+          Stop
+        </button>
+      </p>
+    );
+  return (
+    <p className="boundary-progress">
+      {runs} in {Math.round(spentMs / 1_000)} s
+      <button type="button" className="textual" onClick={again}>
+        Search with other luck
+      </button>
+    </p>
+  );
+}
+
+function SearchDetails({
+  search,
+  seed,
+}: {
+  readonly search: FailureSearch;
+  readonly seed: string;
+}): ReactNode {
+  const { from, document, found } = search;
+  if (from === undefined || document === undefined) return <p className="quiet">Reading the scenario…</p>;
+  const { spared } = document.subject;
+  const properties = checkedProperties(document.subject);
+  const settings = from.source.set
+    .map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`)
+    .join("");
+  const command = `npx lightcone fuzz ${shellQuote(from.source.file)}${settings} --seed ${seed} --time-limit 60s --keep-going`;
+  return (
+    <>
+      <h2>
+        <button type="button" className="textual" onClick={() => void from.hashOf([]).then(goTo)}>
+          {document.title}
+        </button>
+      </h2>
+      {properties.length > 0 && <h3>Demanded in every run</h3>}
+      <ul>
+        {properties.map((name) => (
+          <li key={name}>{name}</li>
+        ))}
+      </ul>
+      {spared.length > 0 && <h3>Not judged</h3>}
+      <ul>
+        {spared.map(([name, why]) => (
+          <li key={name}>
+            {name}: {why}
+          </li>
+        ))}
+      </ul>
+      {found !== undefined && <CoverageStats found={found} />}
+      <h3>Same search from a terminal</h3>
+      <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
+      <CopyButton text={command} what="command" />
+    </>
+  );
+}
+
+/** Shows the fuzzer's coverage, which is needed to interpret a search that found no failures. */
+function CoverageStats({ found: { tried, meetings, states } }: { readonly found: FuzzResult }): ReactNode {
+  const faults = Object.entries(tried.faults).sort(([, one], [, other]) => other - one);
+  const facts = [
+    ...faults.map(([kind, count]) => [kind, formatInteger(count)] as const),
+    ["changes of leader", formatInteger(tried.leaders)] as const,
+    ["operations", formatInteger(tried.operations["invoke"] ?? 0)] as const,
+    ["faults × messages met", formatInteger(meetings.length)] as const,
+    ["different states", formatInteger(states.count)] as const,
+  ];
+  return (
+    <>
+      <h3>Tried</h3>
+      <dl>
+        {facts.map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  );
+}

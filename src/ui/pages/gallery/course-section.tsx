@@ -1,0 +1,81 @@
+import type { ReactNode } from "react";
+import { DoneIcon } from "../../shared/components/icons.tsx";
+import { stepOf, type Course, type CourseStep } from "../../views/courses/courses.ts";
+import { useCompletedLessons } from "../../views/courses/progress.ts";
+import "./gallery.css";
+import "../../views/courses/courses.css";
+
+interface Props {
+  readonly path: Course;
+  /** Called before navigating to a lesson. */
+  readonly onBegin?: () => void;
+}
+
+/** Renders a course in the gallery: its numbered lessons and a link to the first unread one. */
+export function CourseSection({ path, onBegin }: Props): ReactNode {
+  const read = useCompletedLessons((state) => state.names);
+  const { name, title, says, steps } = path;
+  const at = steps.findIndex((step) => stepOf(path, step) !== undefined && !read.includes(step.lesson));
+  const first = steps[Math.max(0, at)];
+  const begin = first && stepOf(path, first);
+  return (
+    <section className="topic path" aria-label={title}>
+      <header>
+        <h2>{title}</h2>
+        {says !== undefined && <p>{says}</p>}
+        <a className="button" href={`#/handout/${name}`}>
+          Hand-out
+        </a>
+        {begin !== undefined && (
+          <a className="button outline" href={begin.href} onClick={onBegin}>
+            {at < 0 ? "Read again" : at === 0 ? "Begin" : `Go on with ${at + 1}`}
+          </a>
+        )}
+      </header>
+      <ol>
+        {steps.map((step, index) => (
+          <li key={step.lesson}>
+            <Step
+              path={path}
+              step={step}
+              number={index + 1}
+              isRead={read.includes(step.lesson)}
+              onOpen={onBegin}
+            />
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+interface StepProps {
+  readonly path: Course;
+  readonly step: CourseStep;
+  readonly number: number;
+  readonly isRead: boolean;
+  readonly onOpen: (() => void) | undefined;
+}
+
+function Step({ path, step, number, isRead, onOpen }: StepProps): ReactNode {
+  const mark = (
+    <span className="path-number">
+      {isRead ? <DoneIcon /> : number}
+      {isRead && <span className="visually-hidden">Read: </span>}
+    </span>
+  );
+  const found = stepOf(path, step);
+  if (found === undefined)
+    return (
+      <span className="quiet">
+        {mark}
+        There is no lesson “{step.lesson}”
+      </span>
+    );
+  return (
+    <a href={found.href} onClick={onOpen}>
+      {mark}
+      {found.title}
+    </a>
+  );
+}

@@ -1,0 +1,106 @@
+import { useEffect, useState, type ReactNode } from "react";
+import { writeReport, type CheckReport } from "../../../checkers/report/index.ts";
+import { CheckedHistory } from "../../views/check-report/checked-history.tsx";
+import { ErrorLine } from "../run/error-line.tsx";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { saveFile } from "../../shared/components/save-file.ts";
+import { replaceUrl } from "../../shared/navigation/url.ts";
+import { isFile } from "../../shared/navigation/is-file.ts";
+import { historyHash, type LinkedHistory } from "./history-link.ts";
+import { CheckStatus } from "./check-status.tsx";
+import { CheckOptionsForm } from "./check-options-form.tsx";
+import { useHistoryCheck } from "./use-history-check.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+/** Shows the check options and results for one history. */
+export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }): ReactNode {
+  const [request, setRequest] = useState(opened);
+  const { judgement, errors, phase, cancel } = useHistoryCheck(request);
+  const hash = useHash(request);
+  const form = (
+    <CheckOptionsForm
+      question={request.question}
+      judgement={judgement}
+      onChange={(question) => setRequest({ ...request, question })}
+    />
+  );
+  const status = (
+    <CheckStatus phase={phase} asked={request} cancel={cancel} again={() => setRequest({ ...request })} />
+  );
+  if (judgement === undefined)
+    return (
+      <>
+        <h1 className="history-name">{request.source.name}</h1>
+        {form}
+        {status}
+        {errors.length > 0 && <HistoryErrors errors={errors} />}
+      </>
+    );
+  return (
+    <CheckedHistory
+      judgement={judgement}
+      question={
+        <>
+          {form}
+          {status}
+        </>
+      }
+    >
+      <button type="button" className="outline" onClick={() => void saveReport(judgement)}>
+        Save report
+      </button>
+      {hash === undefined || isFile() ? (
+        <span className="quiet link-too-long">
+          {isFile() ? "A page from a file has no links" : "Too large for a link"}: send the report
+        </span>
+      ) : (
+        <CopyButton className="outline" what="link" text={location.href.replace(/#.*$/, hash)}>
+          Copy link
+        </CopyButton>
+      )}
+      <a className="button outline" href="#/history">
+        Judge another
+      </a>
+    </CheckedHistory>
+  );
+}
+
+/** Encodes the history and options in the current URL so that they survive a reload. Returns the URL fragment. */
+function useHash(request: LinkedHistory): string | undefined {
+  const [hash, setHash] = useState<string>();
+  useEffect(() => {
+    let isCurrent = true;
+    void historyHash(request).then((found) => {
+      if (!isCurrent) return;
+      setHash(found);
+      if (found !== undefined) replaceUrl(found, {});
+    });
+    return () => {
+      isCurrent = false;
+    };
+  }, [request]);
+  return hash;
+}
+
+async function saveReport(judgement: CheckReport): Promise<void> {
+  const { default: template } = await import("virtual:report");
+  const name = judgement.file.replace(/\.\w+$/, "").replace(/\s+/g, "-");
+  saveFile(`${name}.report.html`, new Blob([writeReport(template, [judgement])], { type: "text/html" }));
+}
+
+function HistoryErrors({ errors }: Pick<ReturnType<typeof useHistoryCheck>, "errors">): ReactNode {
+  const uniqueKey = createUniqueKeys();
+  return (
+    <section className="history-mistakes" role="alert">
+      <h2>{errors.length === 1 ? "One thing is" : `${errors.length} things are`} wrong with this history</h2>
+      <ol>
+        {errors.slice(0, 20).map((error) => (
+          <ErrorLine key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)} error={error} />
+        ))}
+      </ol>
+      <a className="button outline" href="#/history">
+        Judge another
+      </a>
+    </section>
+  );
+}

@@ -1,0 +1,147 @@
+import { firstScenario } from "../../shared/catalog/scenarios.ts";
+import { useLesson } from "../../run/state/lesson-store.ts";
+import { autosaveRun } from "../../run/saved-runs/autosave.ts";
+import { useBookmarks } from "../../run/state/bookmarks-store.ts";
+import {
+  historyEntryState,
+  isUrlInSync,
+  replaceUrl,
+  visitNow,
+  type HistoryEntryState,
+} from "../../shared/navigation/url.ts";
+import { storedRunHash, parseRoute, runHash } from "../../shared/navigation/route.ts";
+import { useFilter } from "../../run/state/filter-store.ts";
+import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
+import { runNow, useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
+import { useSelection } from "../../run/state/selection-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+import type { LinkState } from "../../run/link/link-state.ts";
+import { shortestHashFor, captureEditedState, captureLinkState } from "../../run/link/capture-state.ts";
+import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
+
+/** Debounce delay for URL updates. Browsers allow only a few per second. */
+const DEBOUNCE_MS = 600;
+/** Minimum interval between URL updates caused by edits. Dragging a slider produces many edits. */
+const MIN_EDIT_INTERVAL_MS = 300;
+
+/**
+ * Keeps the URL in sync with the UI so that reloading, navigating back, or copying the URL restores the current state.
+ * Also autosaves edits in the browser.
+ *
+ * Edits are written immediately, and the position in the run once the UI is idle. During playback, only the time and
+ * the user's prediction are recorded.
+ *
+ * @returns A function that stops syncing.
+ */
+export function syncUrl(): () => void {
+  const visit = visitNow();
+  const treeAsOpened = serializeBranchTree();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let editTimer: ReturnType<typeof setTimeout> | undefined;
+  let editMs = -MIN_EDIT_INTERVAL_MS;
+  let isEnded = false;
+  let notedMs = 0;
+
+  const write = async (isEdit: boolean): Promise<void> => {
+    const { phase, info } = runNow();
+    // The lesson's intro restarts on reload, so there is no state to save.
+    const isOpening = useLesson.getState().opening !== undefined;
+    const isMoving = playheadNow().isPlaying && !isEdit;
+    if (isEnded || isMoving || isOpening || phase !== "ready" || info === undefined) return;
+    const state = await (isEdit ? captureEditedState() : captureLinkState());
+    const written = state && (await buildHistoryEntry(state, serializeBranchTree() !== treeAsOpened));
+    if (isEnded || visitNow() !== visit || !isUrlInSync()) return;
+    if (written === undefined) return schedule();
+    // Preserve a typed or clicked URL if it is equivalent to the current state.
+    const hash = written.hash === canonicalHash(visit.hash) ? visit.hash : written.hash;
+    replaceUrl(hash, written.note);
+  };
+  /** Serializes writes so that an older state never overwrites a newer one. */
+  let last = Promise.resolve();
+  const writeNext = (isEdit: boolean): void => {
+    // If the browser cannot encode a link, leave the URL unchanged.
+    last = last.then(() => write(isEdit)).catch(() => undefined);
+  };
+  // Record the position during playback. After the user navigates away, the current history entry is a different one.
+  const recordPlaybackPosition = (): void => {
+    const { isPlaying, timeUs } = playheadNow();
+    const { opening, answer, reason } = useLesson.getState();
+    const isDue = isPlaying && opening === undefined && performance.now() - notedMs >= DEBOUNCE_MS;
+    if (!isDue || runNow().phase !== "ready" || visitNow() !== visit || !isUrlInSync()) return;
+    notedMs = performance.now();
+    const answered = answer === undefined ? {} : { answer, reason };
+    replaceUrl(location.hash, { ...historyEntryState(), ...answered, atUs: Math.floor(timeUs) });
+  };
+  const schedule = (): void => {
+    recordPlaybackPosition();
+    clearTimeout(timer);
+    if (!isEnded) timer = setTimeout(writeNext, DEBOUNCE_MS, false);
+  };
+  const onEdit = (): void => {
+    editTimer ??= setTimeout(
+      () => {
+        editTimer = undefined;
+        editMs = performance.now();
+        writeNext(true);
+      },
+      editMs + MIN_EDIT_INTERVAL_MS - performance.now(),
+    );
+  };
+  const stores = [usePlayhead, useSelection, useView, useFilter, useBookmarks, useLesson];
+  // Simulation progress alone does not change the URL.
+  const onRun = (now: RunState, before: RunState): void => {
+    const hasChanged = now.info !== before.info || now.phase !== before.phase;
+    if (hasChanged || now.fingerprint !== before.fingerprint) schedule();
+  };
+  const stops = [
+    ...stores.map((store) => store.subscribe(schedule)),
+    useRun.subscribe(onRun),
+    // The engine sends new run info after an edit or a branch switch.
+    useRun.subscribe((now, before) => now.info !== before.info && onEdit()),
+    useCompared.subscribe(onRun),
+  ];
+  // The URL of an opened file does not survive a reload, so replace it without waiting for playback to stop.
+  if (parseRoute(visit.hash, "").page === "file") writeNext(true);
+  schedule();
+  return () => {
+    isEnded = true;
+    clearTimeout(timer);
+    clearTimeout(editTimer);
+    for (const stop of stops) stop();
+  };
+}
+
+/**
+ * Returns the URL fragment and history state for `state`. Edited runs are also autosaved in the browser. If the link
+ * would be too long, the fragment refers to the autosaved run instead.
+ */
+async function buildHistoryEntry(
+  state: LinkState,
+  isEdited: boolean,
+): Promise<{ readonly hash: string; readonly note: HistoryEntryState }> {
+  const link = await shortestHashFor(state);
+  const isLong = link.length > MAX_LINK_LENGTH;
+  const unsaved = isEdited || isLong ? await autosaveRun(state) : historyEntryState().unsaved;
+  const { answer, reason } = useLesson.getState();
+  const { models, hide } = useView.getState();
+  const note = {
+    ...(unsaved === undefined ? {} : { unsaved }),
+    ...(hide === undefined ? {} : { classHash: historyEntryState().classHash ?? visitNow().hash }),
+    ...(answer === undefined ? {} : { answer, reason }),
+    ...(models === undefined ? {} : { models, isAbove: historyEntryState().isAbove === true }),
+  };
+  return { hash: isLong && unsaved !== undefined ? storedRunHash(unsaved) : link, note };
+}
+
+/** Returns the canonical form of a URL fragment that names a run. */
+function canonicalHash(hash: string): string {
+  const route = parseRoute(hash, firstScenario?.name ?? "");
+  return route.page === "lab" ? runHash(route) : hash;
+}
+
+/** Serializes the branch tree so that edits can be detected by comparison. */
+function serializeBranchTree(): string {
+  return JSON.stringify(
+    runNow().info?.branches.map(({ name, parent, what, seed }) => [name, parent, what, seed]),
+  );
+}

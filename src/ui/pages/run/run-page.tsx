@@ -1,0 +1,187 @@
+import { Suspense, useEffect, type ReactNode } from "react";
+import { InputErrors } from "./input-errors-on-demand.tsx";
+import { BuildPanel } from "../../views/build/on-demand.ts";
+import { RunHeader } from "./run-header.tsx";
+import { useIsDiagramOpen } from "./use-diagram-open.ts";
+import { useWarnings } from "./use-warnings.ts";
+import { DropFile } from "../../views/file-import/drop-file.tsx";
+import { CompareChooser, prefetchDiagram, Topologies } from "../../views/compare/on-demand.tsx";
+import { FaultMenu, loadMenus, PartitionDialog } from "../../views/inject/on-demand.ts";
+import { useFaultMenu } from "../../views/inject/fault-menu-store.ts";
+import { usePartitioning } from "../../views/inject/partition-store.ts";
+import { LessonPanel } from "../../views/lesson/on-demand.tsx";
+import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
+import { Opening } from "../../views/lesson/opening.tsx";
+import { useMapHistory } from "../../views/consistency-map/open-map.ts";
+import { sendToEngine } from "../../run/engine/connection.ts";
+import { announce, clearAnnouncement } from "../../shared/components/announcer.tsx";
+import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { useIsNarrow, useIsPhone } from "../../shared/components/use-media.ts";
+import type { RunRoute } from "../../shared/navigation/route.ts";
+import { useOpenRoute } from "../open-run/use-open-route.ts";
+import { useShare } from "../../views/share/share-store.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { AWAITING_PREDICTION_TEXT } from "../../views/playback/play-actions.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { useKeys } from "../../views/playback/keys.ts";
+import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
+import "./lab.css";
+
+interface Props {
+  readonly route: RunRoute;
+  /** Navigation counter. It also increments when the user navigates to the same URL again. */
+  readonly visit: number;
+}
+
+/** Renders a run with its lesson, topology view, and diagram. */
+export function RunPage({ route, visit }: Props): ReactNode {
+  const isPhone = useIsPhone();
+  useKeys(isPhone);
+  const isNarrow = useIsNarrow();
+  useOpenRoute(route, visit);
+  useWarnings();
+  const phase = useRun((state) => state.phase);
+  const failedToOpen = useRun((state) => state.info === undefined && state.errors.length > 0);
+  const hasRun = useRun((state) => state.info !== undefined);
+  const isLessonOpen = useView((state) => state.isLessonOpen);
+  const hide = useView((state) => state.hide);
+  const isViewTall = useView((state) => state.isViewTall);
+  const isProjector = useTheme((state) => state.isProjector);
+  const isDiagramOpen = useIsDiagramOpen();
+  const isLesson = useLesson(hasLesson);
+  const isAwaitingPrediction = useQuestion();
+  // A projector has no button that opens the lesson, so an unanswered question stays visible after its time.
+  const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
+  const showsIntro = useLesson((state) => state.opening !== undefined) && !failedToOpen;
+  const hasSpace = hasRun && !isNarrow && !isProjector && !isAwaitingPrediction;
+  const isBuilding = useView((state) => state.isBuilding === true) && hasSpace;
+  const showsLesson =
+    !showsIntro &&
+    isLesson &&
+    !isNarrow &&
+    !isBuilding &&
+    (isAwaitingPrediction || isOverdue || (isLessonOpen && !isProjector));
+  useMapHistory();
+  const isMap = useView((state) => state.models !== undefined) && phase === "ready" && !failedToOpen;
+  if (isMap)
+    return (
+      <div className="lab on-map" data-hide={hide}>
+        <RunHeader />
+        <Suspense fallback={<main className="map-page" />}>
+          <MapPage />
+        </Suspense>
+        <LazyDialogs />
+        <CompareChooser />
+        <DropFile />
+      </div>
+    );
+  return (
+    <div
+      className={`lab ${showsIntro ? "no-lesson opened-alone" : showsLesson || isBuilding ? "" : "no-lesson"}`}
+      data-hide={hide}
+    >
+      <RunHeader />
+      {showsLesson && <LessonPanel />}
+      {isBuilding && <BuildPanel />}
+      <main className={`centre ${isViewTall ? "tall" : ""}`}>
+        <InputErrors />
+        {showsIntro && <Opening />}
+        {phase === "bug" ? (
+          <Suspense fallback={null}>
+            <EngineStopped />
+          </Suspense>
+        ) : (
+          !failedToOpen && <Topologies />
+        )}
+        {hasRun && !showsIntro && (
+          <Suspense fallback={viewsPlaceholder}>
+            {isNarrow ? <NarrowPanels /> : (!isProjector || isDiagramOpen) && <ViewTabs />}
+          </Suspense>
+        )}
+      </main>
+      {!isNarrow && !isProjector && !showsIntro && hasRun && (
+        <Suspense fallback={null}>
+          <Inspector />
+        </Suspense>
+      )}
+      {!failedToOpen && <PlaybackBar />}
+      <Narration />
+      <LazyDialogs />
+      <CompareChooser />
+      <DropFile />
+    </div>
+  );
+}
+
+const Inspector = onDemandWithoutSuspense(
+  async () => (await import("../../views/inspector/inspector.tsx")).Inspector,
+);
+const loadViews = (): Promise<typeof import("./view-tabs.tsx")> => import("./view-tabs.tsx");
+const viewsPlaceholder = (
+  <div className="views">
+    <p className="table-empty quiet">Fetching the diagram…</p>
+  </div>
+);
+const ViewTabs = onDemandWithoutSuspense(async () => (await loadViews()).ViewTabs, viewsPlaceholder);
+const NarrowPanels = onDemandWithoutSuspense(async () => (await loadViews()).NarrowPanels, viewsPlaceholder);
+const Narration = onDemandWithoutSuspense(async () => (await import("./narration.tsx")).Story);
+const EngineStopped = onDemand(async () => (await import("./engine-stopped.tsx")).EngineStopped);
+const MapPage = onDemand(async () => (await import("../../views/consistency-map/map-page.tsx")).MapPage);
+const Help = onDemand(async () => (await import("./help.tsx")).Help);
+const loadPalette = (): Promise<typeof import("./palette/palette.tsx")> => import("./palette/palette.tsx");
+const Palette = onDemand(async () => (await loadPalette()).Palette);
+
+/**
+ * Prefetches the menus and command palette while the UI is idle, so that keys typed right after opening one are not
+ * lost. Also prepares the engine for the first edit.
+ */
+function prefetchModules(): void {
+  if (runNow().info !== undefined) void sendToEngine((api) => api.prepare());
+  void loadViews().catch(() => {});
+  prefetchDiagram();
+  loadMenus();
+  void loadPalette().catch(() => {});
+}
+const ShareDialog = onDemand(async () => (await import("../../views/share/share-dialog.tsx")).ShareDialog);
+
+/** Renders the dialogs that are excluded from the initial bundle because many users never open them. */
+function LazyDialogs(): ReactNode {
+  const hasMenu = useFaultMenu((state) => state.target !== undefined || state.form !== undefined);
+  const isPartitionDialogOpen = usePartitioning((state) => state.by === "list");
+  const isHelpOpen = useView((state) => state.isHelpOpen);
+  // The palette is disabled in class mode because it can reach views that the teacher has hidden.
+  const isPaletteOpen = useView((state) => state.isPaletteOpen && state.hide === undefined);
+  const isShareOpen = useShare((state) => state.isOpen);
+  useEffect(() => {
+    const timer = setTimeout(prefetchModules, 3_000);
+    return () => clearTimeout(timer);
+  }, []);
+  return (
+    <Suspense fallback={null}>
+      {hasMenu && <FaultMenu />}
+      {isPartitionDialogOpen && <PartitionDialog />}
+      {isHelpOpen && <Help />}
+      {isPaletteOpen && <Palette />}
+      {isShareOpen && <ShareDialog />}
+    </Suspense>
+  );
+}
+
+/** Returns whether playback is waiting for the user's prediction, and shows the question if so. */
+function useQuestion(): boolean {
+  const isProjector = useTheme((state) => state.isProjector);
+  // In projector mode, the lesson appears only with its question, so a question at the start must not wait for the
+  // first event.
+  const isAwaitingPrediction = usePlayhead(
+    (state) => state.timeUs === state.gateUs && (state.event >= 0 || isProjector),
+  );
+  useEffect(() => {
+    if (!isAwaitingPrediction) return;
+    setView({ tab: "lesson" });
+    announce(AWAITING_PREDICTION_TEXT);
+    return () => clearAnnouncement(AWAITING_PREDICTION_TEXT);
+  }, [isAwaitingPrediction]);
+  return isAwaitingPrediction;
+}

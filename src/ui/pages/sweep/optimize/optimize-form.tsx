@@ -1,0 +1,51 @@
+import { useState, type ReactNode } from "react";
+import type { SweepUrl } from "../../../views/experiments/sweep-url.ts";
+
+interface Props extends Pick<SweepUrl, "keep" | "cost"> {
+  /** Name of a varied parameter, shown as an example of a cost. */
+  readonly example: string;
+  readonly isReady: boolean;
+  readonly onAsk: (question: { readonly keep: string; readonly cost: string }) => void;
+}
+
+/** Form for finding the lowest-cost combination that meets a constraint. */
+export function OptimizeForm({ example, isReady, onAsk, ...first }: Props): ReactNode {
+  const [keep, setKeep] = useState(first.keep ?? "");
+  const [cost, setCost] = useState(first.cost ?? "");
+  const isComplete = keep.trim() !== "" && cost.trim() !== "";
+  return (
+    <details className="sweep-cheapest" open={first.keep !== undefined}>
+      <summary>The cheapest that is good enough</summary>
+      <label>
+        Keep
+        <input
+          type="text"
+          spellCheck={false}
+          autoComplete="off"
+          placeholder="metric(latency p50) < 50ms"
+          value={keep}
+          onChange={(event) => setKeep(event.currentTarget.value)}
+        />
+      </label>
+      <label>
+        at the lowest
+        <input
+          type="text"
+          spellCheck={false}
+          autoComplete="off"
+          placeholder={`${example}, or a metric`}
+          value={cost}
+          onChange={(event) => setCost(event.currentTarget.value)}
+        />
+      </label>
+      <button
+        type="button"
+        className="outline"
+        disabled={!isReady || !isComplete}
+        onClick={() => onAsk({ keep: keep.trim(), cost: cost.trim() })}
+      >
+        Find it
+      </button>
+    </details>
+  );
+}

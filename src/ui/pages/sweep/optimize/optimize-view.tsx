@@ -1,0 +1,163 @@
+import type { ReactNode } from "react";
+import { shellQuote } from "../../../../base/index.ts";
+import {
+  COUNTING_NOTE,
+  formatOptimizeResult,
+  formatCostNote,
+  formatPassCount,
+  parseSearchCondition,
+  type EvaluatedSetting,
+  type Variations,
+} from "../../../../experiments/index.ts";
+import { formatInteger } from "../../../shared/format/time.ts";
+import { CopyButton } from "../../../shared/components/copy-button.tsx";
+import { VerdictMark } from "../../../shared/components/verdict-mark.tsx";
+import { goTo } from "../../../shared/navigation/url.ts";
+import { formatCombination } from "../measure-labels.ts";
+import type { SweepUrl } from "../../../views/experiments/sweep-url.ts";
+import { sweepCommand } from "../sweep-command.ts";
+import type { SweepScenario } from "../use-sweep-scenario.ts";
+import { useExperiment } from "../use-experiment.ts";
+import { Warnings } from "../warnings.tsx";
+import { ExperimentProgress } from "../experiment-progress.tsx";
+import {
+  runOptimization,
+  MAX_RUNS_PER_COMBINATION,
+  INITIAL_OPTIMIZATION_STATE,
+  type OptimizationState,
+} from "./run-optimization.ts";
+
+interface Props {
+  readonly document: SweepScenario;
+  readonly address: SweepUrl;
+  readonly vary: Variations;
+  /** Returns to the form. */
+  readonly onChange: () => void;
+}
+
+/** Finds and shows the lowest-cost combination that meets a constraint in at least 95% of runs. */
+export function OptimizeView({ document, address, vary, onChange }: Props): ReactNode {
+  const { keep = "", cost = "" } = address;
+  const { source } = document.from;
+  const work = useExperiment(INITIAL_OPTIMIZATION_STATE, (pool, onProgress) =>
+    runOptimization(pool, source, { vary, keep, cost }, onProgress),
+  );
+  const { result } = work.found;
+  const flags = [
+    `--constraint ${shellQuote(keep)}`,
+    `--minimize ${shellQuote(cost)}`,
+    `--max-runs ${MAX_RUNS_PER_COMBINATION}`,
+  ];
+  const sweep = sweepCommand(source, { vary: address.vary }, document.params);
+  const command = [sweep.replace("lightcone sweep", "lightcone optimize"), ...flags].join(" ");
+  return (
+    <>
+      <aside aria-label="What was run">
+        <h2>{document.title}</h2>
+        <h3>To be kept in 95% of the runs</h3>
+        <p>{keep}</p>
+        <h3>At the lowest</h3>
+        <p>{cost}</p>
+        <ExperimentProgress work={work} />
+        <p className="sweep-actions">
+          <button type="button" className="outline" onClick={onChange}>
+            Change
+          </button>
+        </p>
+        <h3>Same result from a terminal</h3>
+        <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
+        <CopyButton text={command} what="command" />
+      </aside>
+      <main>
+        <Warnings warnings={work.found.warnings} />
+        {result === undefined ? (
+          <p className="sweep-empty">
+            All combinations are tried with the same few seeds. Those that surely fail drop out, and the
+            cheaper half of the others is tried again.
+          </p>
+        ) : (
+          <>
+            <p className="sweep-answer">{formatOptimizeResult(result, formatCombination)}</p>
+            {result.best?.evidence !== undefined && <p>In one example run, {result.best.evidence}.</p>}
+            <CandidateTable {...{ document }} found={work.found} />
+            {parseSearchCondition(keep).kind === "expression" && <p>{COUNTING_NOTE}</p>}
+          </>
+        )}
+      </main>
+    </>
+  );
+}
+
+function formatCostValue(cost: number): string {
+  if (Number.isNaN(cost)) return "–";
+  if (cost === Infinity) return "unbounded";
+  return Math.abs(cost) >= 1_000 ? formatInteger(cost) : String(Number(cost.toPrecision(4)));
+}
+
+/** Maximum number of table rows, centered on the best combination. */
+const MAX_ROWS = 12;
+const VERDICTS = { holds: "valid", fails: "invalid", open: "unknown", undecided: "unknown" } as const;
+const VERDICT_LABELS = {
+  holds: "kept",
+  fails: "not kept",
+  open: "not sure",
+  undecided: "undecided",
+} as const;
+
+function CandidateTable({
+  document,
+  found,
+}: Pick<Props, "document"> & { readonly found: OptimizationState }): ReactNode {
+  const { result, failed } = found;
+  const tried = (result?.tried ?? []).filter(({ runs }) => runs > 0);
+  const best = tried.findIndex(({ set }) => set === result?.best?.set);
+  const from = Math.max(0, Math.min(best - MAX_ROWS / 2, tried.length - MAX_ROWS));
+  const open = ({ set }: EvaluatedSetting): void =>
+    void document.from.hashOf(set, failed.get(JSON.stringify(set)) ?? "1").then(goTo);
+  return (
+    <div className="sweep-runs sweep-runs-frame">
+      <table aria-label="Combinations, the cheapest first">
+        <thead>
+          <tr>
+            <th scope="col">combination</th>
+            <th scope="col" className="number">
+              cost
+            </th>
+            <th scope="col">objective</th>
+            <th scope="col" className="number wide-only">
+              runs that kept it
+            </th>
+            <th scope="col">
+              <span className="visually-hidden">a run</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {tried.slice(from, from + MAX_ROWS).map((one) => (
+            <tr key={formatCombination(one.set)} className={one.set === result?.best?.set ? "best" : ""}>
+              <th scope="row">{formatCombination(one.set)}</th>
+              <td className="number">
+                {formatCostValue(one.cost)}
+                {formatCostNote(one) !== "" && (
+                  <div>
+                    <small>{formatCostNote(one)}</small>
+                  </div>
+                )}
+              </td>
+              <td>
+                <VerdictMark verdict={VERDICTS[one.verdict]} word={VERDICT_LABELS[one.verdict]} />
+              </td>
+              <td className="number wide-only">{formatPassCount(one)}</td>
+              <td>
+                <button type="button" className="textual" onClick={() => open(one)}>
+                  {failed.has(JSON.stringify(one.set)) ? "Open one that failed" : "Open one"}
+                  <span className="visually-hidden">, with {formatCombination(one.set)}</span>
+                </button>
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}

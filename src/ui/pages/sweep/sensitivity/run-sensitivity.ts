@@ -1,0 +1,101 @@
+import { formatInputError, type InputError } from "../../../../base/index.ts";
+import {
+  factorValue,
+  parseFactorValues,
+  RunWarnings,
+  Sensitivity,
+  type Factor,
+  type PreparedSweep,
+  type SensitivityResult,
+  type SweepSource,
+} from "../../../../experiments/index.ts";
+import type { WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
+import type { Settings } from "../../../shared/navigation/route.ts";
+import { runAll } from "../use-experiment.ts";
+import { toFactorTexts } from "./factor-text.ts";
+
+/** Progress and results of a sensitivity analysis. */
+export interface SensitivityState {
+  readonly factors: readonly Factor[];
+  readonly units: PreparedSweep["units"];
+  readonly warnings: PreparedSweep["warnings"];
+  readonly runs: number;
+  readonly expected: number;
+  /** Updated after each of the two phases: Morris screening and Sobol indices. */
+  readonly result?: SensitivityResult;
+}
+
+export const INITIAL_SENSITIVITY_STATE: SensitivityState = {
+  factors: [],
+  units: {},
+  warnings: [],
+  runs: 0,
+  expected: 1,
+};
+
+/** Lower than the command-line defaults, to keep the UI interactive. */
+export const MORRIS_TRAJECTORIES = 32;
+export const SOBOL_SAMPLES = 64;
+
+/**
+ * Estimates the effect of each parameter and of their interactions on each metric. `effort` multiplies the number of
+ * runs.
+ */
+export async function runSensitivityAnalysis(
+  pool: WorkerPool,
+  document: SweepSource,
+  vary: Settings,
+  requestedMetrics: readonly string[],
+  effort: number,
+  onProgress: (news: Partial<SensitivityState>) => void,
+): Promise<string | undefined> {
+  const all: Factor[] = [];
+  for (const [name, text] of toFactorTexts(vary)) {
+    const factor = parseFactorValues(name, text);
+    if (!factor.ok) return `${name}: ${factor.error}`;
+    all.push(factor.value);
+  }
+  const extremes = all.map(
+    (factor) =>
+      [
+        factor.path,
+        factor.kind === "list" ? factor.values : [0, 1].map((end) => factorValue(factor, end)),
+      ] as const,
+  );
+  const [answer] = await pool.doAll([document], async (api, one) => ({
+    settled: await api.settleFactors(one, all),
+    prepared: await api.prepareSweep(one, [], requestedMetrics),
+    varied: await api.prepareSweep(one, extremes, requestedMetrics),
+  }));
+  const { settled, prepared, varied } = answer!;
+  if (!settled.ok) return formatErrorLines(settled.error);
+  if (!prepared.ok) return formatErrorLines(prepared.error.errors);
+  const { source, columns, units } = prepared.value;
+  const own = columns.results.flatMap(({ kind, name }) => (kind === "metric" ? [name] : []));
+  const metrics = requestedMetrics.length > 0 ? requestedMetrics : own;
+  if (metrics.length === 0) return "The scenario names no metrics. Name one to measure.";
+  const factors = settled.value;
+  const common = { seeds: 1, confidence: 0.95 };
+  const search = new Sensitivity({
+    factors,
+    metrics,
+    trajectories: MORRIS_TRAJECTORIES * effort,
+    points: SOBOL_SAMPLES * effort,
+    ...common,
+  });
+  const { warnings } = varied.ok ? varied.value : prepared.value;
+  onProgress({ factors, units, warnings, expected: search.progress.expected });
+  const found = new RunWarnings();
+  for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
+    const { runs } = search.progress;
+    const rows = await runAll(pool, source, jobs, (done) => onProgress({ runs: runs + done }));
+    search.take(rows);
+    found.take(rows);
+    onProgress({ result: search.result(), expected: search.progress.expected });
+  }
+  onProgress({ warnings: [...warnings, ...found.warnings()] });
+  return undefined;
+}
+
+export const formatErrorLines = (errors: readonly InputError[]): string =>
+  errors.map(formatInputError).join("\n");

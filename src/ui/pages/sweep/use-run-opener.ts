@@ -1,0 +1,89 @@
+import { useEffect, useState } from "react";
+import type { SweepRow, SweepSource } from "../../../experiments/index.ts";
+import type { RunPosition } from "../../../scenario/index.ts";
+import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import { goTo } from "../../shared/navigation/url.ts";
+import type { SweepScenario } from "./use-sweep-scenario.ts";
+
+/** The inputs needed to open one run of a sweep. */
+export interface SweepRunContext {
+  readonly document: SweepScenario;
+  /** The scenario, extended with everything that the sweep measures. */
+  readonly source: SweepSource;
+}
+
+interface RunOpener {
+  /** Keyed by run index. */
+  readonly moments: ReadonlyMap<number, RunPosition>;
+  readonly open: (row: SweepRow) => void;
+}
+
+/** Debounce delay, since the user may move through several combinations quickly. */
+const DEBOUNCE_MS = 200;
+
+/**
+ * Computes the time at which to open each run.
+ *
+ * @param measureName - Name of the displayed measure.
+ */
+export function useRunOpener(
+  { document, source }: SweepRunContext,
+  rows: readonly SweepRow[],
+  measureName: string,
+): RunOpener {
+  const [found, setFound] = useState<{ of: string; moments: RunOpener["moments"] }>({
+    of: "",
+    moments: new Map(),
+  });
+  const of = JSON.stringify([measureName, rows.map(({ index }) => index)]);
+  useEffect(() => {
+    if (rows.length === 0) return;
+    let pool: ReturnType<typeof startWorkerPool> | undefined;
+    const timer = setTimeout(() => {
+      const activePool = (pool = startWorkerPool(1));
+      const moments = new Map<number, RunPosition>();
+      activePool
+        .doAll(
+          rows,
+          (api, row) => api.moment(source, row, measureName),
+          (moment, { index }) => setFound({ of, moments: new Map(moments.set(index, moment)) }),
+        )
+        .catch(() => undefined)
+        .finally(() => activePool.stop());
+    }, DEBOUNCE_MS);
+    return () => {
+      clearTimeout(timer);
+      pool?.stop();
+    };
+    // Depend on the contents of the array instead of its identity.
+    // oxlint-disable-next-line react/exhaustive-deps
+  }, [of, source]);
+  const moments = found.of === of ? found.moments : new Map<number, RunPosition>();
+  return {
+    moments,
+    open: (row) => void openRun({ document, source }, row, measureName, moments.get(row.index)),
+  };
+}
+
+async function openRun(
+  { document, source }: SweepRunContext,
+  row: SweepRow,
+  measureName: string,
+  known: RunPosition | undefined,
+): Promise<void> {
+  const moment = known ?? (await findKeyEvent(source, row, measureName));
+  goTo(await document.from.hashOf(row.set, row.seed, moment));
+}
+
+async function findKeyEvent(
+  source: SweepSource,
+  row: SweepRow,
+  measureName: string,
+): Promise<RunPosition | undefined> {
+  const pool = startWorkerPool(1);
+  const [moment] = await pool
+    .doAll([row], (api, one) => api.moment(source, one, measureName))
+    .catch(() => []);
+  pool.stop();
+  return moment;
+}

@@ -1,0 +1,39 @@
+import { useEffect, useState } from "react";
+import { formatInputError } from "../../../base/index.ts";
+import type { SweepFormInfo } from "../../../experiments/index.ts";
+import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import { loadRunSource, type ScenarioRef, type RunSource } from "../../run/worker-pool/run-source.ts";
+
+/** A scenario loaded for a sweep. */
+export interface SweepScenario extends SweepFormInfo {
+  readonly from: RunSource;
+}
+
+/** Loads the scenario identified by a URL. Returns undefined while loading and an error message on failure. */
+export function useSweepScenario(address: ScenarioRef): SweepScenario | string | undefined {
+  const [document, setDocument] = useState<SweepScenario | string>();
+  useEffect(() => {
+    const pool = startWorkerPool(1);
+    loadSweepScenario(pool, address).then(setDocument, (error: unknown) => setDocument(String(error)));
+    return () => pool.stop();
+    // The page is remounted whenever the URL changes.
+    // oxlint-disable-next-line react/exhaustive-deps
+  }, []);
+  return document;
+}
+
+async function loadSweepScenario(
+  pool: ReturnType<typeof startWorkerPool>,
+  address: ScenarioRef,
+): Promise<SweepScenario | string> {
+  const from = await loadRunSource(address);
+  if (!from.ok) return from.error;
+  const [read] = await pool.doAll([from.value.source], async (api, source) => ({
+    answer: await api.sweepable(source),
+  }));
+  pool.stop();
+  const { answer } = read!;
+  return answer.ok
+    ? { from: from.value, ...answer.value }
+    : answer.error.map((error) => formatInputError(error)).join("\n");
+}

@@ -1,0 +1,89 @@
+import type { ReactNode } from "react";
+import type { Mitigation, MitigationRun } from "../../../experiments/index.ts";
+import { formatRecovery } from "../../../metrics/index.ts";
+import { formatInteger, formatTimestamp } from "../../shared/format/time.ts";
+import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
+import { goTo } from "../../shared/navigation/url.ts";
+import { formatRequestRate } from "./threshold-labels.ts";
+import { MitigationChart } from "./mitigation-chart.tsx";
+import { NO_MITIGATION, type MitigationResults } from "./run-mitigations.ts";
+
+/** Shows a small chart per mitigation, with whether the system recovers, how quickly, and at what cost. */
+export function MitigationList({ tried }: { readonly tried: MitigationResults }): ReactNode {
+  const { remedies, runs } = tried;
+  const { list, load } = remedies;
+  const times = new Set(list.map(({ atUs }) => atUs));
+  const baseline = runs.get(NO_MITIGATION);
+  return (
+    <section className="remedies">
+      <h2>
+        {list.length === 1 ? "A remedy" : `${spellNumber(list.length)} remedies`} at {formatRequestRate(load)}{" "}
+        requests a second
+      </h2>
+      <p className="second">
+        {list.every(({ isFromStart }) => isFromStart)
+          ? "Each applies from the start of the run. "
+          : times.size === 1 &&
+            !list.some(({ isFromStart }) => isFromStart) &&
+            `Each starts at ${formatTimestamp(list[0]!.atUs)} of the same run. `}
+        {times.size === 1 && `Requests are counted from ${formatTimestamp(list[0]!.atUs)}. `}
+        Recovery time counts from the end of the last fault; a remedy does not restart it. Green are the
+        requests of each moment that succeed; the dotted line is what is asked.
+        {baseline !== undefined &&
+          ` Left alone, ${formatInteger(baseline.errors)} of ${formatInteger(baseline.asked)} requests end in an error, after ${formatInteger(baseline.retries)} retries.`}
+      </p>
+      <ol>
+        {list.map((remedy) => (
+          <li key={remedy.description}>
+            <h3>{titleOf(remedy)}</h3>
+            <Outcome {...{ tried, remedy }} run={runs.get(remedy.description)} />
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+interface OutcomeProps {
+  readonly tried: MitigationResults;
+  readonly remedy: Mitigation;
+  readonly run: MitigationRun | undefined;
+}
+
+const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive: "unknown" } as const;
+
+function Outcome({ tried: { from, remedies, seed }, remedy, run }: OutcomeProps): ReactNode {
+  if (run === undefined) return <p className="remedy-waiting">…</p>;
+  const { recovery, errors, retries } = run;
+  const verdict = VERDICTS[recovery?.kind ?? "inconclusive"];
+  const open = (): void => void from.hashOf(remedy.set, seed).then(goTo);
+  return (
+    <>
+      <p className={`remedy-verdict ${verdict}`}>
+        <VerdictShape verdict={verdict} />
+        <b>{recovery === undefined ? "No fault to recover from" : formatRecovery(recovery).title}</b>
+      </p>
+      <MitigationChart {...{ run, remedy }} load={remedies.load} />
+      <p className="remedy-costs">
+        <span>
+          errors <b>{formatInteger(errors)}</b>
+        </span>
+        <span>
+          retries <b>{formatInteger(retries)}</b>
+        </span>
+        <button type="button" className="textual" aria-label={`Open: ${titleOf(remedy)}`} onClick={open}>
+          Open
+        </button>
+      </p>
+    </>
+  );
+}
+
+/** Returns the mitigation's title without its list number from the lesson. */
+function titleOf({ description }: Mitigation): string {
+  return description.replace(/^\d+\.\s+/, "").replace(/\.$/, "");
+}
+
+const NUMBER_NAMES = ["Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine", "Ten"];
+
+const spellNumber = (count: number): string => NUMBER_NAMES[count - 2] ?? String(count);

@@ -1,0 +1,60 @@
+import type { MitigationSet, Mitigation, MitigationRun } from "../../../experiments/index.ts";
+import { findScenario, readNext } from "../../shared/catalog/scenarios.ts";
+import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import type { ThresholdUrl } from "../../views/experiments/threshold-url.ts";
+import { loadRunSource, type RunSource } from "../../run/worker-pool/run-source.ts";
+
+/** Results of the mitigation runs, which all use the same seed. */
+export interface MitigationResults {
+  readonly remedies: MitigationSet;
+  readonly seed: string;
+  readonly from: RunSource;
+  /** Completed runs, keyed by `Remedy.say`. The baseline run without a mitigation has the key `NO_MITIGATION`. */
+  readonly runs: ReadonlyMap<string, MitigationRun>;
+}
+
+export const NO_MITIGATION = "";
+
+/** Cached mitigation runs, keyed by settings and seed. */
+export type MitigationCache = Map<string, MitigationRun>;
+
+/** Runs each mitigation that the scenario's lesson or the following lesson describes. */
+export async function runMitigations(
+  pool: WorkerPool,
+  own: RunSource,
+  { of, seed: requestedSeed }: ThresholdUrl,
+  cache: MitigationCache,
+  onProgress: (tried: MitigationResults) => void,
+): Promise<void> {
+  const head = findScenario(of);
+  const following = head && (await readNext(head));
+  const next = following && (await loadRunSource({ of: following.name }));
+  const nextSource = next?.ok === true ? next.value : undefined;
+  const [remedies] = await pool.doAll([own.source], async (api, one): Promise<MitigationSet | undefined> =>
+    api.remedies(one, nextSource?.source),
+  );
+  if (remedies === undefined) return;
+  const { list, source, isNext } = remedies;
+  const seed = requestedSeed ?? remedies.seed;
+  const from = isNext ? nextSource! : own;
+  let runs: MitigationResults["runs"] = new Map();
+  onProgress({ remedies, seed, from, runs });
+  const baseline: Mitigation = {
+    description: NO_MITIGATION,
+    set: [],
+    atUs: Math.min(...list.map(({ atUs }) => atUs)),
+  };
+  await pool.doAll(
+    [baseline, ...list],
+    async (api, mitigation) => {
+      const key = JSON.stringify([source.set, mitigation.set, seed]);
+      const run = cache.get(key) ?? (await api.remedyRun(source, mitigation, seed));
+      cache.set(key, run);
+      return run;
+    },
+    (run, { description }) => {
+      runs = new Map(runs).set(description, run);
+      onProgress({ remedies, seed, from, runs });
+    },
+  );
+}

@@ -1,0 +1,172 @@
+import { useRef, type ReactNode } from "react";
+import { pluralize } from "../../../base/index.ts";
+import type { LoadSearchPlan } from "../../../experiments/index.ts";
+import { linearScale } from "../../shared/components/linear-scale.ts";
+import { useSize } from "../../shared/components/use-size.ts";
+import { formatRateBound, formatTestedLoad } from "./threshold-labels.ts";
+import { BAND_HEIGHT, BandLegend, LoadBand, topOfBand } from "./load-band.tsx";
+import { columnsNear, columnPosition, runColumns, type RunColumn } from "./run-columns.ts";
+import type { ThresholdSearchState, ThresholdRun } from "./search-threshold.ts";
+
+const MIN_COLUMN_WIDTH = 60;
+/** Size of a run's marker, including the gap next to it. */
+const CELL = 9;
+const MARK = 6;
+/** Y coordinate of the top of the columns. */
+const TOP = 124;
+/** The preferred maximum height of a column, in rows. A column exceeds it only if there is no space to widen it. */
+const MAX_ROWS = 10;
+const MIN_CELLS_PER_ROW = 4;
+/** Width of the threshold label below the band. */
+const POINT_WIDTH = 56;
+
+interface Props {
+  readonly question: LoadSearchPlan;
+  readonly soFar: ThresholdSearchState;
+  readonly onOpen: (run: ThresholdRun) => void;
+}
+
+/** Draws the load band and, below it, the individual runs near the threshold. */
+export function RunsChart({ question, soFar, onOpen }: Props): ReactNode {
+  const frame = useRef<HTMLDivElement>(null);
+  const { width } = useSize(frame);
+  const top = topOfBand(question, soFar);
+  const scale = linearScale([0, top], [0, width]);
+  const maxColumns = Math.max(1, Math.floor(width / MIN_COLUMN_WIDTH));
+  const columns = columnsNear(runColumns(soFar.runs), soFar.result?.point, maxColumns);
+  const longest = Math.max(1, ...columns.map(({ runs }) => runs.length));
+  const columnWidth = width / Math.max(1, columns.length);
+  // Leave one empty cell between adjacent columns.
+  const fitting = Math.floor(columnWidth / CELL) - 1;
+  const across = Math.max(MIN_CELLS_PER_ROW, Math.min(fitting, Math.ceil(longest / MAX_ROWS)));
+  const rows = Math.max(MIN_CELLS_PER_ROW, Math.ceil(longest / across));
+  const floor = TOP + rows * CELL;
+  const drawn = columns.reduce((sum, { runs }) => sum + runs.length, 0);
+  const hasInconclusive = columns.some(({ runs, decided }) => decided < runs.length);
+  return (
+    <div ref={frame} className="runs-picture">
+      {width > 0 && (
+        <svg width={width} height={floor + (hasInconclusive ? 57 : 40)} aria-hidden="true">
+          <LoadBand {...{ question, soFar, scale, top }} />
+          {soFar.result?.kind === "found" && columns.length > 1 && (
+            <path
+              className="zoom"
+              d={[columns[0]!, columns.at(-1)!]
+                .map(({ at }, index) => {
+                  const x = scale(at);
+                  const isUnderPoint = Math.abs(x - scale(soFar.result?.point ?? Infinity)) < POINT_WIDTH / 2;
+                  return `M${x} ${isUnderPoint ? BAND_HEIGHT : 42}V${BAND_HEIGHT}L${index * width} ${BAND_HEIGHT + 22}`;
+                })
+                .join("")}
+            />
+          )}
+          <Interval {...{ columns, soFar, columnWidth, floor }} />
+          {columns.map((column, index) => (
+            <Column
+              key={column.at}
+              {...{ column, across, floor, onOpen }}
+              middle={(index + 0.5) * columnWidth}
+            />
+          ))}
+        </svg>
+      )}
+      <BandLegend load={question.load} />
+      {drawn > 0 && (
+        <p className="boundary-more">
+          {drawn < soFar.runs.length
+            ? `Showing ${drawn} of ${pluralize(soFar.runs.length, "run")}; the rest, at other loads, are in the list below.`
+            : `Showing ${pluralize(drawn, "run")}.`}{" "}
+          Under each load: how many of its runs recovered (■).
+          {hasInconclusive && " The others stayed down (×) or were inconclusive (○)."}
+        </p>
+      )}
+    </div>
+  );
+}
+
+interface ColumnProps {
+  readonly column: RunColumn;
+  readonly across: number;
+  readonly middle: number;
+  readonly floor: number;
+  readonly onOpen: (run: ThresholdRun) => void;
+}
+
+function Column({
+  column: { at, runs, held, decided },
+  across,
+  middle,
+  floor,
+  onOpen,
+}: ColumnProps): ReactNode {
+  const left = middle - (across * CELL - (CELL - MARK)) / 2;
+  return (
+    <g>
+      {runs.map((run, index) => {
+        const x = left + (index % across) * CELL;
+        const y = floor - (Math.floor(index / across) + 1) * CELL;
+        return (
+          <g key={run.seed} className="tried" transform={`translate(${x} ${y})`} onClick={() => onOpen(run)}>
+            <title>{formatRunTitle(run)}</title>
+            <rect className="room" x="-1.5" y="-1.5" width={CELL} height={CELL} />
+            {MARKS[String(run.didHold) as keyof typeof MARKS]}
+          </g>
+        );
+      })}
+      <text x={middle} y={floor + 16} textAnchor="middle">
+        {formatTestedLoad(at)}
+      </text>
+      <text className="quiet" x={middle} y={floor + 33} textAnchor="middle">
+        {held} of {runs.length}
+      </text>
+      {decided < runs.length && (
+        <text className="quiet" x={middle} y={floor + 50} textAnchor="middle">
+          {runs.length - decided} ○
+        </text>
+      )}
+    </g>
+  );
+}
+
+const MARKS = {
+  true: <rect className="held" width={MARK} height={MARK} />,
+  false: <path className="lost" d="M.25 .25l5.5 5.5m0-5.5l-5.5 5.5" />,
+  undefined: <circle className="open" cx="3" cy="3" r="2.25" />,
+} as const;
+
+function formatRunTitle({ at, seed, didHold }: ThresholdRun): string {
+  const end = didHold === undefined ? "inconclusive" : didHold ? "comes back" : "stays down";
+  return `${formatTestedLoad(at)} a second, seed ${seed}: ${end}`;
+}
+
+interface IntervalProps {
+  readonly columns: readonly RunColumn[];
+  readonly soFar: ThresholdSearchState;
+  readonly columnWidth: number;
+  readonly floor: number;
+}
+
+/** Marks the threshold among the columns and draws its confidence interval as a bracket. */
+function Interval({ columns, soFar: { result }, columnWidth, floor }: IntervalProps): ReactNode {
+  if (result?.kind !== "found") return null;
+  const toX = (load: number | undefined): number | undefined => {
+    const position = load === undefined ? undefined : columnPosition(columns, load);
+    return position === undefined ? undefined : (position + 0.5) * columnWidth;
+  };
+  const [point, low, high] = [toX(result.point), toX(result.low), toX(result.high)];
+  if (point === undefined) return null;
+  const y = TOP - 14;
+  return (
+    <g>
+      <path className="cut" d={`M${point} ${y}V${floor}`} />
+      {low !== undefined && high !== undefined && (
+        <>
+          <path className="cut" d={`M${low} ${y - 4}v8M${low} ${y}H${high}M${high} ${y - 4}v8`} />
+          <text className="strong" x={(low + high) / 2} y={y - 9} textAnchor="middle">
+            {formatRateBound(result.low!, Math.floor)} to {formatRateBound(result.high!, Math.ceil)}
+          </text>
+        </>
+      )}
+    </g>
+  );
+}

@@ -1,0 +1,166 @@
+import { pluralize, formatDuration, formatPercent, formatTime } from "../../../base/index.ts";
+import {
+  formatFailedRequests,
+  formatPassed,
+  formatScope,
+  type ThresholdResult,
+  type LoadSearchPlan,
+  type Trials,
+} from "../../../experiments/index.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import type { ThresholdUrl } from "../../views/experiments/threshold-url.ts";
+import type { Capacity } from "./capacity.ts";
+
+/** A threshold result for display: a headline, details, and an optional follow-up search. */
+export interface ThresholdSummary {
+  readonly says: string;
+  readonly more: string;
+  /** Limitations of the result. */
+  readonly caveat?: string;
+  readonly next?: { readonly words: string; readonly change: Pick<ThresholdUrl, "set" | "range"> };
+}
+
+/** Formats a rate in requests per second: as an integer from 20 up, and otherwise with two significant digits. */
+export function formatRequestRate(value: number): string {
+  return value >= 20 ? formatInteger(value) : String(Number(value.toPrecision(2)));
+}
+
+/** Formats an end of an interval like `rateText`, but rounds it with `round`, so that the interval never shrinks. */
+export function formatRateBound(value: number, round: (value: number) => number): string {
+  const step = value >= 10 || value <= 0 ? 1 : 10 ** (Math.floor(Math.log10(value)) - 1);
+  return formatRequestRate(round(Number((value / step).toPrecision(12))) * step);
+}
+
+/** Formats a tested load with enough digits to distinguish it from the others. */
+export function formatTestedLoad(load: number): string {
+  return load >= 100 ? formatInteger(load) : String(Number(load.toPrecision(3)));
+}
+
+/**
+ * Summarizes a threshold search for display.
+ *
+ * @param result - Undefined until the first round of runs is complete.
+ * @param isSettled - Whether the search has finished.
+ */
+export function summarizeThreshold(
+  question: Pick<LoadSearchPlan, "vary" | "untilUs">,
+  result: ThresholdResult | undefined,
+  isSettled: boolean,
+): ThresholdSummary {
+  const [, { low, high }] = question.vary;
+  if (result === undefined)
+    return {
+      says: "Up to which load?",
+      more: `The first runs are spread from ${formatRequestRate(low)} to ${formatRequestRate(high)} requests per second.`,
+    };
+  const threshold = describeThreshold(question, result);
+  const safe = describeSafeLoad(result, question.untilUs, isSettled);
+  const more = [safe?.more, safe && threshold.says, threshold.more].filter(Boolean).join(" ");
+  const answer = { ...threshold, says: (safe ?? threshold).says, more };
+  return result.undecided === 0 ? answer : { ...answer, caveat: formatUndecided(result) };
+}
+
+function formatUndecided({ undecided, undecidedReason, trials }: ThresholdResult): string {
+  const loads = formatLoadRange(trials.filter((one) => one.undecided > 0));
+  const example = undecidedReason === undefined ? "" : ` For example, ${undecidedReason}.`;
+  return `${loads} requests per second, ${pluralize(undecided, "run")} counted as neither recovered nor failed.${example}`;
+}
+
+/** Describes the bounds of the capacity in a sentence. */
+export function formatCapacity({ low, high }: Capacity): string {
+  if (low === 0 && high === Infinity) return "The capacity without faults is unknown.";
+  const bounds =
+    high === Infinity
+      ? `at least ${formatRateBound(low, Math.floor)}`
+      : `between ${formatRateBound(low, Math.floor)} and ${formatRateBound(high, Math.ceil)}`;
+  return `The capacity without faults is ${bounds} requests per second. Longer runs measure it more precisely.`;
+}
+
+function describeSafeLoad(
+  result: ThresholdResult,
+  untilUs: number,
+  isSettled: boolean,
+): ThresholdSummary | undefined {
+  const { safe, noSafeValue, holds, confidence } = result;
+  const failures = formatFailedRequests("that load and the faults", result.requestsAtSafe);
+  if (safe !== undefined)
+    return {
+      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second,${formatScope({ ...result, untilUs })}.`,
+      more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.${failures === undefined ? "" : ` ${failures}`}`,
+    };
+  if (noSafeValue === "unreliable")
+    return { says: "No load in this range could be shown to recover reliably.", more: "" };
+  return (
+    noSafeValue && {
+      says: isSettled ? "The runs do not confirm a safe load." : "No safe load is confirmed yet.",
+      more: "",
+    }
+  );
+}
+
+function describeThreshold(
+  { vary: [, range], untilUs }: Pick<LoadSearchPlan, "vary" | "untilUs">,
+  result: ThresholdResult,
+): ThresholdSummary {
+  const between = (low: number, high: number): string => `${low}/s..${high}/s`;
+  const [minLoad, maxLoad] = [formatTestedLoad(range.low), formatTestedLoad(range.high)];
+  switch (result.kind) {
+    case "found":
+      return {
+        says: `The estimated threshold, at which half of the runs recover, is about ${formatRequestRate(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
+        more: formatInterval(result),
+      };
+    case "everywhere":
+      return {
+        says: `Most runs recover at every load from ${minLoad} to ${maxLoad} requests per second.`,
+        more: `It recovered in ${formatPassed(result.trials)} runs.`,
+        next: { words: "Try higher loads", change: { range: between(range.high, 3 * range.high) } },
+      };
+    case "nowhere":
+      return {
+        says: `Most runs do not recover, even at ${minLoad} requests per second.`,
+        more: `It recovered in ${formatPassed(result.trials)} runs. This holds${formatScope({ ...result, untilUs })}.`,
+        next: { words: "Try lower loads", change: { range: between(range.low / 10, range.low) } },
+      };
+    case "not-monotone": {
+      const { lower, higher } = result.reversal!;
+      // A range that included the higher loads would show the same reversal again.
+      const end = lower.at(-1)!.at;
+      return {
+        says: "Recovery is not monotonic in the load.",
+        more: `${formatLoadRange(lower)} the system recovers in ${formatPassed(lower)} conclusive runs, ${formatLoadRange(higher).toLowerCase()} in ${formatPassed(higher)}.`,
+        ...(end > range.low && {
+          next: { words: "Look at the lower loads alone", change: { range: between(range.low, end) } },
+        }),
+      };
+    }
+    case "undecided": {
+      const until = formatDuration(2 * untilUs);
+      return {
+        says: "The recovery threshold is inconclusive.",
+        more: "",
+        next: {
+          words: `Let it run for ${formatTime(2 * untilUs)}`,
+          change: { set: [["run.until", until]] },
+        },
+      };
+    }
+  }
+}
+
+function formatInterval({ low, high, confidence, assumes, undecided }: ThresholdResult): string {
+  const from = low === undefined ? undefined : formatRateBound(low, Math.floor);
+  const to = high === undefined ? undefined : formatRateBound(high, Math.ceil);
+  const level = `with ${formatPercent(confidence)} confidence${assumes === "logistic" ? ", assuming a logistic response near it" : ""}`;
+  if (from !== undefined && to !== undefined)
+    return `That threshold lies between ${from} and ${to} ${level}.`;
+  const worstCase = undecided === 0 ? "" : " if the inconclusive runs can have either outcome";
+  if (from === undefined && to === undefined) return `The runs do not bound that threshold${worstCase}.`;
+  const [bound, openEnd] = to === undefined ? [`at least ${from!}`, "upper"] : [`at most ${to}`, "lower"];
+  return `That threshold is ${bound} ${level}. The runs give no ${openEnd} bound${worstCase}.`;
+}
+
+function formatLoadRange(trials: readonly Trials[]): string {
+  const [first, last] = [formatTestedLoad(trials[0]!.at), formatTestedLoad(trials.at(-1)!.at)];
+  return first === last ? `At ${first}` : `From ${first} to ${last}`;
+}

@@ -1,0 +1,163 @@
+import type { ReactNode } from "react";
+import { rangeValue } from "../../../experiments/index.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import { PageHead } from "../../views/header/page-head.tsx";
+import { goTo } from "../../shared/navigation/url.ts";
+import {
+  thresholdHash,
+  parseThresholdUrl,
+  type ThresholdUrl,
+} from "../../views/experiments/threshold-url.ts";
+import { ThresholdDetails } from "./threshold-details.tsx";
+import { summarizeThreshold, formatCapacity } from "./threshold-labels.ts";
+import { MitigationList } from "./mitigations.tsx";
+import { RunList } from "./run-list.tsx";
+import { RunsChart } from "./runs-chart.tsx";
+import type { ThresholdRun } from "./search-threshold.ts";
+import { useThresholdSearch } from "./use-threshold-search.ts";
+import "./boundary.css";
+
+/**
+ * Finds the highest load at which a system recovers from a fault on its own. Runs execute in the browser and
+ * concentrate near the threshold.
+ */
+export function BoundaryPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
+  const address = parseThresholdUrl(of, query);
+  const boundary = useThresholdSearch(address);
+  const { from, question, error } = boundary;
+  const openDocument = (): void => void from?.hashOf([]).then(goTo);
+  const isRefused = question === undefined && error !== undefined;
+  return (
+    <>
+      <PageHead title="Up to which load does it come back by itself?" />
+      <div className="boundary-page">
+        {!isRefused && (
+          <aside className="boundary-facts" aria-label="What was run">
+            {question !== undefined && (
+              <h2>
+                <button type="button" className="textual" onClick={openDocument}>
+                  {question.title}
+                </button>
+              </h2>
+            )}
+            <ThresholdDetails boundary={boundary} />
+          </aside>
+        )}
+        <main>
+          {isRefused ? (
+            <>
+              <p className="boundary-answer">There is no breaking point to look for.</p>
+              <p className="boundary-more" role="alert">
+                {error}
+              </p>
+              {from !== undefined && (
+                <button type="button" className="outline" onClick={openDocument}>
+                  Open the run
+                </button>
+              )}
+            </>
+          ) : (
+            <ThresholdResults {...{ address, boundary }} />
+          )}
+        </main>
+      </div>
+    </>
+  );
+}
+
+interface ThresholdResultsProps {
+  readonly address: ThresholdUrl;
+  readonly boundary: ReturnType<typeof useThresholdSearch>;
+}
+
+function ThresholdResults({ address, boundary }: ThresholdResultsProps): ReactNode {
+  const { from, question, soFar } = boundary;
+  if (from === undefined || question === undefined || soFar === undefined)
+    return <p className="boundary-answer">Up to which load?</p>;
+  const { says, more, caveat, next } = summarizeThreshold(question, soFar.result, soFar.isSettled);
+  // A longer duration does not help runs that exceed their budget.
+  const isOverBudget = soFar.result?.kind === "undecided" && soFar.runs.some((run) => run.hasStoppedEarly);
+  const [parameter, range] = question.vary;
+  const open = ({ at, seed, extendedTo }: ThresholdRun): void =>
+    void from
+      .hashOf(
+        [
+          [parameter, rangeValue(range, at)],
+          ...(extendedTo === undefined ? [] : [["run.until", extendedTo] as const]),
+        ],
+        seed,
+      )
+      .then(goTo);
+  return (
+    <>
+      <p className="boundary-answer">{says}</p>
+      <p className="boundary-more">
+        {more}
+        {isOverBudget && " Some runs stopped early; raise run.limits."}
+        {next !== undefined && !isOverBudget && boundary.phase === "done" && (
+          <>
+            {" "}
+            <a
+              href={thresholdHash({
+                ...address,
+                ...next.change,
+                set: [...(address.set ?? []), ...(next.change.set ?? [])],
+              })}
+            >
+              {next.words}
+            </a>
+          </>
+        )}
+      </p>
+      <p className="boundary-caveats second">
+        {caveat} {soFar.capacity !== undefined && formatCapacity(soFar.capacity)}
+      </p>
+      {soFar.warnings?.map((warning) => (
+        <p key={warning} className="boundary-caveats">
+          <b>Warning:</b> {warning}
+        </p>
+      ))}
+      <Progress boundary={boundary} />
+      <RunsChart {...{ question, soFar }} onOpen={open} />
+      <RunList runs={soFar.runs} onOpen={open} />
+      {boundary.tried !== undefined && <MitigationList tried={boundary.tried} />}
+    </>
+  );
+}
+
+function Progress({ boundary }: Pick<ThresholdResultsProps, "boundary">): ReactNode {
+  const { phase, soFar, tried, error, cancel, goOn } = boundary;
+  const runs = soFar?.runs.length ?? 0;
+  const expected = Math.max(runs, soFar?.expected ?? 0);
+  if (phase === "done") return null;
+  if (phase === "running")
+    return (
+      <p className="boundary-progress">
+        {soFar?.isSettled === true ? (
+          <>
+            <progress aria-label="Further runs" />
+            {tried === undefined ? "Which load is too much without any fault?" : "What would help?"}
+          </>
+        ) : (
+          <>
+            <progress max={expected} value={runs} aria-label="Runs computed" />
+            {formatInteger(runs)}
+            {soFar?.result !== undefined && ` of about ${formatInteger(expected)}`} runs
+          </>
+        )}
+        <button type="button" className="textual" onClick={cancel}>
+          Cancel
+        </button>
+      </p>
+    );
+  return (
+    <p className="boundary-progress" role={phase === "failed" ? "alert" : undefined}>
+      {phase === "failed"
+        ? `The computation broke off: ${error}.`
+        : `Cancelled after ${formatInteger(runs)} runs.`}
+      <button type="button" className="textual" onClick={goOn}>
+        Go on
+      </button>
+    </p>
+  );
+}

@@ -1,0 +1,26 @@
+import { MAJOR_EVENT_KINDS, type KeyEvent, type KeyEventKind, type KeyEventIndex } from "./key-events.ts";
+
+const MAX_LINES = 8;
+/** Operation completions and program announcements are narrated only if there are at most this many of that kind. */
+const MAX_NARRATED_PER_KIND = 60;
+
+/** Returns the kinds of key events to narrate for a run. */
+export function narratedKinds(moments: Pick<KeyEventIndex, "count">): readonly KeyEventKind[] {
+  const few = (["told", "operation"] as const).filter((kind) => moments.count(kind) <= MAX_NARRATED_PER_KIND);
+  return [...MAJOR_EVENT_KINDS, ...few];
+}
+
+/** Returns the most recent key events at or before `event`, in chronological order. */
+export function recentKeyEvents(
+  moments: KeyEventIndex,
+  event: number,
+  kinds: readonly KeyEventKind[],
+): readonly KeyEvent[] {
+  const found: KeyEvent[] = [];
+  let keyEvent = moments.last(event, kinds);
+  while (keyEvent !== undefined && found.length < MAX_LINES) {
+    found.unshift(keyEvent);
+    keyEvent = moments.previous(keyEvent.event, kinds);
+  }
+  return found;
+}

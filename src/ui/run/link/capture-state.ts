@@ -1,0 +1,60 @@
+import { saveRun, stateHash } from "../engine/run-controller.ts";
+import { galleryText, scenarioName } from "../../shared/catalog/scenarios.ts";
+import { currentRunOrigin, defaultSelection } from "./run-origin.ts";
+import { runHash } from "../../shared/navigation/route.ts";
+import { playheadNow } from "../state/playhead-store.ts";
+import { runNow } from "../state/run-store.ts";
+import type { LinkState } from "./link-state.ts";
+import { capturePosition } from "./position.ts";
+import { toReadable } from "./to-readable.ts";
+import { linkHash } from "./write-link.ts";
+
+/**
+ * Captures the open run and the user's position. Returns undefined if no run is open or the playhead is still moving.
+ */
+export async function captureLinkState(): Promise<LinkState | undefined> {
+  const { entry, lesson } = currentRunOrigin();
+  const { info, phase } = runNow();
+  if (info === undefined || phase !== "ready" || playheadNow().isUnsettled) return undefined;
+  const place = capturePosition();
+  const [run, hash] = await Promise.all([saveRun(), stateHash(place.event ?? -1)]);
+  const isMoved = playheadNow().event !== place.event || playheadNow().isUnsettled;
+  if (run === undefined || hash === undefined || isMoved) return undefined;
+  const own = entry === undefined ? lesson : undefined;
+  return { run, place: { ...place, stateHash: hash }, ...(own === undefined ? {} : { lesson: own }) };
+}
+
+/**
+ * Like `stateNow`, but for use right after an edit, when the event at the playhead may not be known yet. The state then
+ * has only the time. It never has a state hash.
+ */
+export async function captureEditedState(): Promise<LinkState | undefined> {
+  const { entry, lesson } = currentRunOrigin();
+  const { event, ...rest } = capturePosition();
+  const place = playheadNow().isUnsettled || event === undefined ? rest : { ...rest, event };
+  const run = await saveRun();
+  if (run === undefined) return undefined;
+  return { run, place, ...(entry !== undefined || lesson === undefined ? {} : { lesson }) };
+}
+
+/** Returns the shortest URL fragment for a state: human-readable if possible, and packed otherwise. */
+export async function shortestHashFor(state: LinkState): Promise<string> {
+  const { entry } = currentRunOrigin();
+  const known = await galleryText(state.run.file);
+  const { info, data } = runNow();
+  if (known === state.run.text && state.lesson === undefined && info !== undefined) {
+    const readable = toReadable(
+      state,
+      {
+        name: scenarioName(state.run.file) ?? "",
+        seed: entry?.seed,
+        selection: defaultSelection(),
+        nodes: info.nodes.map(({ name }) => name),
+        beginsAtStart: entry?.view?.from === undefined,
+      },
+      data?.columns.lastAt(state.place.timeUs) === state.place.event,
+    );
+    if (readable !== undefined) return runHash(readable);
+  }
+  return linkHash(state, known);
+}

@@ -1,0 +1,164 @@
+import { compareWith, stateHash } from "../engine/run-controller.ts";
+import { setBookmarks, useBookmarks } from "../state/bookmarks-store.ts";
+import { notify } from "../../shared/notice/notice-store.ts";
+import { mostRelevantEvent } from "../data/most-relevant-event.ts";
+import { filterNow, noFilter, setFilter, type DiagramFilter } from "../state/filter-store.ts";
+import { goToEvent } from "../state/go-to.ts";
+import { playheadNow } from "../state/playhead-store.ts";
+import { resetPlayhead, seek, seekEvent } from "../state/player.ts";
+import { runNow, useCompared, useRun } from "../state/run-store.ts";
+import { select, selectionNow, type Selection } from "../state/selection-store.ts";
+import { setView, useView } from "../state/view-store.ts";
+import type { SavedViewState, RunPosition } from "./link-state.ts";
+
+/** Captures the user's position in the open run. */
+export function capturePosition(): RunPosition {
+  const { event, timeUs, seenUs } = playheadNow();
+  const { tab, isLessonOpen, isFollowing, fromUs, spanUs, models, isBuilding, path, hide, group } =
+    useView.getState();
+  // While the diagram follows the playhead, its start time is derived and need not be saved.
+  const view: SavedViewState = {
+    tab,
+    isLessonOpen,
+    isFollowing,
+    fromUs: isFollowing ? 0 : fromUs,
+    spanUs,
+    ...(models === undefined ? {} : { models }),
+    ...(isBuilding === true ? { isBuilding } : {}),
+    ...(path === undefined ? {} : { path }),
+    ...(hide === undefined ? {} : { hide }),
+    ...(group === undefined ? {} : { group }),
+  };
+  const compared = comparedBranchIndex();
+  const filter = filterNow();
+  const { marks } = useBookmarks.getState();
+  return {
+    event,
+    timeUs: Math.floor(timeUs),
+    ...(Math.floor(seenUs) > Math.floor(timeUs) ? { seenUs: Math.floor(seenUs) } : {}),
+    selection: selectionNow(),
+    view,
+    ...(isDefaultFilter(filter) ? {} : { filter }),
+    ...(marks.length === 0 ? {} : { marks }),
+    ...(compared === undefined ? {} : { compared }),
+  };
+}
+
+/** Restores a position once the simulation has reached it. Stops early if the run is closed first. */
+export async function restorePosition(position: RunPosition, isCanceled: () => boolean): Promise<void> {
+  const { selection, timeUs, seenUs = timeUs, event = -1, compared } = position;
+  setView(position.view);
+  setFilter(position.filter ?? noFilter);
+  setBookmarks(position.marks ?? []);
+  // Simulating up to the position can take seconds, so show the target time meanwhile.
+  if (runNow().computedUs < timeUs) resetPlayhead(timeUs);
+  await waitUntilSimulated(
+    seenUs,
+    selection.kind === "event" ? Math.max(event, selection.event) : event,
+    isCanceled,
+  );
+  const { data, info } = runNow();
+  if (isCanceled() || data === undefined || info === undefined) return;
+  if (seenUs > timeUs) seek(seenUs);
+  seek(timeUs);
+  if (position.event !== undefined && playheadNow().event !== event) seekEvent(event);
+  select(selectionExists(selection) ? selection : { kind: "none" });
+  const comparedBranch = compared === undefined ? undefined : info.branches[compared];
+  if (comparedBranch !== undefined) compareWith(comparedBranch.id);
+  if (position.stateHash !== undefined) await compareState(position.stateHash, isCanceled);
+}
+
+/** Seeks to the most relevant event once the run has been checked, unless the user has moved the playhead. */
+export function seekToMostRelevantEvent(isCanceled: () => boolean): Promise<void> {
+  return new Promise((resolve) => {
+    const go = (): void => {
+      const { data, judgement, budget, phase } = runNow();
+      const isOver = judgement !== undefined || budget !== undefined || phase === "bug";
+      if (!isOver && !isCanceled()) return;
+      stop();
+      const isUntouched = !isCanceled() && playheadNow().event < 0;
+      const event = data === undefined ? -1 : mostRelevantEvent(data, judgement);
+      if (isUntouched && event >= 0) goToEvent(event);
+      resolve();
+    };
+    const stop = useRun.subscribe(go);
+    go();
+  });
+}
+
+/** Warns if the locally computed state differs from the state that the link was created from. */
+async function compareState(expected: string, isCanceled: () => boolean): Promise<void> {
+  const found = await stateHash(playheadNow().event);
+  if (found === undefined || isCanceled()) return;
+  if (found !== expected)
+    notify({
+      subject: "result",
+      text: `This is another state than the one that was shared: ${found} here, ${expected} there.`,
+    });
+}
+
+/** Warns if the run's fingerprint differs from `expected` once the simulation is complete. */
+export function compareFingerprint(expected: string | undefined): void {
+  const branch = runNow().info?.branch;
+  if (expected === undefined) return;
+  const compare = (): void => {
+    const { info, fingerprint } = runNow();
+    if (info?.branch !== branch) stop();
+    else if (fingerprint !== undefined) {
+      stop();
+      if (fingerprint !== expected)
+        notify({
+          subject: "result",
+          text: `This is another run than the one that was shared: ${fingerprint} here, ${expected} there.`,
+        });
+    }
+  };
+  const stop = useRun.subscribe(compare);
+  compare();
+}
+
+function waitUntilSimulated(timeUs: number, event: number, isCanceled: () => boolean): Promise<void> {
+  return new Promise((resolve) => {
+    const isReached = (): boolean => {
+      const { data, computedUs, done, budget, phase } = runNow();
+      if (isCanceled() || data === undefined || phase === "bug") return true;
+      return done || budget !== undefined || (computedUs >= timeUs && data.columns.length > event);
+    };
+    if (isReached()) return resolve();
+    const stop = useRun.subscribe(() => {
+      if (!isReached()) return;
+      stop();
+      resolve();
+    });
+  });
+}
+
+function selectionExists(selection: Selection): boolean {
+  const { info, data } = runNow();
+  const nodes = info?.nodes.length ?? 0;
+  switch (selection.kind) {
+    case "none":
+      return true;
+    case "node":
+      return selection.node < nodes;
+    case "group":
+      return info?.nodes.some(({ group }) => group === selection.name) === true;
+    case "link":
+      return selection.from < nodes && selection.to < nodes;
+    case "event":
+      return selection.event < (data?.columns.length ?? 0);
+    case "operation":
+      return selection.index < (data?.operations.all.length ?? 0);
+  }
+}
+
+function isDefaultFilter(filter: DiagramFilter): boolean {
+  return JSON.stringify(filter) === JSON.stringify(noFilter);
+}
+
+/** Returns the index of the compared branch, as numbered in a saved run. */
+function comparedBranchIndex(): number | undefined {
+  const compared = useCompared.getState().info?.branch;
+  const index = runNow().info?.branches.findIndex(({ id }) => id === compared) ?? -1;
+  return compared === undefined || index < 0 ? undefined : index;
+}

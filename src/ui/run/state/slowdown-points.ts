@@ -1,0 +1,41 @@
+import { MAJOR_EVENT_KINDS, type KeyEventIndex } from "../data/key-events.ts";
+
+/** Maximum number of slowdown points that a viewer can follow in a minute of playback. */
+const MAX_POINTS = 12;
+/** Key events closer than this many median message latencies are merged into one point. */
+const MIN_SPACING = 12;
+
+/**
+ * Returns the times up to `toUs` at which playback slows down. If there are too many, as when a minority partition
+ * repeatedly starts elections, role changes are dropped first and then nearby points are merged.
+ */
+export function slowdownPoints(
+  moments: Pick<KeyEventIndex, "around">,
+  toUs: number,
+  medianLatencyUs: number,
+): readonly number[] {
+  let apartUs = Math.max(1, MIN_SPACING * medianLatencyUs);
+  let points = pointsOf(moments, MAJOR_EVENT_KINDS, toUs, apartUs);
+  const rarer = MAJOR_EVENT_KINDS.filter((kind) => kind !== "role");
+  for (; points.length > MAX_POINTS; apartUs *= 2) points = pointsOf(moments, rarer, toUs, apartUs);
+  return points;
+}
+
+/**
+ * Returns key event times that are more than `apartUs` apart. Stops after exceeding the maximum number of points by
+ * one.
+ */
+function pointsOf(
+  moments: Pick<KeyEventIndex, "around">,
+  kinds: typeof MAJOR_EVENT_KINDS,
+  toUs: number,
+  apartUs: number,
+): number[] {
+  const points: number[] = [];
+  let { nextUs } = moments.around(0, kinds);
+  while (nextUs <= toUs && points.length <= MAX_POINTS) {
+    points.push(nextUs);
+    ({ nextUs } = moments.around(nextUs + apartUs, kinds));
+  }
+  return points;
+}

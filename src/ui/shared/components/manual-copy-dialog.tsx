@@ -1,0 +1,29 @@
+import type { ReactNode } from "react";
+import { useDeniedCopy } from "./copy-text.ts";
+import { Dialog } from "./dialog.tsx";
+import "./manual-copy-dialog.css";
+
+/** Shows text for the user to copy manually when clipboard access is denied. */
+export function CopyByHand(): ReactNode {
+  const refused = useDeniedCopy((state) => state.refused);
+  if (refused === undefined) return null;
+  return (
+    <Dialog
+      title={`Copy ${refused.what}`}
+      className="copy-by-hand"
+      onClose={() => useDeniedCopy.setState({ refused: undefined })}
+    >
+      <p>The browser does not let this page copy. The text is selected: press Ctrl+C, or ⌘C on a Mac.</p>
+      <textarea
+        readOnly
+        rows={4}
+        value={refused.text}
+        aria-label={`Text of ${refused.what}`}
+        ref={(field) => {
+          field?.focus();
+          field?.select();
+        }}
+      />
+    </Dialog>
+  );
+}

@@ -1,0 +1,17 @@
+import { create } from "zustand";
+import { visitNow } from "./url.ts";
+
+/** The reason a visited URL could not be opened. It is shown instead of the requested page. */
+interface RouteError {
+  readonly visit: number;
+  readonly why: string;
+}
+
+export const useRouteError = create<{ readonly refusal: RouteError | undefined }>(() => ({
+  refusal: undefined,
+}));
+
+/** Records that the current visit's URL could not be opened. */
+export function setRouteError(why: string): void {
+  useRouteError.setState({ refusal: { visit: visitNow().count, why } });
+}

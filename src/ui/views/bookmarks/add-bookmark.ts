@@ -1,0 +1,9 @@
+import { formatTimestamp } from "../../shared/format/time.ts";
+import { announce } from "../../shared/components/announcer.tsx";
+import { addBookmarkAtPlayhead } from "../../run/state/bookmarks-store.ts";
+
+/** Bookmarks the playhead position and announces it to screen readers. */
+export function bookmarkAndAnnounce(): void {
+  const mark = addBookmarkAtPlayhead();
+  if (mark !== undefined) announce(`Marked ${formatTimestamp(mark.timeUs)}: ${mark.name}`);
+}

@@ -1,0 +1,114 @@
+import { useEffect, useRef, useState, type PointerEvent, type RefObject } from "react";
+import type { Axis, AxisRange } from "./axis.ts";
+import { panRange, zoomRange } from "./axis-range.ts";
+
+/** Maximum pointer movement, in pixels, that still counts as a click. */
+const CLICK_PX = 4;
+/**
+ * Wheel distances that zoom by a factor of 2. A touchpad pinch arrives as wheel events with Ctrl and smaller deltas.
+ */
+const WHEEL_OCTAVE = 240;
+const PINCH_OCTAVE = 60;
+const LINE_PX = 16;
+
+export interface Plot {
+  readonly left: number;
+  readonly width: number;
+}
+
+export interface VisibleRangeControls {
+  readonly shown: AxisRange;
+  readonly show: (change: (shown: AxisRange) => AxisRange) => void;
+  readonly handlers: Readonly<
+    Record<
+      "onPointerDown" | "onPointerMove" | "onPointerUp" | "onPointerCancel",
+      (event: PointerEvent) => void
+    >
+  >;
+}
+
+/**
+ * Tracks the visible range of the axis and handles gestures. Dragging pans and pinching zooms. Horizontal scrolling
+ * pans. Vertical scrolling zooms if Ctrl is held or the chart has focus, and otherwise scrolls the page.
+ */
+export function useVisibleRange(
+  axis: Axis,
+  plot: Plot,
+  element: RefObject<HTMLElement | null>,
+): VisibleRangeControls {
+  const [state, setState] = useState({ axis, shown: axis.witness });
+  const shown = state.axis === axis ? state.shown : axis.witness;
+  const show = (change: (shown: AxisRange) => AxisRange): void =>
+    setState((before) => ({ axis, shown: change(before.axis === axis ? before.shown : axis.witness) }));
+  const now = useRef({ show, plot, shown, axis });
+  useEffect(() => {
+    now.current = { show, plot, shown, axis };
+  });
+  const fingers = useRef(new Map<number, number>());
+  const moved = useRef(0);
+  useWheel(element, now);
+
+  const onPointerDown = (event: PointerEvent): void => {
+    if (event.pointerType === "mouse" && event.button !== 0) return;
+    fingers.current.set(event.pointerId, event.clientX);
+    moved.current = 0;
+  };
+  const onPointerMove = (event: PointerEvent): void => {
+    const before = fingers.current.get(event.pointerId);
+    if (before === undefined) return;
+    moved.current += Math.abs(event.clientX - before);
+    if (moved.current <= CLICK_PX) return;
+    // Capture only after a drag starts. Otherwise a click on an operation would target the whole chart.
+    event.currentTarget.setPointerCapture(event.pointerId);
+    const other = Array.from(fingers.current).find(([id]) => id !== event.pointerId)?.[1];
+    fingers.current.set(event.pointerId, event.clientX);
+    const unit = (shown.to - shown.from) / plot.width;
+    if (other === undefined) {
+      const by = (before - event.clientX) * unit;
+      show((one) => panRange(one, by, axis.whole));
+    } else {
+      const factor = Math.max(8, Math.abs(event.clientX - other)) / Math.max(8, Math.abs(before - other));
+      const at = shown.from + (other - leftOf(event.currentTarget) - plot.left) * unit;
+      show((one) => zoomRange(one, factor, at, axis.whole));
+    }
+  };
+  const onEnd = (event: PointerEvent): void => void fingers.current.delete(event.pointerId);
+  return {
+    shown,
+    show,
+    handlers: { onPointerDown, onPointerMove, onPointerUp: onEnd, onPointerCancel: onEnd },
+  };
+}
+
+interface LatestState extends Pick<VisibleRangeControls, "show" | "shown"> {
+  readonly plot: Plot;
+  readonly axis: Axis;
+}
+
+/** Adds a native wheel listener, because React's listeners are passive and cannot call `preventDefault`. */
+function useWheel(element: RefObject<HTMLElement | null>, now: RefObject<LatestState>): void {
+  useEffect(() => {
+    const drawing = element.current;
+    const onWheel = (event: WheelEvent): void => {
+      const { show, plot, shown, axis } = now.current;
+      const unit = event.deltaMode === WheelEvent.DOM_DELTA_LINE ? LINE_PX : 1;
+      const [across, along] = [event.deltaX * unit, event.deltaY * unit];
+      const length = shown.to - shown.from;
+      if (event.shiftKey || Math.abs(across) > Math.abs(along)) {
+        event.preventDefault();
+        const by = ((across === 0 ? along : across) / plot.width) * length;
+        return show((one) => panRange(one, by, axis.whole));
+      }
+      const isWhole = length >= (axis.whole.to - axis.whole.from) * 0.999 && along > 0;
+      if (!event.ctrlKey && !event.metaKey && (isWhole || !drawing!.matches(":focus"))) return;
+      event.preventDefault();
+      const factor = 2 ** (-along / (event.ctrlKey ? PINCH_OCTAVE : WHEEL_OCTAVE));
+      const at = shown.from + ((event.clientX - leftOf(drawing!) - plot.left) / plot.width) * length;
+      show((one) => zoomRange(one, factor, at, axis.whole));
+    };
+    drawing?.addEventListener("wheel", onWheel, { passive: false });
+    return () => drawing?.removeEventListener("wheel", onWheel);
+  }, [element, now]);
+}
+
+const leftOf = (element: Element): number => element.getBoundingClientRect().left;

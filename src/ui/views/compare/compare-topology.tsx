@@ -1,0 +1,188 @@
+import { useEffect, useMemo, type ReactNode } from "react";
+import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
+import { RunResult } from "../common/run-result.tsx";
+import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { announce } from "../../shared/components/announcer.tsx";
+import { CloseIcon } from "../../shared/components/icons.tsx";
+import { TopologyDrawing } from "../topology/topology-view.tsx";
+import { TopologyHeader } from "../topology/topology-header.tsx";
+import { useDifference } from "../../run/state/difference-store.ts";
+import { pause, seekEvent } from "../../run/state/player.ts";
+import { runNow, useCompared, useRun } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+import { differingOperation, type DifferingOperation } from "./differing-operation.ts";
+import { followDifference } from "./follow-difference.ts";
+import { syncComparedStores, ComparedRunProvider } from "./compared-run-provider.tsx";
+import { RunName } from "./run-name.tsx";
+import "./compare.css";
+
+/** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
+export function CompareTopology(): ReactNode {
+  useEffect(() => {
+    const stops = [syncComparedStores(), followDifference(), keepRunsDistinct(), collapseLesson()];
+    return () => {
+      for (const stop of stops) stop();
+    };
+  }, []);
+  return (
+    <section className="stage comparing" aria-label="Stages of two runs">
+      <TopologyHeader>
+        <DivergenceSummary />
+      </TopologyHeader>
+      <div className="compare-pair">
+        <RunTopology side="A" />
+        <ComparedRunProvider>
+          <RunTopology side="B">
+            <CompareActions />
+          </RunTopology>
+        </ComparedRunProvider>
+      </div>
+    </section>
+  );
+}
+
+interface RunTopologyProps {
+  readonly side: "A" | "B";
+  readonly children?: ReactNode;
+}
+
+function RunTopology({ side, children }: RunTopologyProps): ReactNode {
+  const info = useRun((state) => state.info);
+  const data = useRun((state) => state.data);
+  return (
+    <figure className="compare-stage">
+      <figcaption>
+        <RunName side={side} />
+        {children}
+        <p className="compare-result">
+          <RunResult />
+        </p>
+      </figcaption>
+      {info !== undefined && data !== undefined && <TopologyDrawing info={info} data={data} />}
+    </figure>
+  );
+}
+
+/** Buttons that swap the runs and end the comparison. */
+function CompareActions(): ReactNode {
+  const swap = (): void => {
+    const [a, b] = [runNow().info?.branch, useCompared.getState().info?.branch];
+    if (a === undefined || b === undefined) return;
+    compareWith(undefined);
+    void showBranch(b).then(() => compareWith(a));
+  };
+  return (
+    <span className="compare-ways">
+      <button type="button" className="small" onClick={swap}>
+        Swap
+      </button>
+      <button
+        type="button"
+        className="small"
+        aria-label="End the comparison"
+        onClick={() => compareWith(undefined)}
+      >
+        <CloseIcon />
+      </button>
+    </span>
+  );
+}
+
+/** Describes the first divergence of the two runs, with a button that seeks to it. */
+function DivergenceSummary(): ReactNode {
+  const at = useDifference((state) => state.at);
+  const isSame = useDifference((state) => state.isSame);
+  const seeds = useSeeds();
+  const outcome = useOtherOutcome();
+  if (isSame) return <p className="compare-parting">A and B are the same run, event by event.</p>;
+  if (at === undefined) return <p className="compare-parting">A and B are the same so far.</p>;
+  const time = formatSeconds(at.timeUs);
+  const goThere = (): void => {
+    pause();
+    seekEvent(at.event);
+    announce(`The runs part at ${time} seconds. A: ${at.a}. B: ${at.b}`);
+  };
+  // Two scenarios may differ from time 0. The first difference visible to a client is then more informative.
+  const isFromStart = at.timeUs === 0 && seeds === undefined && outcome !== undefined;
+  const divergenceText = `${seeds === undefined ? "They part" : `Seeds ${seeds} draw other luck from the start and part`} at ${time} s`;
+  return (
+    <p className="compare-parting">
+      {isFromStart ? <OtherOutcome {...outcome} isFirst /> : <b>{divergenceText}</b>}{" "}
+      <button type="button" className="textual" onClick={goThere}>
+        Go to the first divergence
+      </button>
+      <br />
+      <span>
+        <b>A</b> {at.a}
+      </span>
+      {" · "}
+      <span>
+        <b>B</b> {at.b}
+      </span>
+      {outcome !== undefined && !isFromStart && (
+        <>
+          <br />
+          <OtherOutcome {...outcome} />
+        </>
+      )}
+    </p>
+  );
+}
+
+interface OutcomeProps extends DifferingOperation {
+  readonly client: string;
+  /** Whether this is the first line of the summary. */
+  readonly isFirst?: boolean;
+}
+
+function OtherOutcome({ client, a, b, isFirst = false }: OutcomeProps): ReactNode {
+  return (
+    <span>
+      {isFirst ? `They differ from the start; for ${client}:` : `First other outcome, for ${client}:`}{" "}
+      <b>A</b> {a} · <b>B</b> {b}
+    </span>
+  );
+}
+
+/** Returns the first operation with a different outcome, which is how clients observe the divergence. */
+function useOtherOutcome(): OutcomeProps | undefined {
+  const a = useRun((state) => (state.done ? state.data?.operations : undefined));
+  const b = useCompared((state) => (state.done ? state.data?.operations : undefined));
+  const names = useRun((state) => state.info?.nodes);
+  const withheld = useLesson(isWithheld);
+  const found = useMemo(
+    () => (a === undefined || b === undefined ? undefined : differingOperation(a, b)),
+    [a, b],
+  );
+  if (found === undefined || withheld) return undefined;
+  return { ...found, client: names?.[found.node]?.name ?? "" };
+}
+
+/** Returns both seeds as text if they differ. Such runs diverge at the first random draw. */
+function useSeeds(): string | undefined {
+  const a = useRun((state) => state.info?.seed);
+  const b = useCompared((state) => state.info?.seed);
+  return a === undefined || b === undefined || a === b ? undefined : `${a} and ${b}`;
+}
+
+/**
+ * Keeps the two compared runs distinct. If the user switches to run B, the previous run A becomes B, provided it still
+ * exists. Returns an unsubscribe function.
+ */
+function keepRunsDistinct(): () => void {
+  let shown = runNow().info?.branch;
+  return useRun.subscribe(({ info }) => {
+    const before = shown;
+    shown = info?.branch;
+    if (shown === before || shown !== useCompared.getState().info?.branch) return;
+    compareWith(info?.branches.find(({ id }) => id === before)?.id);
+  });
+}
+
+/** Closes the lesson to free space for two runs. Returns a function that restores it. */
+function collapseLesson(): () => void {
+  const { isLessonOpen } = useView.getState();
+  setView({ isLessonOpen: false });
+  return () => setView({ isLessonOpen });
+}

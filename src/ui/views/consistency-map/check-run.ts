@@ -1,0 +1,122 @@
+import type { Family } from "../../../checkers/index.ts";
+import type { RunData } from "../../run/data/run-data.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import { startCheckerWorker } from "./checker-worker.ts";
+import { useLevelsStore, type RunLevels } from "./levels-store.ts";
+import { nextLevelToCheck, withImpliedResults } from "./verdicts.ts";
+
+/** Checks the current run against the consistency models in a Web Worker. */
+
+/** Number of history entries sent to the worker per message, which takes a few milliseconds. */
+const BATCH_SIZE = 5_000;
+
+/** Results cached per run, so that switching back to a branch does not check it again. */
+const resultCache = new WeakMap<RunData, RunLevels>();
+let worker: ReturnType<typeof startCheckerWorker> | undefined;
+let generation = 0;
+
+/**
+ * Checks the history computed so far, unless the result is cached or a check is in progress.
+ *
+ * @param isAsked - Whether the user requested the check, which restarts a canceled or failed one.
+ */
+export async function checkRunConsistency(isUserRequested = false): Promise<void> {
+  const { data, info, done, budget } = runNow();
+  if (data === undefined || info?.historyModel === undefined || data.history.length === 0) return;
+  const before = resultCache.get(data);
+  const isInProgress = before?.phase === "judging" && useLevelsStore.getState().data === data;
+  // Let an interim check finish while the run grows. The final check starts when the run ends.
+  if (isInProgress && !done && budget === undefined) return;
+  if (before !== undefined && !isUserRequested && canReuse(before, data.history.length)) {
+    if (isInProgress) return;
+    if (before.phase !== "judging") return useLevelsStore.setState({ data, levels: before });
+  }
+  stopWorker();
+  const ownGeneration = generation;
+  worker = startCheckerWorker();
+  try {
+    await checkAllLevels(data, info.historyModel, () => ownGeneration === generation);
+  } catch {
+    if (ownGeneration === generation) updateLevels(data, { phase: "failed" });
+  }
+  if (ownGeneration === generation) stopWorker();
+}
+
+/** Cancels the check immediately and keeps the results so far. */
+export function cancelConsistencyCheck(): void {
+  const { data, levels } = useLevelsStore.getState();
+  stopWorker();
+  if (data !== undefined && levels?.phase === "judging") updateLevels(data, { phase: "stopped" });
+}
+
+function stopWorker(): void {
+  generation++;
+  worker?.stop();
+  worker = undefined;
+}
+
+function canReuse(before: RunLevels, entries: number): boolean {
+  return before.phase === "stopped" || before.phase === "failed" || before.entries === entries;
+}
+
+async function checkAllLevels(data: RunData, model: string, isWanted: () => boolean): Promise<void> {
+  const { api: judge, death } = worker!;
+  const unlessWorkerDies = <T>(request: Promise<T>): Promise<T> => Promise.race([request, death]);
+  const startMs = performance.now();
+  const initial = initialLevels(data);
+  const { entries, family } = initial;
+  put(data, initial);
+  await unlessWorkerDies(judge.begin(model, callersOf(data)));
+  for (let from = 0; from < entries; from += BATCH_SIZE)
+    await unlessWorkerDies(judge.add(data.history.slice(from, Math.min(entries, from + BATCH_SIZE))));
+  for (;;) {
+    const { results, anomalies } = resultCache.get(data)!;
+    const judging = nextLevelToCheck(family, results);
+    if (judging === undefined) break;
+    updateLevels(data, { judging });
+    const report = await unlessWorkerDies(judge.judge([judging]));
+    if (!isWanted()) return;
+    updateLevels(data, {
+      results: withImpliedResults(family, { ...results, ...report.results }),
+      anomalies: Array.from(new Set([...anomalies, ...(report.anomalies ?? [])])).sort(),
+      tookMs: performance.now() - startMs,
+    });
+  }
+  updateLevels(data, { phase: "done" });
+}
+
+function initialLevels(data: RunData): RunLevels {
+  return {
+    entries: data.history.length,
+    operations: data.operations.all.length,
+    family: familyOf(data),
+    results: {},
+    anomalies: [],
+    phase: "judging",
+    tookMs: 0,
+  };
+}
+
+/** A workload issues either transactions or single operations. */
+function familyOf(data: RunData): Family {
+  return data.operations.all[0]?.f === "txn" ? "transactions" : "objects";
+}
+
+function callersOf(data: RunData): Record<number, string> {
+  const names = runNow().info?.nodes.map(({ name }) => name) ?? [];
+  const callers: Record<number, string> = {};
+  for (const { process, node } of data.operations.all)
+    callers[process] ??=
+      `${data.operations.hasMultipleProcesses(node) ? `process ${process} of ` : ""}${names[node]}`;
+  return callers;
+}
+
+function put(data: RunData, levels: RunLevels): void {
+  resultCache.set(data, levels);
+  useLevelsStore.setState({ data, levels });
+}
+
+function updateLevels(data: RunData, change: Partial<RunLevels>): void {
+  const before = resultCache.get(data);
+  if (before !== undefined) put(data, { ...before, ...change });
+}

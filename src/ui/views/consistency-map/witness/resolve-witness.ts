@@ -1,0 +1,126 @@
+import { formatTime } from "../../../../base/index.ts";
+import type { LevelWitness } from "../../../../checkers/index.ts";
+import { writeJsonLines } from "../../../../history/index.ts";
+import type { Operation } from "../../../run/data/operations.ts";
+import { formatClientOperation } from "../../../run/data/operations.ts";
+import type { RunData } from "../../../run/data/run-data.ts";
+import { formatRelation } from "../relation-labels.ts";
+import type { WitnessBar, WitnessJoin } from "./witness-layout.ts";
+
+/** A witness resolved to the operations of the current run. */
+export interface ResolvedWitness {
+  readonly operations: readonly Operation[];
+  readonly relations: LevelWitness["relations"];
+  readonly pattern?: string;
+  /** Operation with the anomalous result. Undefined if no operation succeeded. */
+  readonly culprit: Operation | undefined;
+  readonly keys: number;
+}
+
+/** Resolves a checker's witness to the operations of a run. */
+export function resolveWitness(witness: LevelWitness, data: RunData): ResolvedWitness {
+  const operations = witness.operations.flatMap(
+    ({ invokeEntry }) => data.operations.ofEntry(invokeEntry) ?? [],
+  );
+  const { pattern } = witness;
+  // Relations refer to operations by index, so drop them if any operation is missing.
+  const relations = operations.length === witness.operations.length ? witness.relations : [];
+  return {
+    operations,
+    relations,
+    ...(pattern === undefined ? {} : { pattern }),
+    culprit: culpritOf(operations, relations),
+    keys: keysOf(operations).size,
+  };
+}
+
+/** Returns the successful operation with the most predecessors. Ties, as in a cycle, go to the last one to complete. */
+function culpritOf(
+  operations: readonly Operation[],
+  relations: LevelWitness["relations"],
+): Operation | undefined {
+  const before = (operation: Operation): number =>
+    relations.filter(({ to }) => operations[to] === operation).length;
+  return operations
+    .filter(({ outcome }) => outcome === "ok")
+    .toSorted((a, b) => before(b) - before(a) || b.completeUs - a.completeUs)[0];
+}
+
+function keysOf(operations: readonly Operation[]): Set<string> {
+  return new Set(
+    operations.flatMap(({ f, key, input }) =>
+      f === "txn" && Array.isArray(input) ? input.map((step: unknown) => keyOfStep(step)) : [key],
+    ),
+  );
+}
+
+function keyOfStep(step: unknown): string {
+  return Array.isArray(step) ? String(step[1]) : "";
+}
+
+/** Serializes the witness as a JSON Lines history for `lightcone check`. */
+export function witnessLines({ operations }: ResolvedWitness, data: RunData): string {
+  const entries = operations.flatMap(({ invokeEntry, completeEntry }) => [invokeEntry, completeEntry]);
+  const inOrder = entries.filter((entry) => entry >= 0).sort((a, b) => a - b);
+  return writeJsonLines(inOrder.flatMap((entry) => data.history[entry] ?? []));
+}
+
+/** Maximum number of bars in a drawing. */
+const MAX_BARS = 10;
+
+/** Returns the last `MAX_BARS` operations and the relations between them. */
+export function drawnPart({ operations, relations }: ResolvedWitness): {
+  readonly shown: readonly Operation[];
+  readonly joins: readonly WitnessJoin[];
+} {
+  const first = Math.max(0, operations.length - MAX_BARS);
+  const shown = operations.slice(first);
+  const whole = relations.map(({ from, to, kind }) => ({ from: from - first, to: to - first, kind }));
+  const joined = whole.filter(({ from, to }) => from >= 0 && to >= 0);
+  const joins = dropImpliedRelations(joined, shown).map(({ from, to, kind }): WitnessJoin => {
+    const isBracket = kind === "real time";
+    const words = isBracket
+      ? `ended ${formatTime(shown[to]!.invokeUs - shown[from]!.completeUs)} before`
+      : formatRelation(kind);
+    return { from, to, words, isBracket };
+  });
+  return { shown, joins };
+}
+
+interface Related {
+  readonly from: number;
+  readonly to: number;
+  readonly kind: string;
+}
+
+/**
+ * Keeps, for each operation, only the real-time edge from the predecessor that completed last, which implies the
+ * others.
+ */
+function dropImpliedRelations(
+  relations: readonly Related[],
+  operations: readonly Operation[],
+): readonly Related[] {
+  return relations.filter(
+    ({ from, to, kind }) =>
+      kind !== "real time" ||
+      !relations.some(
+        (other) =>
+          other.kind === kind &&
+          other.to === to &&
+          operations[other.from]!.completeUs > operations[from]!.completeUs,
+      ),
+  );
+}
+
+export function barOf(operation: Operation, caller: string): WitnessBar {
+  const { outcome, invokeUs, completeUs } = operation;
+  const isKnown = outcome === "ok" || outcome === "fail";
+  const suffix = outcome === "fail" ? ": fail" : isKnown ? "" : ": unknown";
+  return {
+    caller,
+    words: formatClientOperation(operation, outcome) + suffix,
+    fromUs: invokeUs,
+    endUs: isKnown ? completeUs : Infinity,
+  };
+}

@@ -1,0 +1,93 @@
+import { details, paths, type Course, type CourseStep } from "virtual:gallery-details";
+import { findScenario } from "../../shared/catalog/scenarios.ts";
+import { runHash } from "../../shared/navigation/route.ts";
+import { useView } from "../../run/state/view-store.ts";
+import { savedCourses } from "./saved-courses.ts";
+
+export type { Course, CourseStep } from "virtual:gallery-details";
+
+/** Link to the next lesson. */
+export interface NextLessonLink {
+  readonly title: string;
+  readonly href: string;
+  /** Why this lesson follows the previous one. */
+  readonly because?: string | undefined;
+}
+
+/** A lesson's position in a course. */
+export interface CoursePosition {
+  readonly path: Course;
+  /** One-based step number. */
+  readonly step: number;
+}
+
+export const START_COURSE = findCourse("start-here");
+
+/** Finds a course by name among the built-in courses and those the user has opened or created. */
+export function findCourse(name: string | undefined): Course | undefined {
+  return [...paths, ...savedCourses()].find((path) => path.name === name);
+}
+
+/** Returns the title and URL of a step, or undefined if the gallery has no such lesson. */
+export function stepOf({ name }: Course, step: CourseStep): NextLessonLink | undefined {
+  const { lesson, title = "A lesson", because } = step;
+  if (lesson.startsWith("#")) return { title, href: lesson, because };
+  const entry = findScenario(lesson);
+  return entry && { title: entry.title ?? lesson, href: lessonHash(lesson, name), because };
+}
+
+/** Returns a lesson's URL fragment, carrying over the teacher's classroom settings. */
+function lessonHash(name: string, path?: string): string {
+  const { hide, group } = useView.getState();
+  return runHash({
+    name,
+    ...(path === undefined ? {} : { path }),
+    ...(hide === undefined ? {} : { hide }),
+    ...(group === undefined ? {} : { class: group }),
+  });
+}
+
+/**
+ * Returns a lesson's position in a course, or undefined if the course does not contain it. `lesson` is a scenario name
+ * or a URL.
+ */
+export function positionInCourse(path: Course | undefined, lesson: string): CoursePosition | undefined {
+  const index = path?.steps.findIndex((step) => step.lesson === lesson) ?? -1;
+  return path === undefined || index < 0 ? undefined : { path, step: index + 1 };
+}
+
+/** Finds the position of an external lesson, whose URL does not name a course, in the user's saved courses. */
+export function coursePositionOfUrl(url: string): CoursePosition | undefined {
+  return savedCourses()
+    .map((path) => positionInCourse(path, url))
+    .find((position) => position !== undefined);
+}
+
+/**
+ * Returns the next lesson in the user's course or, outside a course, the one that the scenario names. Returns undefined
+ * at the end.
+ */
+export function findNextLesson(
+  lesson: string,
+  position: CoursePosition | undefined,
+): NextLessonLink | undefined {
+  if (position !== undefined) {
+    // Skip steps whose lesson is missing.
+    const rest = position.path.steps.slice(position.step);
+    return rest.map((step) => stepOf(position.path, step)).find((step) => step !== undefined);
+  }
+  const next = findScenario(details[lesson]?.next ?? "");
+  return (
+    next && {
+      title: next.title ?? next.name,
+      href: lessonHash(next.name),
+      because: reasonOf(next.name),
+    }
+  );
+}
+
+/** Returns the lesson's `because` text from the course for its topic. */
+function reasonOf(lesson: string): string | undefined {
+  const topic = findCourse(lesson.slice(0, lesson.indexOf("/")));
+  return topic?.steps.find((step) => step.lesson === lesson)?.because;
+}

@@ -1,0 +1,149 @@
+import type { RunInfo } from "../../../session/index.ts";
+import { linearScale } from "../../shared/components/linear-scale.ts";
+import { coneOf, extendCone, extendPast, type LightCone } from "../../run/data/light-cone.ts";
+import type { LogicalTime } from "../../run/data/logical-time.ts";
+import type { FaultSpan } from "../../run/data/fault-spans.ts";
+import type { RunData } from "../../run/data/run-data.ts";
+import { filterNow, type DiagramFilter } from "../../run/state/filter-store.ts";
+import { useDifference } from "../../run/state/difference-store.ts";
+import { runNow, useCompared } from "../../run/state/run-store.ts";
+import type { Side } from "../../run/state/sides.ts";
+import { useShownWitness, witnessIn } from "../../run/state/witness-store.ts";
+import { nameColumnWidth } from "./name-column.ts";
+import { heightOfLanes, applyLaneScroll } from "./lane-window.ts";
+import { layoutLanes } from "./lanes.ts";
+import type { Palette } from "./drawing/palette.ts";
+import type { Scene } from "./scene.ts";
+import { currentLogicalTimes } from "./logical-time-cache.ts";
+import { currentSearch } from "./search-cache.ts";
+import { currentTimeWindow } from "./view.ts";
+
+/**
+ * Canvas and style settings from which `sceneOf` builds a scene. This module loads with the diagram, after the topology
+ * view.
+ */
+
+export interface Surface {
+  readonly context: CanvasRenderingContext2D;
+  readonly palette: Palette;
+  readonly width: number;
+  readonly height: number;
+  readonly isPhone: boolean;
+  readonly textSize: number;
+}
+
+export function sceneOf(surface: Surface, side: Side): Scene | undefined {
+  const { info, data } = side.run.getState();
+  if (info === undefined || data === undefined) return undefined;
+  const { context, palette, width, height, isPhone, textSize } = surface;
+  const { fromUs, toUs } = currentTimeWindow(isPhone);
+  const playhead = side.playhead.getState();
+  const plot = {
+    left: nameColumnWidth(info.nodes, textSize, isPhone, width),
+    right: width - (isPhone ? 84 : textSize > 16 ? 190 : 128),
+    top: textSize + 14,
+    bottom: height - textSize - 8,
+  };
+  const filter = filterNow();
+  const plotHeight = plot.bottom - plot.top;
+  const lanesHeight = heightOfLanes(info.nodes.length - filter.hiddenNodes.length, plotHeight, textSize);
+  const laidOut = layoutLanes(info.nodes, firstPartition(data), plot.top, plot.top + lanesHeight, filter);
+  const { lanes, outOfSight } = applyLaneScroll(laidOut, lanesHeight, plotHeight);
+  const laneOf: Scene["laneOf"][number][] = [];
+  for (const lane of lanes) laneOf[lane.node] = lane;
+  const { selection, hovered } = side.selection.getState();
+  const selected = selection.kind === "event" && selection.event < data.columns.length ? selection.event : -1;
+  const cone = currentLightCone(data, info.nodes.length, selected, playhead.seenEvent);
+  const found = currentSearch(info, data);
+  const kind = filter.timestamps;
+  const times =
+    kind === "lamport" || kind === "vector" ? currentLogicalTimes(data, info.nodes.length) : undefined;
+  return {
+    context,
+    palette,
+    info,
+    data,
+    lanes,
+    laneOf,
+    outOfSight,
+    x: linearScale([fromUs, toUs], [plot.left, plot.right]),
+    plot,
+    fromUs,
+    toUs,
+    nowUs: playhead.timeUs,
+    event: playhead.event,
+    seenUs: playhead.seenUs,
+    seenEvent: Math.min(playhead.seenEvent, data.columns.length - 1),
+    selected,
+    hovered,
+    cone,
+    textSize,
+    isPhone,
+    isHidden: hiddenOf(info, filter.hiddenTags),
+    search: found?.search,
+    timestampOf: timestampsFor(kind, data, times?.times),
+    witness: witnessIn(useShownWitness.getState(), data),
+    difference: currentDifference(),
+    isUnfinished:
+      (selected >= 0 && cone === undefined) || found?.isComplete === false || times?.isComplete === false,
+    hits: [],
+  };
+}
+
+function timestampsFor(
+  kind: DiagramFilter["timestamps"],
+  { stamps }: RunData,
+  times: LogicalTime | undefined,
+): Scene["timestampOf"] {
+  if (kind === "own" && stamps.size > 0) return (event) => stamps.get(event) ?? "";
+  if (times === undefined) return undefined;
+  if (kind === "vector") return (event) => times.vector(event)?.join(" ") ?? "";
+  // A Lamport time of 0 means that the record is not a node's event.
+  return (event) => String(times.lamport(event) || "");
+}
+
+/**
+ * Returns the partition that determines the lane order. Compared runs use the same order, and run A takes precedence.
+ */
+function firstPartition(data: RunData): FaultSpan | undefined {
+  const isPartition = (span: FaultSpan): boolean => span.groups !== undefined;
+  const compared = useCompared.getState().data;
+  if (compared === undefined) return data.faults.spans.find(isPartition);
+  return (runNow().data ?? data).faults.spans.find(isPartition) ?? compared.faults.spans.find(isPartition);
+}
+
+function currentDifference(): Scene["difference"] {
+  const { at, lanesFromUs } = useDifference.getState();
+  return at === undefined ? undefined : { atUs: at.timeUs, lanesFromUs };
+}
+
+/** Returns whether each tag is hidden, or undefined if none is. */
+function hiddenOf({ tags }: RunInfo, names: readonly string[]): boolean[] | undefined {
+  return names.length === 0 ? undefined : tags.map(({ name }) => names.includes(name));
+}
+
+/** Maximum number of records scanned per frame when computing a light cone. */
+const MAX_RECORDS_PER_FRAME = 1_000_000;
+
+const cones = new WeakMap<RunData, LightCone>();
+
+/**
+ * Returns the light cone of the selected event up to `seenEvent`. The cone is cached and extended incrementally.
+ * Returns undefined while it is incomplete, which can take several frames in a run with millions of events; call again
+ * in the next frame.
+ */
+export function currentLightCone(
+  data: RunData,
+  nodes: number,
+  selected: number,
+  seenEvent: number,
+): LightCone | undefined {
+  if (selected < 0) return undefined;
+  const { columns } = data;
+  let cone = cones.get(data);
+  if (cone?.event === selected) extendPast(cone, columns, MAX_RECORDS_PER_FRAME);
+  else cones.set(data, (cone = coneOf(columns, selected, nodes, MAX_RECORDS_PER_FRAME)));
+  const end = Math.min(seenEvent, columns.length - 1);
+  extendCone(cone, columns, Math.min(end, cone.scanned + MAX_RECORDS_PER_FRAME));
+  return cone.reached === 0 && cone.scanned >= end ? cone : undefined;
+}

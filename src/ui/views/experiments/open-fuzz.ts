@@ -1,0 +1,13 @@
+import { currentScenarioRef } from "../../run/worker-pool/current-scenario.ts";
+import { isUnsolvedExercise } from "../exercises/exercise-state.ts";
+import { notify } from "../../shared/notice/notice-store.ts";
+import { goTo } from "../../shared/navigation/url.ts";
+import { fuzzHash } from "./fuzz-url.ts";
+
+/** Opens the fuzzer for the current run, including its edits. */
+export async function openFuzzPage(): Promise<void> {
+  if (isUnsolvedExercise())
+    return notify({ subject: "link", text: "Find this run's mistake yourself first: the search shows it." });
+  const address = await currentScenarioRef();
+  if (address !== undefined) goTo(fuzzHash(address));
+}

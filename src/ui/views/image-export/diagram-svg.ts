@@ -1,0 +1,57 @@
+import { drawDiagram } from "../diagram/drawing/draw.ts";
+import { readPalette } from "../diagram/drawing/palette.ts";
+import { sceneOf } from "../diagram/build-scene.ts";
+import type { Side } from "../../run/state/sides.ts";
+import type { Drawing } from "./arrange.ts";
+import { SvgPatterns } from "./patterns.ts";
+import { SvgContext } from "./svg-context.ts";
+import { SvgPath } from "./svg-path.ts";
+
+/** Image size in pixels if the diagram is not on screen. */
+const DEFAULT_SIZE = { width: 1_200, height: 420 };
+
+/** Current layout settings of the UI. */
+export interface Layout {
+  readonly isPhone: boolean;
+  readonly textSize: number;
+}
+
+/**
+ * Renders a run's space-time diagram as SVG by running the canvas drawing code against a recording context.
+ *
+ * @param canvas - The on-screen canvas, if any, which determines the size.
+ * @param prefix - Prefix for all element IDs.
+ */
+export function renderDiagramSvg(
+  side: Side,
+  canvas: Element | undefined,
+  { isPhone, textSize }: Layout,
+  prefix: string,
+): Drawing | undefined {
+  const { width, height } = sizeOf(canvas) ?? DEFAULT_SIZE;
+  const patterns = new SvgPatterns(prefix);
+  const recorder = new SvgContext(textMeasure(), prefix);
+  // `SvgContext` implements the subset of the canvas API that `drawDiagram` documents.
+  const context = recorder as unknown as CanvasRenderingContext2D;
+  const palette = readPalette(patterns);
+  const scene = sceneOf({ context, palette, width, height, isPhone, textSize }, side);
+  if (scene === undefined) return undefined;
+  drawDiagram({ ...scene, newPath: () => new SvgPath() as unknown as Path2D }, width, height);
+  return { width, height, body: `${patterns.toSvg()}\n${recorder.toSvg()}` };
+}
+
+function sizeOf(
+  canvas: Element | undefined,
+): { readonly width: number; readonly height: number } | undefined {
+  const box = canvas?.getBoundingClientRect();
+  return box === undefined || box.width === 0 || box.height === 0 ? undefined : box;
+}
+
+function textMeasure(): (text: string, font: string) => number {
+  const context = document.createElement("canvas").getContext("2d");
+  return (text, font) => {
+    if (context === null) return text.length * 7;
+    context.font = font;
+    return context.measureText(text).width;
+  };
+}

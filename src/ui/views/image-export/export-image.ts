@@ -1,0 +1,100 @@
+import { runName, type RunInfo } from "../../../session/index.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
+import type { Side } from "../../run/state/sides.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { arrange, type Drawing } from "./arrange.ts";
+import { renderDiagramSvg } from "./diagram-svg.ts";
+import { sidesToExport, sideNames } from "./exported-sides.ts";
+import { toPng } from "./rasterize.ts";
+import { renderTopologySvg } from "./topology-svg.ts";
+import { element, escapeText, svgDocument, type SvgImage } from "../../../base/index.ts";
+
+export type ImageSubject = "stage" | "diagram";
+export type ImageFormat = "svg" | "png";
+
+export interface ImageFile {
+  readonly name: string;
+  readonly content: Blob;
+}
+
+/** The run to export and the current UI layout. */
+export interface ExportSource {
+  readonly side: Side;
+  readonly isPhone: boolean;
+}
+
+/** Margin around the drawing, and space below it for the caption. */
+const MARGIN_PX = 16;
+const CAPTION_PX = 24;
+/** ID prefixes that prevent collisions between two runs in one image. */
+const PREFIXES = ["a-", "b-"] as const;
+
+/** Exports a view as an image in the current theme. Returns undefined if the view is not displayed. */
+export async function exportImage(
+  what: ImageSubject,
+  format: ImageFormat,
+  { side, isPhone }: ExportSource,
+): Promise<ImageFile | undefined> {
+  const sides = sidesToExport(side);
+  const drawings = what === "stage" ? topologies(sides.length) : diagrams(sides, isPhone);
+  const style = { fill: token("ink-2"), style: `font: 600 12px ${token("sans")}` };
+  const drawing = arrange(drawings, sideNames(sides), what === "stage" ? "row" : "column", style);
+  const { info } = side.run.getState();
+  if (drawing === undefined || info === undefined) return undefined;
+  const { timeUs } = side.playhead.getState();
+  const picture = addFrame(
+    drawing,
+    drawings.length > 1 ? comparisonCaption(info, timeUs) : captionOf(info, timeUs),
+  );
+  const svg = (styles?: string): string => svgDocument(picture, styles);
+  const content = format === "png" ? await toPng(svg, picture) : new Blob([svg()], { type: "image/svg+xml" });
+  return { name: `${runName(info.fileName, info.seed)}.${what}.${format}`, content };
+}
+
+/** Renders the displayed topology views, with run A first. */
+function topologies(maxCount: number): Drawing[] {
+  const shown = [...document.querySelectorAll("svg.stage-drawing")].slice(0, maxCount);
+  return shown.flatMap((stage, index) => renderTopologySvg(stage, PREFIXES[index]!) ?? []);
+}
+
+function diagrams(sides: readonly Side[], isPhone: boolean): Drawing[] {
+  const canvases = document.querySelectorAll(".space-time canvas");
+  const layout = { isPhone, textSize: currentTextSize(isPhone) };
+  return sides.flatMap(
+    (side, index) => renderDiagramSvg(side, canvases[index], layout, PREFIXES[index]!) ?? [],
+  );
+}
+
+/** Returns the caption for two runs, whose names already appear in the image. */
+function comparisonCaption({ title }: RunInfo, timeUs: number): string {
+  return `${title}, ${formatSeconds(timeUs)} s`;
+}
+
+/** Returns a caption with the scenario, seed, branch and time, which are enough to reproduce the image. */
+function captionOf({ title, seed, branch, branches }: RunInfo, timeUs: number): string {
+  const name = branch === 0 ? undefined : branches.find(({ id }) => id === branch)?.name;
+  return [title, `seed ${seed}`, name, `${formatSeconds(timeUs)} s`]
+    .filter((part) => part !== undefined)
+    .join(", ");
+}
+
+function addFrame({ width, height, body }: Drawing, caption: string): SvgImage {
+  const [left, baseline] = [String(MARGIN_PX), String(Math.ceil(height) + MARGIN_PX + CAPTION_PX)];
+  const style = `font: 400 12px ${token("sans")}`;
+  const line = element("text", { x: left, y: baseline, fill: token("ink-3"), style }, escapeText(caption));
+  return {
+    width: Math.ceil(width) + 2 * MARGIN_PX,
+    height: Math.ceil(height) + 2 * MARGIN_PX + CAPTION_PX,
+    paper: token("paper"),
+    title: caption,
+    body: `<g transform="translate(${MARGIN_PX} ${MARGIN_PX})">${body}</g>\n${line}`,
+  };
+}
+
+function currentTextSize(isPhone: boolean): number {
+  return useTheme.getState().isProjector ? 20 : isPhone ? 13 : 12;
+}
+
+function token(name: string): string {
+  return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
+}

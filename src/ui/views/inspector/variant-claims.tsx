@@ -1,0 +1,64 @@
+import type { ReactNode } from "react";
+import { formatSettingLabel } from "../../../base/index.ts";
+import type { RunInfo } from "../../../session/index.ts";
+import { edit, showBranch } from "../../run/engine/run-controller.ts";
+import { formatWordList } from "../../shared/format/list.ts";
+import { goTo } from "../../shared/navigation/url.ts";
+import { currentRunOrigin } from "../../run/link/run-origin.ts";
+import { parseRunUrlParams, runHash } from "../../shared/navigation/route.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
+import { useIsHidden } from "../../run/state/view-store.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { hasOtherChanges } from "./user-changes.ts";
+
+/** Renders list items for the lesson's claims about other settings, each with a button that runs those settings. */
+export function VariantClaims(): ReactNode {
+  const elsewhere = useRun((state) => state.info?.claimsElsewhere) ?? [];
+  const isReadOnly = useIsHidden("changes");
+  const uniqueKey = createUniqueKeys();
+  return elsewhere.map(({ description, set }) => (
+    <li key={uniqueKey(description)}>
+      <button
+        type="button"
+        className="outline"
+        disabled={isReadOnly}
+        onClick={() => void runWithSettings(set)}
+      >
+        Try
+      </button>
+      <span>
+        {description}{" "}
+        <span className="quiet">
+          {set.length === 0 ? "As the scenario was." : `With ${formatSettings(set)}.`}
+        </span>
+      </span>
+    </li>
+  ));
+}
+
+type Settings = RunInfo["claimsElsewhere"][number]["set"];
+
+/**
+ * Shows the scenario with these settings and no others. Normally that is a branch of the main run. If a link gave the main run
+ * other settings or another seed, a branch would inherit them, so the scenario is reopened instead.
+ */
+export async function runWithSettings(set: Settings): Promise<void> {
+  await showBranch(0);
+  const { entry } = currentRunOrigin();
+  const { info } = runNow();
+  if (entry !== undefined && info?.isEdited === false && hasOtherChanges(info, entry.seed, set)) {
+    const {
+      seed: _seed,
+      event: _event,
+      select: _select,
+      ...view
+    } = parseRunUrlParams(entry.name, location.hash.split("?")[1] ?? "");
+    goTo(runHash({ ...view, set }));
+    return;
+  }
+  for (const [path, value] of set) await edit({ do: "set", path, value });
+}
+
+function formatSettings(set: Settings): string {
+  return formatWordList(set.map(([path, value]) => formatSettingLabel(path, value)));
+}

@@ -1,0 +1,64 @@
+import { useEffect, type ReactNode } from "react";
+import { findCourse, findNextLesson, positionInCourse, coursePositionOfUrl } from "../courses/courses.ts";
+import { markLessonCompleted } from "../courses/progress.ts";
+import { visitNow } from "../../shared/navigation/url.ts";
+import { currentRunOrigin } from "../../run/link/run-origin.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+import { TermPanel } from "../glossary/glossary-term.tsx";
+import { Markdown } from "./markdown.tsx";
+import { ThingsToTry, renderValueButton } from "./things-to-try.tsx";
+import "../courses/courses.css";
+
+/** Shows the lesson text, followed by suggested experiments and a link to the next lesson. */
+export function LessonBody({ text }: { readonly text: string }): ReactNode {
+  const { entry } = currentRunOrigin();
+  const params = useRun((state) => state.info?.params) ?? [];
+  return (
+    <>
+      <Markdown text={text} codeToTry={(code) => renderValueButton(params, code)} />
+      <TermPanel />
+      <ThingsToTry />
+      <NextLesson lesson={entry?.name ?? visitNow().hash} />
+      {entry !== undefined && (
+        <a className="textual second" href={`#/handout/${entry.name}`}>
+          Hand-out
+        </a>
+      )}
+    </>
+  );
+}
+
+/** Links to the next lesson. `lesson` is a scenario name or the URL of an external lesson. */
+function NextLesson({ lesson }: { readonly lesson: string }): ReactNode {
+  const path = findCourse(useView((state) => state.path));
+  const coursePosition = positionInCourse(path, lesson) ?? coursePositionOfUrl(lesson);
+  const next = findNextLesson(lesson, coursePosition);
+  const untilUs = useRun((state) => state.info?.untilUs ?? Infinity);
+  const isSeen = usePlayhead((state) => state.seenUs >= untilUs);
+  useEffect(() => {
+    if (isSeen) markLessonCompleted(lesson);
+  }, [isSeen, lesson]);
+  if (next === undefined && coursePosition === undefined) return null;
+  return (
+    <p className="lesson-next">
+      {coursePosition !== undefined && (
+        <a className="path-place" href="#/gallery">
+          {coursePosition.path.title}, {coursePosition.step} of {coursePosition.path.steps.length}
+        </a>
+      )}
+      {next === undefined ? (
+        <span className="because">That was the last lesson of this path.</span>
+      ) : (
+        <>
+          {next.because !== undefined && <span className="because">{next.because}</span>}
+          <span>Next lesson</span>
+          <a href={next.href} onClick={() => markLessonCompleted(lesson)}>
+            {next.title}
+          </a>
+        </>
+      )}
+    </p>
+  );
+}

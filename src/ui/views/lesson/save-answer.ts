@@ -1,0 +1,39 @@
+import type { GivenAnswer } from "../../run/state/answers-store.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import { currentRunOrigin } from "../../run/link/run-origin.ts";
+import { useLesson } from "../../run/state/lesson-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+
+/**
+ * Saves a submitted answer for the answers page.
+ *
+ * @param choice - Zero-based index of the choice. A skipped question is not saved.
+ * @param lesson - Defaults to the open lesson.
+ */
+export async function saveLessonAnswer(
+  choice: number | "skipped",
+  reason: string,
+  lesson?: string,
+): Promise<void> {
+  const asked = lesson === undefined ? currentQuestion() : { lesson };
+  if (asked === undefined || choice === "skipped") return;
+  const store = await import("../../run/state/answers-store.ts").catch(() => undefined);
+  const { group } = useView.getState();
+  if (group !== undefined) store?.setAnswers({ group });
+  store?.recordAnswer({ ...asked, choice: choice + 1, reason });
+}
+
+/**
+ * Identifies a gallery question by its lesson. Any other question is stored with the answer. Returns undefined if the question was
+ * written for other settings, because every stored answer is graded.
+ */
+function currentQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
+  const { entry } = currentRunOrigin();
+  const { info } = runNow();
+  if (info?.questionWrittenFor !== undefined) return undefined;
+  if (entry !== undefined && info?.hasOwnQuestion !== true) return { lesson: entry.name };
+  const { predict } = useLesson.getState();
+  if (predict === undefined || info === undefined) return undefined;
+  const { question, choices, answer } = predict;
+  return { lesson: info.title, question: { question, choices, answer } };
+}

@@ -1,0 +1,121 @@
+import { memo, type ReactNode } from "react";
+import { BookmarkFlags } from "../bookmarks/bookmark-flags.tsx";
+import { useBookmarks } from "../../run/state/bookmarks-store.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { groupKeyEvents, type KeyEventGroup } from "../timeline/key-event-groups.ts";
+import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
+
+const AlertMarks = onDemandWithoutSuspense(
+  async () => (await import("../services/alert-marks.tsx")).AlertMarks,
+);
+
+interface Props {
+  readonly x: TimeScale;
+  readonly rows: TimelineRows;
+  readonly isPhone: boolean;
+  /** Called when a marker is pressed, with a callback that seeks to it. */
+  readonly onPress: (jump: () => void) => void;
+}
+
+/** Width reserved for each bookmark so that labels do not cover it, in pixels. */
+const BOOKMARK_WIDTH = 10;
+
+/**
+ * Marks leader changes and violations on the timeline, with the user's bookmarks on top. Events not yet played are
+ * hidden to avoid spoiling the prediction.
+ */
+export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
+  const moments = useRun((state) => state.data?.moments);
+  useRun((state) => state.version);
+  const leaders = usePlayhead((state) => moments?.rankFrom("leader", state.seenEvent + 1) ?? 0);
+  const violations = usePlayhead((state) => moments?.rankFrom("violation", state.seenEvent + 1) ?? 0);
+  const marks = useBookmarks((state) => state.marks);
+  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  const size = useTheme((state) => state.isProjector) ? 20 : 12;
+  if (moments === undefined) return null;
+  const groups = [
+    ...groupKeyEvents(moments, "leader", leaders, x),
+    ...groupKeyEvents(moments, "violation", violations, x),
+  ].sort((a, b) => a.first.event - b.first.event);
+  const taken = marks.map(({ timeUs }) => [x(timeUs), x(timeUs) + BOOKMARK_WIDTH] as const);
+  const widthOf = (group: KeyEventGroup): number => textWidth(labelOf(group), size);
+  const labels = placeLabels(groups, (group) => x(group.first.timeUs), widthOf, taken);
+  return (
+    <>
+      {labels.map(({ item, x: at, isShown }) => (
+        <Mark
+          key={`${item.first.kind} ${item.first.event}`}
+          event={item.first.event}
+          title={item.first.text}
+          isViolation={item.first.kind === "violation"}
+          label={isShown && !isPhone ? labelOf(item) : ""}
+          isMany={item.count > 1}
+          x={at}
+          rows={rows}
+          onPress={onPress}
+        />
+      ))}
+      {hasServices && (
+        <AlertMarks
+          {...{ x, rows, isPhone, onPress }}
+          taken={[...taken, ...labels.map(({ item, x: at }) => [at, at + widthOf(item)] as const)]}
+        />
+      )}
+      <BookmarkFlags x={x} rows={rows} onPress={onPress} />
+    </>
+  );
+}
+
+interface MarkProps {
+  readonly event: number;
+  readonly title: string;
+  readonly isViolation: boolean;
+  readonly label: string;
+  readonly isMany: boolean;
+  readonly x: number;
+  readonly rows: TimelineRows;
+  readonly onPress: Props["onPress"];
+}
+
+const Mark = memo(function Mark({
+  event,
+  title,
+  isViolation,
+  label,
+  isMany,
+  x,
+  rows,
+  onPress,
+}: MarkProps): ReactNode {
+  // A marker seeks to its exact event, whereas a click on the timeline is approximate. Keyboard users can use the
+  // command palette.
+  return (
+    <g className="moment-mark" onPointerDown={() => onPress(() => goToEvent(event))}>
+      <title>{title}</title>
+      <circle cx={x} cy={rows.line} r="9" fill="transparent" />
+      {isViolation ? (
+        <>
+          <circle className="violation-mark" cx={x} cy={rows.line} r="6" />
+          <path className="violation-cross" d={`M${x - 2.5} ${rows.line - 2.5}l5 5m0-5l-5 5`} />
+        </>
+      ) : (
+        <circle className={isMany ? "leader-mark many" : "leader-mark"} cx={x} cy={rows.line} r="4" />
+      )}
+      {label !== "" && (
+        <text className={isViolation ? "tf tb halo" : "tl halo"} x={x - 4} y={rows.words}>
+          {label}
+        </text>
+      )}
+    </g>
+  );
+});
+
+function labelOf({ first, count }: KeyEventGroup): string {
+  if (first.kind === "violation") return count > 1 ? `${count} violations` : "violated";
+  if (count === 1) return first.text;
+  return first.text.endsWith(" leads") ? `${count} elections` : `${count} ballots`;
+}

@@ -1,0 +1,72 @@
+import type { ReactNode } from "react";
+import { KEY_EVENT_KINDS, type KeyEventKind } from "../../run/data/key-events.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { setPace } from "../../run/state/player.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+
+const TITLES: Readonly<Record<KeyEventKind, string>> = {
+  leader: "somebody leads",
+  role: "another change of role",
+  told: "a protocol does what it is known for",
+  fault: "a fault begins or ends",
+  violation: "an invariant is violated",
+  commit: "an entry is committed",
+  operation: "an operation is completed",
+};
+
+/** Options for which key events stepping stops at, and how playback treats them. */
+export function KeyEventOptions(): ReactNode {
+  return (
+    <>
+      <Kinds />
+      <PlaybackBehavior />
+    </>
+  );
+}
+
+function Kinds(): ReactNode {
+  const chosen = useView((state) => state.momentKinds);
+  const toggle = (kind: KeyEventKind, isOn: boolean): void =>
+    setView({ momentKinds: KEY_EVENT_KINDS.filter((one) => (one === kind ? isOn : chosen.includes(one))) });
+  return (
+    <fieldset>
+      <legend>A moment is when</legend>
+      {KEY_EVENT_KINDS.map((kind) => (
+        <label key={kind}>
+          <input
+            type="checkbox"
+            checked={chosen.includes(kind)}
+            onChange={(event) => toggle(kind, event.currentTarget.checked)}
+          />
+          {TITLES[kind]}
+        </label>
+      ))}
+    </fieldset>
+  );
+}
+
+function PlaybackBehavior(): ReactNode {
+  const stops = useView((state) => state.stopsAtMoments);
+  const isAuto = usePlayhead((state) => state.pace === "auto");
+  return (
+    <fieldset>
+      <legend>While playing</legend>
+      <label>
+        <input
+          type="checkbox"
+          checked={stops}
+          onChange={(event) => setView({ stopsAtMoments: event.currentTarget.checked })}
+        />
+        stop at each of them
+      </label>
+      <label>
+        <input
+          type="checkbox"
+          checked={isAuto}
+          onChange={(event) => setPace(event.currentTarget.checked ? "auto" : "fixed")}
+        />
+        go slowly where roles change or something breaks
+      </label>
+    </fieldset>
+  );
+}

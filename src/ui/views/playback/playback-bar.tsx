@@ -1,0 +1,153 @@
+import type { ReactNode } from "react";
+import { formatInteger } from "../../shared/format/time.ts";
+import {
+  PauseIcon,
+  PlayBackIcon,
+  PlayIcon,
+  StepBackIcon,
+  StepIcon,
+  ToEndIcon,
+  ToStartIcon,
+} from "../../shared/components/icons.tsx";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { pause, toEnd, toStart } from "../../run/state/player.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { setView } from "../../run/state/view-store.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { KeyEventControls } from "./key-event-controls.tsx";
+import { toggleReversePlayback, playOrFocusQuestion } from "./play-actions.ts";
+import { stepAndAnnounce } from "./step-and-announce.ts";
+import { SpeedControl } from "./speed-control.tsx";
+import { Timeline } from "./timeline.tsx";
+import "./playback-bar.css";
+
+/** The playback bar: play, step, and speed controls, and the timeline. */
+export function PlaybackBar(): ReactNode {
+  return (
+    <footer className="transport" aria-label="Transport">
+      <div className="transport-bar">
+        <button type="button" className="icon wide" aria-label="To the start" onClick={toStart}>
+          <ToStartIcon />
+        </button>
+        <button
+          type="button"
+          className="icon"
+          aria-label="Step back one event"
+          onClick={() => stepAndAnnounce(-1)}
+        >
+          <StepBackIcon />
+        </button>
+        <PlayBackButton />
+        <PlayButton />
+        <button type="button" className="icon" aria-label="Step one event" onClick={() => stepAndAnnounce(1)}>
+          <StepIcon />
+        </button>
+        <button
+          type="button"
+          className="icon wide"
+          aria-label="To the end of what is computed"
+          onClick={toEnd}
+        >
+          <ToEndIcon />
+        </button>
+        <SpeedControl />
+        <KeyEventControls />
+        <ProjectedKeys />
+        <div className="transport-words">
+          <EventCounter />
+          <button
+            type="button"
+            className="textual"
+            title="Ctrl+K"
+            onClick={() => setView({ isPaletteOpen: true })}
+          >
+            Find
+          </button>
+          <button type="button" className="textual" onClick={() => setView({ isHelpOpen: true })}>
+            Keys
+          </button>
+        </div>
+      </div>
+      <Timeline />
+    </footer>
+  );
+}
+
+/** Shows the main keyboard shortcuts to the audience in projector mode. */
+function ProjectedKeys(): ReactNode {
+  const isProjector = useTheme((state) => state.isProjector);
+  if (!isProjector) return null;
+  return (
+    <dl className="projected-keys">
+      {PROJECTED.map(([keys, does]) => (
+        <div key={does}>
+          <dt>
+            {keys.map((key) => (
+              <kbd key={key}>{key}</kbd>
+            ))}
+          </dt>
+          <dd>{does}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+const PROJECTED: readonly (readonly [keys: readonly string[], does: string])[] = [
+  [["Space"], "play"],
+  [["Left", "Right"], "event"],
+  [["PgUp", "PgDn"], "moment"],
+  [["Ctrl+K"], "find"],
+];
+
+function PlayBackButton(): ReactNode {
+  const isPlaying = usePlayhead((state) => state.isPlaying && state.direction < 0);
+  const isAtStart = usePlayhead((state) => state.event < 0);
+  return (
+    <button
+      type="button"
+      className="icon"
+      aria-label={isPlaying ? "Pause playing backwards" : "Play backwards"}
+      disabled={isAtStart}
+      onClick={toggleReversePlayback}
+    >
+      {isPlaying ? <PauseIcon /> : <PlayBackIcon />}
+    </button>
+  );
+}
+
+function PlayButton(): ReactNode {
+  const isPlaying = usePlayhead((state) => state.isPlaying && state.direction > 0);
+  return (
+    <button
+      type="button"
+      className="play"
+      aria-label={isPlaying ? "Pause" : "Play"}
+      onClick={isPlaying ? pause : playOrFocusQuestion}
+    >
+      {isPlaying ? <PauseIcon /> : <PlayIcon />}
+    </button>
+  );
+}
+
+/**
+ * Shows the playhead's event number, the number of simulated events, and the simulation's progress. Metrics-only runs
+ * count key events instead.
+ */
+function EventCounter(): ReactNode {
+  const event = usePlayhead((state) => state.event);
+  const computed = useRun((state) => (state.version > 0 ? (state.data?.columns.length ?? 0) : 0));
+  const percent = useRun(({ done, computedUs, info }) =>
+    done || info === undefined ? 100 : Math.floor((computedUs / info.untilUs) * 100),
+  );
+  const budget = useRun((state) => state.budget);
+  const info = useRun((state) => state.info);
+  if (info === undefined) return null;
+  return (
+    <span data-testid="count">
+      {info.isCounted ? "moment" : "event"} {formatInteger(event + 1)} of {formatInteger(computed)}{" "}
+      {budget === undefined ? "computed" : `and no more: budget of ${budget}`}
+      {budget === undefined && percent < 100 && `, ${percent}%`}
+    </span>
+  );
+}

@@ -1,0 +1,22 @@
+import type { ReactNode } from "react";
+import { formatWholePercent, readsOf, type CacheLoad } from "./cache-load.ts";
+import { StackedBar } from "../stacked-bar.tsx";
+
+/** Breaks down a cache's reads into hits, stale hits, and misses. */
+export function CacheReadBreakdown({ now }: { readonly now: CacheLoad }): ReactNode {
+  const reads = readsOf(now);
+  const parts = [
+    { name: "memory", size: now.hits },
+    { name: "memory, too old", size: now.stale },
+    { name: "the system behind", size: now.misses },
+  ].filter(({ size }) => size > 0);
+  if (parts.length === 0) return null;
+  return (
+    <>
+      <h3>
+        <span>Where answers to reads come from</span>
+      </h3>
+      <StackedBar parts={parts.map((part) => ({ ...part, text: formatWholePercent(part.size / reads) }))} />
+    </>
+  );
+}

@@ -1,0 +1,100 @@
+import { useMemo, useRef, type ReactNode } from "react";
+import { formatInteger, formatMean, formatSeconds } from "../../../shared/format/time.ts";
+import { useSize } from "../../../shared/components/use-size.ts";
+import { useIsPhone } from "../../../shared/components/use-media.ts";
+import { usePlayhead } from "../../../run/state/playhead-store.ts";
+import { useSelection } from "../../../run/state/selection-store.ts";
+import { useTheme } from "../../../shared/theme/theme-store.ts";
+import { CallCards } from "./call-cards.tsx";
+import { abridgeGroups, type CallGroup } from "../data/call-graph.ts";
+import { CallLoop } from "./call-loop.tsx";
+import { layoutCards } from "./card-layout.ts";
+import { formatForScreenReader } from "./pack-labels.ts";
+import { NO_COUNTS, type RunLoad } from "../data/run-load.ts";
+import { layoutCallLoop } from "./graph-layout.ts";
+import { formatSystemLabels } from "../system-labels.ts";
+import { useLoad, type LoadNow } from "../data/use-load.ts";
+
+/** Topology view for a run with services. Shows systems, clients, and the recent mean rates between them. */
+export function CallGraphView(): ReactNode {
+  const now = useLoad();
+  return now === undefined ? null : <CallDrawing {...now} />;
+}
+
+function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
+  const svg = useRef<SVGSVGElement>(null);
+  const { width, height } = useSize(svg);
+  const isPhone = useIsPhone();
+  const textSize = useTheme((state) => state.isProjector) ? 20 : 12;
+  const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const groups = useMemo(() => abridgeGroups(load.groups, selected), [load, selected]);
+  const isAbridged = groups.length < load.groups.length;
+  // Leave space for the caption that states the averaging window.
+  const above = isPhone && !isAbridged ? 0 : textSize * 1.5;
+  const places = useMemo(
+    () => layoutCallLoop(load.groups, { width, height, textSize }),
+    [load, width, height, textSize],
+  );
+  const cards = useMemo(
+    () =>
+      places === undefined
+        ? layoutCards(groups, { width, height: Math.max(0, height - above), textSize })
+        : undefined,
+    [places, groups, width, height, above, textSize],
+  );
+  return (
+    // The label summarizes the drawing for screen readers.
+    <svg
+      ref={svg}
+      className="stage-drawing call-drawing"
+      // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
+      role="group"
+      aria-label={summaryOf(load, groups, row, timeUs)}
+    >
+      {width > 0 && (
+        <>
+          {places !== undefined && <CallLoop {...{ load, row, timeUs, places, width, height, textSize }} />}
+          {cards !== undefined && (
+            <g transform={`translate(0 ${above})`}>
+              <CallCards {...{ load, row, timeUs }} places={cards} />
+            </g>
+          )}
+          <text x={isPhone ? 12 : 24} y={textSize} className="t3" style={{ fontSize: textSize }}>
+            {isAbridged && (
+              <tspan className="t2">
+                {groups.length} of {formatInteger(load.groups.length)} groups shown{"\u{2003}"}
+              </tspan>
+            )}
+            {!isPhone && `rates: mean of the last ${formatSeconds(load.windowUs(row), 0)} s`}
+            <SampleTime sampleUs={load.timeAt(row)} dx={isPhone ? 0 : textSize} />
+          </text>
+        </>
+      )}
+    </svg>
+  );
+}
+
+/** Shows the sample time when playback is paused between samples, because the inspector's exact counts may differ. */
+function SampleTime({ sampleUs, dx }: { readonly sampleUs: number; readonly dx: number }): ReactNode {
+  const differs = usePlayhead(({ isPlaying, timeUs }) => !isPlaying && Math.round(timeUs) !== sampleUs);
+  return differs ? (
+    <tspan className="t2" dx={dx}>
+      counts: sampled at {formatSeconds(sampleUs)} s
+    </tspan>
+  ) : null;
+}
+
+function summaryOf(load: RunLoad, groups: readonly CallGroup[], row: number, timeUs: number): string {
+  return groups
+    .flatMap((group) => {
+      const { name, kind } = group;
+      const own = formatSystemLabels(load, group, row);
+      if (own !== undefined)
+        return `${name}: ${load.isStale(group.nodes, timeUs) ? NO_COUNTS[0] : formatForScreenReader(own)}`;
+      if (kind !== "service") return [];
+      const { offered, repeated, refused, served } = load.service(name, row);
+      const [all, again] = [formatMean(offered), formatMean(repeated)];
+      return `${name}: ${all} requests a second, ${again} of them repeated, ${formatMean(refused)} refused, ${formatMean(served)} served`;
+    })
+    .join(". ");
+}

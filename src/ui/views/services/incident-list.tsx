@@ -1,0 +1,77 @@
+import type { ReactNode } from "react";
+import { formatTime } from "../../../base/index.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
+import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { pause, seek } from "../../run/state/player.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { formatMedianLatencies, incidentTimeline } from "./incident-timeline.ts";
+import { outcomeAt } from "./data/outcome-at.ts";
+import { clientsOf } from "./data/service-point.ts";
+import type { LoadNow } from "./data/use-load.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+interface Props extends LoadNow {
+  readonly service: string;
+}
+
+/**
+ * Explains a service's state by listing recent faults and their effects, newest first. Clicking an entry seeks to it.
+ */
+export function IncidentList({ load, service, row, timeUs: nowUs }: Props): ReactNode {
+  const data = useRun((state) => state.data);
+  const judgement = useRun((state) => state.judgement);
+  const untilUs = useRun((state) => state.info?.untilUs ?? 0);
+  const isVerdictWithheld = useLesson(isWithheld);
+  const outcome = usePlayhead(
+    ({ timeUs }) => judgement && !isVerdictWithheld && outcomeAt(judgement, timeUs, untilUs),
+  );
+  if (data === undefined) return null;
+  const incidentEvents = incidentTimeline(load, data, service, nowUs, judgement?.missedFaultIds);
+  if (incidentEvents.length === 0) return null;
+  const clients = clientsOf(load, service);
+  const times = formatMedianLatencies(load, data, service, row, judgement);
+  const { staysUs } = load.service(service, row);
+  const hasNoGoodput = clients.length > 0 && clients.every(({ name }) => load.clients(name, row).ok === 0);
+  const title =
+    outcome === "invalid"
+      ? "Why does it not come back?"
+      : outcome === "valid"
+        ? "How it came back"
+        : "What happened";
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <h3>
+        <span>{title}</span>
+      </h3>
+      {times !== undefined && <p>median latency {times.now}</p>}
+      {/* Until the run is evaluated, a warm-up cannot be distinguished from a fault. */}
+      {judgement !== undefined && times?.before !== undefined && times.before !== times.now && (
+        <p className="second">before the first fault: {times.before}</p>
+      )}
+      {times === undefined && staysUs !== undefined && (
+        <p>
+          mean time inside {formatTime(staysUs)}
+          {hasNoGoodput && "; no request succeeds"}
+        </p>
+      )}
+      <ol className="why story" aria-label={title}>
+        {incidentEvents.toReversed().map(({ kind, timeUs, text }) => (
+          <li key={uniqueKey(`${timeUs} ${text}`)} className={kind}>
+            <button
+              type="button"
+              onClick={() => {
+                pause();
+                seek(timeUs);
+              }}
+            >
+              <span>{formatSeconds(timeUs, 1)}</span>
+              <span>{text}</span>
+            </button>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}

@@ -1,0 +1,23 @@
+import type { ReactNode } from "react";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { openExperiment } from "../experiments/open-experiment.ts";
+
+/**
+ * Opens the search for the highest load at which the system recovers. Hidden when embedded, where there are no other
+ * pages.
+ */
+export function RecoveryThresholdButton(): ReactNode {
+  if (isEmbedded) return null;
+  return (
+    <button
+      type="button"
+      className="textual"
+      title="Up to which load does it come back by itself?"
+      onClick={() =>
+        openExperiment(async () => (await import("../experiments/open-threshold.ts")).openThresholdSearch())
+      }
+    >
+      Breaking point
+    </button>
+  );
+}

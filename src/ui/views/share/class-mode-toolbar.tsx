@@ -1,0 +1,19 @@
+import type { ReactNode } from "react";
+import { historyEntryState, goTo, visitNow } from "../../shared/navigation/url.ts";
+import { setView } from "../../run/state/view-store.ts";
+import "./prepared.css";
+
+/** Toolbar for a run that a teacher has restricted for a class. Lifting the restrictions is an explicit action. */
+export function ClassModeToolbar(): ReactNode {
+  return (
+    <span className="prepared">
+      <span className="quiet">Prepared for a class</span>
+      <button type="button" onClick={() => goTo(historyEntryState().classHash ?? visitNow().hash)}>
+        Start again
+      </button>
+      <button type="button" onClick={() => setView({ hide: undefined })}>
+        Show all
+      </button>
+    </span>
+  );
+}

@@ -1,0 +1,33 @@
+import type { KeyEvent, KeyEventKind, KeyEventIndex } from "../../run/data/key-events.ts";
+import type { TimeScale } from "./timeline-scale.ts";
+
+/** Key events of one kind that share a timeline marker. */
+export interface KeyEventGroup {
+  readonly first: KeyEvent;
+  readonly count: number;
+}
+
+/** Events of one kind within this many pixels share a marker. */
+const MIN_SPACING_PX = 9;
+
+/**
+ * Groups nearby key events of one kind with ranks in [`firstRank`, `count`). Each group costs one binary search,
+ * regardless of its size.
+ */
+export function groupKeyEvents(
+  moments: KeyEventIndex,
+  kind: KeyEventKind,
+  count: number,
+  x: Pick<TimeScale, "invert"> & ((us: number) => number),
+  firstRank = 0,
+): KeyEventGroup[] {
+  const groups: KeyEventGroup[] = [];
+  for (let rank = firstRank; rank < count;) {
+    const first = moments.at(kind, rank)!;
+    const untilUs = x.invert(x(first.timeUs) + MIN_SPACING_PX);
+    const end = Math.min(count, Math.max(rank + 1, moments.rankAfter(kind, untilUs)));
+    groups.push({ first, count: end - rank });
+    rank = end;
+  }
+  return groups;
+}

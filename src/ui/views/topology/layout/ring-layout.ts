@@ -1,0 +1,96 @@
+import { ringOf } from "./ring.ts";
+import type { Column, LabelSide, Point } from "./topology-layout.ts";
+
+/** Constraints for laying out one column's nodes in a ring, with labels clear of links and of each other. */
+
+export interface RingConstraints {
+  readonly height: number;
+  readonly radius: number;
+  readonly textSize: number;
+  readonly isPhone: boolean;
+  /** Free space between the clients and the outermost columns. */
+  readonly slack: number;
+  /** Height of the text and log strip above or below a node. */
+  readonly labelHeight: number;
+}
+
+export interface Placement {
+  readonly points: Point[];
+  readonly labelSides: LabelSide[];
+}
+
+interface Edges {
+  readonly x0: number;
+  readonly x1: number;
+}
+
+/**
+ * Lays out a ring with labels on the outer left and right, away from the links, so the ring can use the full height.
+ */
+export function layoutWithSideLabels(
+  column: Column,
+  edges: Edges,
+  constraints: RingConstraints,
+  labelWidth: number,
+): Placement | undefined {
+  if (constraints.isPhone) return undefined;
+  const points = ringOf(column, constraints, labelWidth * 0.95, 12);
+  if (isCrowded(points, constraints.radius)) return undefined;
+  const center = (column.x0 + column.x1) / 2;
+  const needs = constraints.radius + 12 + labelWidth;
+  const sides = points.map(({ x }): LabelSide | undefined => {
+    const fitsLeft = x - edges.x0 >= needs;
+    const fitsRight = edges.x1 - x >= needs;
+    if (x < center - 1) return fitsLeft ? "left" : undefined;
+    if (x > center + 1) return fitsRight ? "right" : undefined;
+    const prefersRight = edges.x1 - column.x1 >= column.x0 - edges.x0;
+    if (prefersRight && fitsRight) return "right";
+    return fitsLeft ? "left" : fitsRight ? "right" : undefined;
+  });
+  const labelSides = sides.filter((side) => side !== undefined);
+  return labelSides.length === sides.length ? { points, labelSides } : undefined;
+}
+
+/** Lays out a ring with labels above the upper nodes and below the lower ones. The ring shrinks to make space. */
+export function layoutWithStackedLabels(
+  column: Column,
+  edges: Edges,
+  constraints: RingConstraints,
+  labelWidth: number,
+  must: boolean,
+): Placement | undefined {
+  const ring = ringOf(column, constraints, 10, constraints.labelHeight);
+  const aside = must ? awayFromWall(ring, column, edges, labelWidth) : 0;
+  const points = ring.map(({ x, y }) => ({ x: x + aside, y }));
+  const labelSides = points.map(({ y }): LabelSide => (y > constraints.height / 2 + 1 ? "below" : "above"));
+  const overlaps = points.some((a, index) => {
+    const isOut = a.x - labelWidth / 2 < edges.x0 || a.x + labelWidth / 2 > edges.x1;
+    const meets = points.some(
+      (b, other) =>
+        other > index &&
+        Math.abs(a.y - b.y) < constraints.labelHeight &&
+        Math.abs(a.x - b.x) < labelWidth + 8,
+    );
+    return isOut || meets;
+  });
+  return overlaps && !must ? undefined : { points, labelSides };
+}
+
+/** Returns how far an outermost column must shift outward for its labels to clear the wall. */
+function awayFromWall(ring: readonly Point[], column: Column, edges: Edges, labelWidth: number): number {
+  const hasLeft = edges.x0 > column.x0;
+  const hasRight = edges.x1 < column.x1;
+  if (hasLeft === hasRight) return 0;
+  const xs = ring.map(({ x }) => x);
+  const maxShift = (column.x1 - column.x0) / 6;
+  return hasLeft
+    ? Math.min(maxShift, Math.max(0, edges.x0 + labelWidth / 2 - Math.min(...xs)))
+    : -Math.min(maxShift, Math.max(0, Math.max(...xs) + labelWidth / 2 - edges.x1));
+}
+
+/** Returns whether any two nodes touch. */
+export function isCrowded(points: readonly Point[], radius: number): boolean {
+  return points.some((a, index) =>
+    points.slice(index + 1).some((b) => Math.hypot(a.x - b.x, a.y - b.y) < radius * 2 + 4),
+  );
+}

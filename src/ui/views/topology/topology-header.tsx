@@ -1,0 +1,97 @@
+import { Suspense, type ReactNode } from "react";
+import { formatClock, formatSeconds } from "../../shared/format/time.ts";
+import { FaultTools } from "../inject/fault-tools.tsx";
+import { groupsOf } from "../../run/data/groups.ts";
+import { NARRATED_KINDS } from "../../run/data/key-events.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { useSide } from "../../run/state/sides.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { useIsPhone } from "../../shared/components/use-media.ts";
+import { EditButton, EditTools } from "./editing/edit-on-demand.tsx";
+import { useTopologyEdit } from "./editing/edit-store.ts";
+import { ActiveFaults } from "./active-faults.tsx";
+import { useGroupTopology } from "./use-group-topology.ts";
+
+/** Header of the topology view, with the clock, the latest key event, active faults, and fault injection tools. */
+export function TopologyHeader({ children }: { readonly children?: ReactNode }): ReactNode {
+  const { isPage } = useSide();
+  const isPhone = useIsPhone();
+  const hasRun = useRun((state) => state.info !== undefined);
+  const isEditing = useTopologyEdit((state) => state.isEditing) && isPage;
+  // Compared runs cannot be edited. On phones, the button appears in the settings.
+  const hasEdit = hasRun && isPage && children === undefined && !isPhone && !isEmbedded;
+  return (
+    <div className="stage-words">
+      <Clock />
+      <div className="stage-now">
+        {children ??
+          (!isEditing && (
+            <>
+              <LatestKeyEvent />
+              <ActiveFaults />
+            </>
+          ))}
+      </div>
+      {isEditing ? (
+        <Suspense fallback={null}>
+          <EditTools />
+        </Suspense>
+      ) : (
+        <FaultTools>{hasEdit && <EditButton className="small" />}</FaultTools>
+      )}
+    </div>
+  );
+}
+
+function Clock(): ReactNode {
+  const text = usePlayhead((state) => formatClock(state.timeUs));
+  return (
+    <p className="clock">
+      <span data-testid="clock">{text}</span> <small>s</small>
+    </p>
+  );
+}
+
+/** Longer node lists are omitted. The topology view and the event panel still show the nodes. */
+const MAX_LIST_CHARS = 40;
+
+/**
+ * Removes a long trailing list of affected nodes from a fault's text, as in `partition store | rest [store1 store2 |
+ * …]`.
+ */
+function withoutLongList(text: string): string {
+  const from = text.lastIndexOf(" [");
+  return from > 0 && text.endsWith("]") && text.length - from > MAX_LIST_CHARS ? text.slice(0, from) : text;
+}
+
+/** Shows the latest key event at or before the playhead. */
+function LatestKeyEvent(): ReactNode {
+  const data = useRun((state) => state.data);
+  useRun((state) => state.version);
+  usePlayhead((state) => data?.moments.countUntil(state.event, NARRATED_KINDS));
+  const groupTopology = useGroupTopology(useRun((state) => groupsOf(state.info?.nodes ?? []).length > 0));
+  const { run, playhead } = useSide();
+  const moment = data?.moments.last(playhead.getState().event, NARRATED_KINDS);
+  if (moment === undefined) return null;
+  const words = (
+    <>
+      <span className="quiet">{formatSeconds(moment.timeUs)}</span> {withoutLongList(moment.text)}
+    </>
+  );
+  // Playhead event numbers refer to the primary run, so only its events are links.
+  const isPage = run.getState === useRun.getState;
+  return (
+    <p className={`last-moment ${moment.kind === "violation" ? "broken" : ""}`}>
+      {groupTopology !== undefined && <groupTopology.RivalLeaders />}
+      {isPage ? (
+        <button type="button" title="To this moment" onClick={() => goToEvent(moment.event)}>
+          {words}
+        </button>
+      ) : (
+        words
+      )}
+    </p>
+  );
+}

@@ -1,0 +1,44 @@
+import { expect, it } from "vitest";
+import { formatAppendable, encodeAppendable } from "../../../src/checkers/models/appendable-encoding.ts";
+import type { Value } from "../../../src/history/index.ts";
+
+const values: Value[] = [
+  "",
+  "a",
+  "1",
+  1,
+  11,
+  [1],
+  "[1]",
+  "\0",
+  "\0.",
+  "\x001",
+  "\x001\0.",
+  true,
+  "true",
+  { a: "\0" },
+];
+
+it("is another text for every value, however texts are appended", () => {
+  const texts = values.filter((value) => typeof value === "string");
+  const all = new Set(values.map((value) => JSON.stringify(value)));
+  for (const a of texts) {
+    for (const b of texts) {
+      expect(encodeAppendable(a) + encodeAppendable(b)).toBe(encodeAppendable(a + b));
+      all.add(JSON.stringify(a + b));
+    }
+  }
+  expect(new Set(Array.from(all, (json) => encodeAppendable(JSON.parse(json) as Value))).size).toBe(all.size);
+  for (const value of values.filter((one) => typeof one !== "string"))
+    for (const text of texts.slice(1))
+      expect(values.map(encodeAppendable)).not.toContain(encodeAppendable(value) + encodeAppendable(text));
+});
+
+it("is nothing for nil", () => {
+  expect(encodeAppendable(null)).toBe(encodeAppendable(""));
+});
+
+it("is described as the value", () => {
+  for (const value of values) expect(formatAppendable(encodeAppendable(value))).toBe(JSON.stringify(value));
+  expect(formatAppendable(`${encodeAppendable(1)}a`)).toBe('1 and "a" after it');
+});

@@ -1,0 +1,307 @@
+import { describe, expect, it } from "vitest";
+import {
+  checkHistoryFile,
+  type CheckReport,
+  type HistoryCheckOptions,
+} from "../../../src/checkers/report/index.ts";
+
+const stale = [
+  "{:index 0, :time 1000, :process :nemesis, :type :info, :f :start-partition, :value :majority}",
+  "{:index 1, :time 2000, :process 0, :type :invoke, :f :write, :value 1}",
+  "{:index 2, :time 3000, :process 0, :type :ok, :f :write, :value 1}",
+  "{:index 3, :time 4000, :process 1, :type :invoke, :f :read, :value nil}",
+  "{:index 4, :time 5000, :process 1, :type :ok, :f :read, :value nil}",
+  "{:index 5, :time 6000, :process 2, :type :invoke, :f :write, :value 2}",
+  "{:index 6, :time 6500, :process :nemesis, :type :info, :f :stop-partition, :value nil}",
+].join("\n");
+
+function judge(text: string, question: HistoryCheckOptions = {}): CheckReport {
+  const judged = checkHistoryFile(text, "h.edn", question, () => 0);
+  if (!judged.ok) throw new Error(JSON.stringify(judged.error));
+  return judged.value;
+}
+
+describe("a judgement", () => {
+  it("lists the first operations of the history where they are asked for", () => {
+    expect(judge(stale).operations).toBeUndefined();
+    const { operations } = judge(stale, { operations: 2 });
+    expect(operations).toMatchObject([
+      { text: "write 1", invokeLine: 2 },
+      { text: "read = null", invokeLine: 4 },
+    ]);
+  });
+
+  it("has the verdict, and each operation of the witness with its places", () => {
+    const { verdict, family, model, levels, read } = judge(stale, { model: "register" });
+    expect({ verdict, family, model }).toEqual({ verdict: "invalid", family: "objects", model: "register" });
+    expect(levels["linearizable"]!.witness!.operations).toMatchObject([
+      {
+        caller: "process 0",
+        text: "write 1",
+        invokeLine: 2,
+        completeLine: 3,
+        invokeIndex: 1,
+        completeIndex: 2,
+      },
+      {
+        caller: "process 1",
+        text: "read = null",
+        invokeLine: 4,
+        invokeUs: 4,
+        completeUs: 5,
+        output: null,
+      },
+    ]);
+    expect(read).toMatchObject({ format: "edn", operations: 3, unknown: 1, startUs: 2, endUs: 6 });
+  });
+
+  it("has the neighbours of the witness, and the faults", () => {
+    const { levels, faults } = judge(stale);
+    expect(levels["linearizable"]!.witness!.around).toMatchObject([
+      { text: "write 2: unknown", invokeLine: 6 },
+    ]);
+    expect(faults).toEqual([
+      { name: "partition", text: ":majority", fromLine: 1, fromUs: 1, toLine: 7, toUs: 6.5 },
+    ]);
+  });
+
+  it("has the fault that was active at the witness, after 10,000 others", () => {
+    const pause = ["pause", "resume"].map((f) => `{:time 0, :process :nemesis, :type :info, :f :${f}}\n`);
+    const { faults } = judge(pause.join("").repeat(10_000) + stale);
+    expect(faults).toHaveLength(10_001);
+    expect(faults.at(-1)).toMatchObject({ name: "partition", fromLine: 20_001, toLine: 20_007 });
+  });
+
+  it("is plain data", () => {
+    const judgement = judge(stale, { level: "all" });
+    expect(JSON.parse(JSON.stringify(judgement))).toEqual(judgement);
+    expect(structuredClone(judgement)).toEqual(judgement);
+  });
+
+  it("shows neighbours once, where several levels have one witness", () => {
+    const own = stale.replaceAll(":process 1", ":process 0");
+    const { levels } = judge(own, { level: "linearizable,causal,read-your-writes" });
+    const isFollowed = ({ follows }: { follows?: string }): boolean =>
+      follows !== undefined && levels[follows] !== undefined;
+    for (const level of Object.values(levels))
+      expect(level.witness!.around === undefined).toBe(isFollowed(level));
+  });
+});
+
+describe("a question", () => {
+  it("may leave the model out: it is guessed, and said so", () => {
+    expect(judge(stale)).toMatchObject({
+      model: "register",
+      guess: "The model was guessed from the operations (write, read): register.",
+    });
+    expect(judge(stale, { model: "register" }).guess).toBeUndefined();
+  });
+
+  it("with mistakes is answered with all of them", () => {
+    const judged = checkHistoryFile("", "h", { model: "registre", level: "casual" }, () => 0);
+    expect(!judged.ok && judged.error).toMatchObject([
+      { file: "--model", nearest: "register" },
+      { file: "--consistency", nearest: "causal" },
+    ]);
+  });
+
+  it("has its time measured by the clock that is handed over", () => {
+    const cas = (process: number, type: string): string =>
+      `{:process ${process}, :type :${type}, :f :cas, :value [${process % 5} ${(process * 7) % 5}]}`;
+    const clients = Array.from({ length: 40 }, (_, process) => process);
+    const text = [
+      ...clients.map((process) => cas(process, "invoke")),
+      ...clients.map((process) => cas(process, "info")),
+      "{:process 99, :type :invoke, :f :write, :value 1}",
+      "{:process 99, :type :ok, :f :write, :value 1}",
+      "{:process 99, :type :invoke, :f :read, :value nil}",
+      "{:process 99, :type :ok, :f :read, :value 9}",
+    ].join("\n");
+    let ms = 0;
+    const judged = checkHistoryFile(text, "h", { level: "sequential", timeUs: 1000 }, () => (ms += 10));
+    expect(judged.ok && judged.value.verdict).not.toBe("valid");
+  });
+});
+
+/** One JSON line for each entry; operations one after the other. */
+function record(
+  ...operations: readonly (readonly [process: number, f: string, asked: unknown, told: unknown])[]
+): string {
+  const lines = operations.flatMap(([process, f, asked, told], at) => [
+    { process, type: "invoke", f, value: asked, time: at * 2000 },
+    { process, type: "ok", f, value: told, time: at * 2000 + 1000 },
+  ]);
+  return lines.map((line) => JSON.stringify(line)).join("\n");
+}
+
+describe("right answers", () => {
+  const expectedBy = (text: string, question: HistoryCheckOptions): unknown[] =>
+    Object.values(judge(text, question).levels)[0]!.witness!.operations.flatMap(({ expected = [] }) =>
+      expected.map(({ key, text: answer, after }) => [key, answer, after?.invokeLine]),
+    );
+
+  it("are what the register held when the read began, and what was written meanwhile", () => {
+    const before = record([0, "write", 1, 1], [0, "write", 2, 2], [0, "write", 3, 3]);
+    const during = [
+      { process: 1, type: "invoke", f: "write", value: 4, time: 10_000 },
+      { process: 2, type: "invoke", f: "read", value: null, time: 11_000 },
+      { process: 2, type: "ok", f: "read", value: 1, time: 12_000 },
+    ];
+    const text = [before, ...during.map((line) => JSON.stringify(line))].join("\n");
+    expect(expectedBy(text, { model: "register" })).toEqual([
+      [undefined, "3", 5],
+      [undefined, "4", 7],
+    ]);
+  });
+
+  it("say which read gave one, and count only what can have happened", () => {
+    const cas = { process: 3, type: "invoke", f: "cas", value: [7, 8], time: 6500 };
+    const text = [
+      record([0, "write", 1, 1], [0, "write", 2, 2], [1, "read", null, 2]),
+      JSON.stringify(cas),
+      record([1, "read", null, 1]).replaceAll('"time":', '"time":9000'),
+    ].join("\n");
+    const { operations } = judge(text, { model: "cas-register" }).levels["linearizable"]!.witness!;
+    expect(operations.at(-1)!.expected).toMatchObject([{ text: "2", after: { invokeLine: 3 } }]);
+    expect(operations.at(-1)!.expected).toHaveLength(1);
+    const reads = operations.filter(({ f }) => f === "read").slice(0, -1);
+    for (const { expected } of reads) expect(expected).toMatchObject([{ text: "2", isGiven: true }]);
+  });
+
+  it("are told for the reads of transactions, by key", () => {
+    const text = record(
+      [
+        0,
+        "txn",
+        [
+          ["w", "x", 1],
+          ["w", "y", 1],
+        ],
+        [
+          ["w", "x", 1],
+          ["w", "y", 1],
+        ],
+      ],
+      [1, "txn", [["w", "x", 2]], [["w", "x", 2]]],
+      [
+        2,
+        "txn",
+        [
+          ["r", "y", null],
+          ["r", "x", null],
+        ],
+        [
+          ["r", "y", 1],
+          ["r", "x", 1],
+        ],
+      ],
+    );
+    expect(expectedBy(text, { model: "rw-register" })).toEqual([["x", "2", 3]]);
+    const lists = text
+      .replaceAll('"w"', '"append"')
+      .replaceAll('["r","y",1],["r","x",1]', '["r","y",[1]],["r","x",[1]]');
+    expect(expectedBy(lists, { model: "list-append" })).toEqual([["x", "[1,2]", 3]]);
+  });
+
+  it.each([3, 14, 100])("agree with an earlier read after %i concurrent writes", (writers) => {
+    const writes = ["invoke", "ok"].flatMap((type) =>
+      Array.from({ length: writers }, (_, process) => ({ process, type, f: "write", value: process })),
+    );
+    const reads = [1, 2].flatMap((value) => [
+      { process: 0, type: "invoke", f: "read", value: null },
+      { process: 0, type: "ok", f: "read", value },
+    ]);
+    const text = [...writes, ...reads].map((entry) => JSON.stringify(entry)).join("\n");
+    const { operations } = judge(text, { model: "register" }).levels["linearizable"]!.witness!;
+    expect(operations.at(-2)!.expected).toContainEqual(expect.objectContaining({ text: "1", isGiven: true }));
+    expect(operations.at(-1)!.expected!.map((answer) => answer.text)).toEqual(["1"]);
+  });
+
+  it("are none where no single write tells the answer", () => {
+    const counted = record([0, "add", 1, 1], [0, "add", 2, 2], [1, "read", null, 7]);
+    expect(expectedBy(counted, { model: "counter" })).toEqual([]);
+    const appended = record([0, "put", "a", "a"], [0, "append", "b", "b"], [1, "get", null, "a"]);
+    expect(expectedBy(appended, { model: "kv" })).toEqual([]);
+  });
+
+  it("have the elements that a set lacks", () => {
+    const text = record([0, "add", 1, 1], [0, "add", 2, 2], [1, "read", null, [2]]);
+    expect(expectedBy(text, { model: "set" })).toEqual([[undefined, "one with 1", 1]]);
+  });
+});
+
+describe("occurrences", () => {
+  it("are counted with the first and the last", () => {
+    const behind = [1, 2, 3, 4].flatMap((value) => [
+      [0, "write", value, value] as const,
+      [1, "read", null, value === 1 ? 1 : value - 1] as const,
+    ]);
+    expect(judge(record(...behind)).occurrences).toMatchObject([
+      { name: "stale read", count: 3, of: 4, first: { invokeLine: 7 }, last: { invokeLine: 15 } },
+    ]);
+    expect(judge(record(...behind.slice(0, 2))).occurrences).toEqual([]);
+  });
+
+  it("are counted for transactions by anomaly", () => {
+    const lost = [1, 2, 3].flatMap((key) => {
+      const both = [0, 1].map((process) => {
+        const steps = [
+          ["r", key, null],
+          ["w", key, process + 1],
+        ];
+        return { process, type: "invoke", f: "txn", value: steps };
+      });
+      return [...both, ...both.map((entry) => ({ ...entry, type: "ok" }))];
+    });
+    const text = lost.map((line) => JSON.stringify(line)).join("\n");
+    const { occurrences } = judge(text, { level: "serializable" });
+    expect(occurrences).toContainEqual(
+      expect.objectContaining({
+        name: "lost-update",
+        count: 3,
+        first: expect.objectContaining({ invokeLine: 1 }),
+      }),
+    );
+  });
+});
+
+it("tells what became of the elements of a set, and whether the last reads agree", () => {
+  const text = record([0, "add", 1, 1], [0, "read", null, [1]], [1, "read", null, []]);
+  expect(judge(text)).toMatchObject({
+    elements: { attempted: 1, lost: 1, elements: [{ text: "1", outcome: "lost", add: { invokeLine: 1 } }] },
+    convergence: { keys: 1, agreeing: 0, disagreements: [{ answers: [{ text: "[1]" }, { text: "[]" }] }] },
+  });
+});
+
+it("tells what a read of all accounts should have added up to", () => {
+  const text = record([0, "read", null, { a: 1, b: 2 }], [1, "read", null, { a: 2, b: 2 }]);
+  const [read] = judge(text, { model: "bank" }).levels["linearizable"]!.witness!.operations;
+  expect(read).toMatchObject({
+    invokeLine: 3,
+    expected: [{ text: "3 in all, no account below 0", isRule: true }],
+  });
+});
+
+it("does not tell a read of an empty list that an empty list would have been right", () => {
+  const txn = (process: number, time: number, type: string, value: unknown): string =>
+    JSON.stringify({ process, type, f: "txn", value, time });
+  const both = [
+    [
+      ["append", "x", 1],
+      ["r", "y", null],
+    ],
+    [
+      ["append", "y", 1],
+      ["r", "x", null],
+    ],
+  ];
+  const text = [
+    ...both.map((value, process) => txn(process, 1 + process, "invoke", value)),
+    ...both.map((value, process) => txn(process, 5 + process, "ok", value)),
+  ].join("\n");
+  const { operations } = judge(text, { level: "serializable" }).levels["serializable"]!.witness!;
+  expect(operations.map(({ expected = [] }) => expected.map((answer) => answer.text))).toEqual([
+    ["[1]"],
+    ["[1]"],
+  ]);
+});

@@ -1,0 +1,88 @@
+import { describe, expect, it } from "vitest";
+import { InvalidInputError } from "../../../src/base/index.ts";
+import { checkHistory, type RecordedEntry } from "../../../src/checkers/report/index.ts";
+
+const write: RecordedEntry[] = [
+  { process: "alice", type: "invoke", f: "write", value: 1 },
+  { process: "alice", type: "ok", f: "write", value: 1 },
+];
+const read = (value: unknown): RecordedEntry[] => [
+  { process: "bob", type: "invoke", f: "read" },
+  { process: "bob", type: "ok", f: "read", value },
+];
+
+describe("check, for tests of others", () => {
+  it("judges what was recorded", () => {
+    expect(checkHistory([...write, ...read(1)], "register", "linearizable").verdict).toBe("valid");
+    const { verdict, why } = checkHistory([...write, ...read(undefined)], "register", "linearizable");
+    expect(verdict).toBe("invalid");
+    expect(why).toContain("read = null by bob cannot be placed");
+  });
+
+  it("takes a file's text and bytes, too, and all options of a question", () => {
+    const text = read(0)
+      .map((entry) => JSON.stringify({ ...entry, value: entry.value ?? null }))
+      .join("\n");
+    expect(checkHistory(text).verdict).toBe("invalid");
+    expect(checkHistory(new TextEncoder().encode(text), "register", "all", { initial: 0 }).verdict).toBe(
+      "valid",
+    );
+  });
+
+  it("takes values that JSON has no word for", () => {
+    const both = (written: unknown, answer: unknown): string =>
+      checkHistory([...write.map((entry) => ({ ...entry, value: written })), ...read(answer)], "register")
+        .verdict;
+    expect(both(7n, 7)).toBe("valid");
+    expect(both(new Map([["a", 1]]), new Map([["a", 2]]))).toBe("invalid");
+    expect(both(Number.NaN, null)).toBe("invalid");
+    expect(both(new Set([1, 2]), new Set([2, 1]))).toBe("valid");
+  });
+
+  it.each([
+    ["a history that is none", [read(1)[1]!], "register", /^history:1:1: ok of read by bob/],
+    [
+      "a model that does not exist",
+      write,
+      "registre",
+      /^model: unknown model "registre"\n {2}did you mean "register"/,
+    ],
+    [
+      "an entry without its answer",
+      [...write, read(1)[0]!, { process: "bob", type: "ok", f: "read" }],
+      "register",
+      /^history:4:1: this entry has no `value`/,
+    ],
+  ] as const)("throws one clear error for %s", (_what, history, model, message) => {
+    expect(() => checkHistory(history, model)).toThrow(InvalidInputError);
+    expect(() => checkHistory(history, model)).toThrow(message);
+  });
+});
+
+it("says that the bank model does not detect a lost transfer", () => {
+  const operation = (f: string, value: unknown) =>
+    (["invoke", "ok"] as const).map((type) => ({ type, process: 0, f, value }));
+  const audit = operation("read", { a: 5, b: 5 });
+  const transfer = operation("transfer", { from: "a", to: "b", amount: 2 });
+  expect(checkHistory([...audit, ...transfer, ...audit], "bank").hints).toEqual([
+    expect.stringContaining("lost transfers are not detected"),
+  ]);
+  expect(checkHistory(transfer, "bank").hints).toEqual([expect.stringContaining("No read succeeded")]);
+  expect(checkHistory(operation("put", 1), "kv").hints).toEqual([
+    expect.stringContaining("No read succeeded"),
+  ]);
+});
+
+it("warns that a history without a successful read tests nothing", () => {
+  const hintsOf = (outcome: "ok" | "fail"): readonly string[] =>
+    checkHistory([
+      { type: "invoke", process: 0, f: "write", value: 1 },
+      { type: "ok", process: 0, f: "write", value: 1 },
+      { type: "invoke", process: 0, f: "read", value: null },
+      { type: outcome, process: 0, f: "read", value: 1 },
+    ]).hints;
+  expect(hintsOf("fail")).toEqual([expect.stringContaining("No read succeeded")]);
+  expect(hintsOf("ok")).toEqual([]);
+  expect(checkHistory("[x:=1]\n").hints).toHaveLength(1);
+  expect(checkHistory("[x:=1] [x==1]\n").hints).toEqual([]);
+});

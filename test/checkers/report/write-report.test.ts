@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { checkHistory, writeReport } from "../../../src/checkers/report/index.ts";
+
+const template = '<script id="judgements" type="application/json">\n[]\n</script>';
+
+test("a report holds the judgements, and nothing in a history ends its script", () => {
+  const entry = { process: 1, f: "read", key: "</script><b>$&" } as const;
+  const judgement = checkHistory([
+    { ...entry, type: "invoke" },
+    { ...entry, type: "ok", value: 7 },
+  ]);
+  const report = writeReport(template, [judgement]);
+  expect(report.match(/</g)).toHaveLength(2);
+  const json = report.slice(report.indexOf(">") + 1, report.lastIndexOf("<"));
+  expect(JSON.parse(json)).toEqual([JSON.parse(JSON.stringify(judgement))]);
+});

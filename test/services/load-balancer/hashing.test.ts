@@ -1,0 +1,104 @@
+import { describe, expect, it } from "vitest";
+import { choose } from "../../../src/services/load-balancer/choose.ts";
+import { balancerOptions, resolveBalancerOptions } from "../../../src/services/load-balancer/schema.ts";
+import { createServers, type Servers } from "../../../src/services/load-balancer/servers.ts";
+import { shardOf } from "../../../src/services/load-balancer/shards.ts";
+import { runOf } from "../answers-of.ts";
+import { problemsOf } from "../problems-of.ts";
+
+const options = resolveBalancerOptions(balancerOptions.parse({ calls: "s", rule: "consistent-hash" }));
+
+function ringOf(nodes: number, name: string): Servers {
+  const all = Array.from({ length: nodes }, (_, place) => place);
+  return createServers(
+    all,
+    all.map((place) => `${name}${place}`),
+    options,
+    () => false,
+  );
+}
+
+describe("a ring of nodes with 160 points each", () => {
+  it("has arcs whose coefficient of variation is √((n − 1) / (160 n + 1))", () => {
+    for (const nodes of [5, 20]) {
+      const expected = Math.sqrt((nodes - 1) / (160 * nodes + 1));
+      let square = 0;
+      for (let ring = 0; ring < 40; ring++) {
+        const arcs = Array.from({ length: nodes }, () => 0);
+        const { ring: points } = ringOf(nodes, `ring ${ring} node `);
+        points.forEach(([point, place], index) => {
+          const before = index === 0 ? points.at(-1)![0] - 2 ** 32 : points[index - 1]![0];
+          arcs[place]! += (point - before) / 2 ** 32;
+        });
+        for (const arc of arcs) square += (arc * nodes - 1) ** 2 / nodes / 40;
+      }
+      expect(Math.sqrt(square) / expected).toBeCloseTo(1, 1);
+    }
+  });
+
+  it("moves one key in n + 1 when a node is added, and only to that node", () => {
+    let moved = 0;
+    for (let ring = 0; ring < 20; ring++) {
+      const [before, after] = [ringOf(9, `ring ${ring} node `), ringOf(10, `ring ${ring} node `)];
+      for (let key = 0; key < 1_000; key++) {
+        const [old, now] = [before, after].map((servers) =>
+          choose(servers, options, `key ${key}`, undefined!),
+        );
+        if (old === now) continue;
+        expect(now).toBe(9);
+        moved++;
+      }
+    }
+    expect(moved / 20_000).toBeCloseTo(0.1, 2);
+  });
+});
+
+describe("shuffle sharding", () => {
+  it("gives two tenants both of two nodes among eight in 3.57% of cases, and none in 53.57%", () => {
+    const shards = Array.from(
+      { length: 1_000 },
+      (_, tenant) =>
+        shardOf(
+          new Map(),
+          `tenant ${tenant}`,
+          2,
+          Array.from({ length: 8 }, () => ({ weight: 1 })),
+        ).places,
+    );
+    const common = [0, 0, 0];
+    for (const [index, one] of shards.entries())
+      for (const other of shards.slice(0, index))
+        common[one.filter((place) => other.includes(place)).length]!++;
+    const pairs = (1_000 * 999) / 2;
+    expect(Math.abs((100 * common[2]!) / pairs - 3.57)).toBeLessThan(0.3);
+    expect(Math.abs((100 * common[0]!) / pairs - 53.57)).toBeLessThan(0.3);
+  });
+
+  it("assigns no tenant to a node of weight 0", () => {
+    const nodes = [{ weight: 1 }, { weight: 0 }, { weight: 5 }];
+    for (let tenant = 0; tenant < 50; tenant++)
+      expect(shardOf(new Map(), `tenant ${tenant}`, 2, nodes).places.toSorted((a, b) => a - b)).toEqual([
+        0, 2,
+      ]);
+  });
+
+  it("keeps a flood away from the nodes of other tenants", () => {
+    const run = runOf(
+      "b: { program: load-balancer, calls: s, shuffleShardSize: 2 }\ns: { replicas: 8, serviceTime: 10ms, maxInFlight: 5 }",
+      "flood: { calls: b, rate: 1000/s, retry: false }",
+      "",
+      "5s",
+    );
+    const busy = run.cluster.nodes.filter(({ state }) => (state as { served?: number }).served! > 0);
+    expect(busy.map(({ state }) => Math.round((state as { served: number }).served / 50))).toEqual([10, 10]);
+  });
+
+  it.each([
+    ["shuffleShardSize: 9", '"t" has fewer nodes than each tenant would get'],
+    ["shuffleShardSize: 1, connections: 5", "cannot wait for connections in one queue"],
+  ])("refuses %s", (own, problem) => {
+    expect(problemsOf(`s: { program: load-balancer, calls: t, ${own} }\nt: { replicas: 2 }`)[0]).toContain(
+      problem,
+    );
+  });
+});

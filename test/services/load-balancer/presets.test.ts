@@ -1,0 +1,262 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { createRun, type Run } from "../../../src/scenario/index.ts";
+import { BALANCING_ALGORITHMS } from "../../../src/services/load-balancer/options.ts";
+import { BALANCER_PRESETS } from "../../../src/services/load-balancer/presets.ts";
+import { balancerOptions, resolveBalancerOptions } from "../../../src/services/load-balancer/schema.ts";
+import { open } from "../../scenario/open.ts";
+import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
+import { problemsOf } from "../problems-of.ts";
+
+/*
+ * Expected times and shares are those of HAProxy 2.6.12 and nginx 1.22.1 on one machine, whose servers were killed, or answered slowly.
+ */
+
+const complete = (like: string): unknown =>
+  resolveBalancerOptions(balancerOptions.parse({ calls: "s", like }));
+
+describe("presets of balancers", () => {
+  it.each(Object.entries(BALANCER_PRESETS))(
+    "%s is complete, by its name and each version",
+    (name, { versions }) => {
+      for (const version of versions) expect(complete(`${name}@${version}`)).toEqual(complete(name));
+    },
+  );
+
+  it("stand in docs/services.md with their versions", () => {
+    const rows = readFileSync("docs/services.md", "utf8").matchAll(
+      /^\| `([a-z]+)` +\| .* \| (\d[\d., ]+)\|$/gm,
+    );
+    const known = Object.entries(BALANCER_PRESETS).map(([name, { versions }]) => [name, versions.join(", ")]);
+    expect(Array.from(rows, ([, name, versions]) => [name, versions!.trim()])).toEqual(known);
+  });
+});
+
+/** Requests at these times to servers of which some are dead, and when each was answered, ms later. */
+function waits(front: string, servers: string, atMs: readonly number[], faults: string): (number | string)[] {
+  const script = atMs.map((at) => `{ at: ${at}ms, client: c, read: k${at} }`).join(", ");
+  const answers = answersOf(
+    `front: { program: load-balancer, calls: s, ${front} }\ns: { ${servers}, concurrency: 100, serviceTime: 0 }`,
+    `people: { calls: front, nodes: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script}] }`,
+    `faults: [${faults}]\n${WITH_CONNECTIONS}`,
+  );
+  return answers.map(([key, ms, error]) => {
+    const wait = ms - Number(key.slice(1));
+    return error === undefined ? wait : `${error} after ${wait}`;
+  });
+}
+
+describe("haproxy", () => {
+  const dead = "{ at: 1s, crash: s1 }";
+
+  it("asks a dead server four times in 3 s; with redispatch it asks another one at once", () => {
+    const at = [5_000, 5_010];
+    expect(waits("preset: haproxy", "replicas: 2", at, dead)).toEqual([0, "refused after 3000"]);
+    expect(waits("preset: haproxy, retries: { to: algorithm }", "replicas: 2", at, dead)).toEqual([0, 0]);
+  });
+
+  it("with redispatch and a hash asks the same server for 2 s", () => {
+    const front = "preset: haproxy, algorithm: hash, retries: { to: same-then-algorithm }";
+    expect(waits(front, "replicas: 1", [5_000], dead)).toEqual(["refused after 2000"]);
+  });
+
+  it("takes a server out after 4 to 6 s and has it back after 2 to 4", () => {
+    for (const at of [10.1, 11, 11.9]) {
+      const run = runOf(
+        "front: { program: load-balancer, calls: s, preset: haproxy, healthCheck: {} }\ns: { replicas: 2, serviceTime: 0 }",
+        "people: { calls: front, rate: 1/s }",
+        `faults: [{ at: ${at}s, crash: s1, for: 20s }]\n${WITH_CONNECTIONS}`,
+      );
+      const health = run.cluster.notes.chunks.flat().filter(({ kind }) => kind === "health");
+      const [out, back] = health.map(({ timeUs }) => timeUs / 1e6 - at);
+      expect(out).toBeGreaterThan(4);
+      expect(out).toBeLessThan(6);
+      expect(back! - 20).toBeGreaterThan(2);
+      expect(back! - 20).toBeLessThanOrEqual(4);
+    }
+  });
+
+  it("gives a server that comes back 2.4% in the 1st second, 16% in the 5th, and a third after ten", () => {
+    const run = runOf(
+      "front: { program: load-balancer, calls: s, preset: haproxy, healthCheck: {}, slowStart: 10s }\ns: { replicas: 3, concurrency: 100, serviceTime: 0 }",
+      "people: { calls: front, count: 10, rate: 400/s, retry: false }",
+      `faults: [{ at: 1s, crash: s1, for: 10s }]\nmetrics: [${[14, 18, 26].map((at) => `requests of s1 from ${at}s to ${at + 1}s`).join(", ")}]\n${WITH_CONNECTIONS}`,
+      "30s",
+    );
+    const [first, fifth, later] = Object.values(run.result().metrics) as number[];
+    const differences = [first! / 4 - 2.4, fifth! / 4 - 16, later! / 4 - 33.3];
+    expect(Math.max(...differences.map(Math.abs))).toBeLessThan(4);
+  });
+
+  it("queues what is over maxconn, first come, first served, and refuses it after 5 s", () => {
+    const script = Array.from("abcd", (key, index) => `{ at: ${1000 + index}ms, client: c, read: ${key} }`);
+    const answers = answersOf(
+      "front: { program: load-balancer, calls: s, preset: haproxy, connections: 1 }\ns: { concurrency: 9, serviceTime: 2s }",
+      `people: { calls: front, nodes: [c], timeout: 50s, deadline: 50s, script: [${script.join(", ")}] }`,
+    );
+    expect(answers).toEqual([
+      ["a", 3000],
+      ["b", 5000],
+      ["d", 6003, "refused"],
+      ["c", 7000],
+    ]);
+  });
+});
+
+describe("dead servers without health checks", () => {
+  const redispatch = "retries: { to: algorithm }";
+
+  // Each percentage was measured over about 1,200 requests: Poisson arrivals at 40/s, and three servers that respond in 200 ms.
+  it.each<readonly [string, string, number]>([
+    ["haproxy, algorithm: round-robin", "s3", 66.7],
+    ["haproxy, algorithm: least-connections", "s3", 95],
+    ["haproxy, algorithm: random", "s3", 63.6],
+    ["haproxy, algorithm: power-of-two-choices", "s3", 85],
+    ["haproxy, algorithm: hash", "s3", 65.9],
+    ["haproxy, algorithm: least-connections, retries: 0", "s3", 20.5],
+    ["haproxy, algorithm: round-robin, connections: 10", "s3", 91.8],
+    ["haproxy, algorithm: power-of-two-choices, connections: 10", "s3", 92.4],
+    ["haproxy, algorithm: hash, connections: 10", "s3", 65.9],
+    ["haproxy, algorithm: hash, retries: { to: same-then-algorithm }", "s3", 65.3],
+    ["haproxy, algorithm: consistent-hash, retries: { to: same-then-algorithm }", "s3", 100],
+    [`haproxy, algorithm: least-connections, ${redispatch}`, "s3", 100],
+    [`haproxy, algorithm: random, ${redispatch}`, "s3", 100],
+    [`haproxy, algorithm: power-of-two-choices, ${redispatch}`, "s3", 100],
+    [`haproxy, algorithm: round-robin, ${redispatch}`, "s3", 100],
+    [`haproxy, algorithm: least-connections, connections: 4, ${redispatch}`, "s3", 79.3],
+    ["haproxy, algorithm: least-connections", "s2, s3", 84.3],
+    [`haproxy, algorithm: least-connections, ${redispatch}`, "s2, s3", 13.1],
+    [`haproxy, algorithm: random, ${redispatch}`, "s2, s3", 90.7],
+    [`haproxy, algorithm: power-of-two-choices, ${redispatch}`, "s2, s3", 59.2],
+    ...BALANCING_ALGORITHMS.map((rule) => [`nginx, algorithm: ${rule}`, "s3", 100] as const),
+  ])("preset: %s with %s dead serves %d percent", (front, dead, measured) => {
+    const run = runOf(
+      `front: { program: load-balancer, calls: s, preset: ${front} }\ns: { replicas: 3, concurrency: 100, serviceTime: 200ms }`,
+      "people: { calls: front, rate: 40/s, keys: 10000, mix: { read: 100 }, policy: { timeout: 50s } }",
+      `faults: [{ at: 1s, crash: [${dead}] }]\nmetrics: [availability from 6s to 36s]\n${WITH_CONNECTIONS}`,
+      "45s",
+    );
+    expectServed(run, measured);
+  });
+
+  // The dead servers dropped connection attempts, and `timeout connect` set the time to fail. In the model, that time is one round trip.
+  it.each([
+    [5, 89.7],
+    [20, 88.2],
+  ])("round-robin with two dead servers that take %d ms to fail serves %d percent", (failureMs, measured) => {
+    const run = createRun(
+      open(`lightcone: 1
+title: Concurrent retries
+network: { latency: ${failureMs * 500}us, connections: {} }
+services:
+  front: { program: load-balancer, calls: s, preset: haproxy, algorithm: round-robin, ${redispatch} }
+  s: { replicas: 3, concurrency: 100, serviceTime: 200ms }
+clients:
+  people: { calls: front, rate: 40/s, mix: { read: 100 }, policy: { timeout: 50s } }
+faults: [{ at: 1s, crash: [s2, s3] }]
+metrics: [availability from 6s to 36s]
+run: { until: 45s }`),
+    );
+    run.advance();
+    expectServed(run, measured);
+  });
+
+  function expectServed(run: Run, measured: number): void {
+    const [answered] = Object.values(run.result().metrics) as number[];
+    // Three standard errors of the difference between two samples of this size.
+    const tolerance = 3 * Math.sqrt((2 * measured * (100 - measured)) / 1_200);
+    expect(Math.abs(100 * answered! - measured), `${answered}`).toBeLessThanOrEqual(tolerance);
+  }
+});
+
+describe("a server whose every answer is an error", () => {
+  const share = (front: string): number => {
+    const run = runOf(
+      `front: { program: load-balancer, calls: s, serviceTime: exponential(10ms), preset: haproxy, algorithm: least-connections${front} }
+s: { replicas: 3, concurrency: 100, serviceTime: 100ms, nodeOptions: { s3: { rateLimit: { rate: 1/h, burst: 1 } } } }`,
+      "people: { calls: front, count: 5, thinkTime: 0, retry: false, mix: { read: 100 } }",
+      "",
+      "10s",
+    );
+    const { ok, fail } = run.result().operations;
+    return fail / (ok + fail);
+  };
+
+  it("is loved by least connections, unless its errors are tried at another one", () => {
+    expect(share("")).toBeGreaterThan(0.85);
+    expect(share(", retries: { to: another, on: [throttled] }")).toBeLessThan(0.05);
+  });
+});
+
+describe("nginx", () => {
+  it("answers all requests while one of two servers is dead, and tries it each 11 s", () => {
+    const run = runOf(
+      "front: { program: load-balancer, calls: s, preset: nginx }\ns: { replicas: 2, concurrency: 100, serviceTime: 0 }",
+      "people: { calls: front, rate: 20/s, retry: false }",
+      `faults: [{ at: 1s, crash: s1 }]\n${WITH_CONNECTIONS}`,
+    );
+    const { ok, fail, info } = run.result().operations;
+    expect([ok > 1_000, fail, info]).toEqual([true, 0, 0]);
+    const ejected = run.cluster.notes.chunks.flat().filter(({ text }) => text === "s1 is ejected");
+    const gaps = ejected.slice(1).map(({ timeUs }, index) => (timeUs - ejected[index]!.timeUs) / 1e6);
+    expect(gaps).toHaveLength(5);
+    for (const gap of gaps) expect(Math.abs(gap - 11)).toBeLessThan(0.3);
+  });
+
+  it("asks nobody for 10 s after all servers were dead, but a single one at once", () => {
+    const blip = "{ at: 5s, crash: s, for: 800ms }";
+    const each100ms = Array.from({ length: 150 }, (_, index) => 5_050 + index * 100);
+    const failed = (servers: string): number =>
+      waits("preset: nginx", servers, each100ms, blip).filter((wait) => wait !== 0).length;
+    // 0.8 s of death, and 10.2 s of health.
+    expect(failed("replicas: 2")).toBe(110);
+    expect(failed("replicas: 1")).toBe(8);
+  });
+
+  it("sends a write of a value again that may have arrived, and nothing else but reads", () => {
+    const outcome = (operation: string): string => {
+      const run = runOf(
+        "front: { program: load-balancer, calls: s, preset: nginx }\ns: { replicas: 2, serviceTime: 1s }",
+        `people: { calls: front, nodes: [c], timeout: 50s, retry: false, script: [{ at: 1s, client: c, ${operation} }] }`,
+        `faults: [{ at: 1500ms, crash: s1 }]\n${WITH_CONNECTIONS}`,
+      );
+      const { ok, info, inFlight } = run.result().operations;
+      expect(inFlight).toBe(0);
+      return ok === 1 ? "ok" : info === 1 ? "info" : "fail";
+    };
+    expect([outcome("read: x"), outcome("write: [x, 1]"), outcome("cas: [x, 1, 2]")]).toEqual([
+      "ok",
+      "ok",
+      "info",
+    ]);
+  });
+});
+
+it.each([
+  ["preset: haproxi", '4:43 unknown preset "haproxi" (haproxy?)'],
+  ["preset: nginx@1.23", "version 1.23 of nginx is not known here (nginx@1.22.1?)"],
+  ["weights: { t1: 0, t2: 0 }", "these weights sum to nothing"],
+  ["weights: { t1: 1, t3: 2 }", 'unknown node "t3" (t1?)'],
+  ["retries: { to: nowhere }", "nowhere"],
+])("refuses %s", (options, problem) => {
+  expect(problemsOf(`s: { program: load-balancer, calls: t, ${options} }\nt: { replicas: 2 }`)[0]).toContain(
+    problem,
+  );
+});
+
+it("drains a node: requests under way go on, and no others come until it is ready", () => {
+  const asks =
+    "faults: [{ at: 10s, admin: front1, command: drain, target: s1 }, { at: 20s, admin: front1, command: ready, target: s1 }]";
+  const run = runOf(
+    "front: { program: load-balancer, calls: s }\ns: { replicas: 2, concurrency: 100, serviceTime: 1s }",
+    "people: { calls: front, rate: 50/s, timeout: 50s, deadline: 50s }",
+    `${asks}\nmetrics: [requests of s1 from 10s to 20s, requests-served of s1 from 10s to 20s, requests of s1 from 20s to 30s]`,
+    "32s",
+  );
+  const { metrics, operations } = run.result();
+  const [during, served, after] = Object.values(metrics) as number[];
+  expect(during).toBe(0);
+  expect(served).toBeGreaterThan(10);
+  expect(after).toBeGreaterThan(150);
+  expect([operations.fail, operations.info - operations.inFlight]).toEqual([0, 0]);
+});

@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { parseTypedPosition } from "../../../../../src/ui/pages/run/palette/position.ts";
+
+test.for([
+  ["2.1s", { timeUs: 2_100_000 }],
+  ["2.1", { timeUs: 2_100_000 }],
+  [" 120 ms ", { timeUs: 120_000 }],
+  ["40us", { timeUs: 40 }],
+  ["#12431", { event: 12_431 }],
+  ["#12,431", { event: 12_431 }],
+] as const)("%s is a place", ([text, place]) => {
+  expect(parseTypedPosition(text)).toEqual(place);
+});
+
+test.for(["", "n1", "play", "#", "12 apples", "-3s", "s"])("%s is none", (text) => {
+  expect(parseTypedPosition(text)).toBeUndefined();
+});

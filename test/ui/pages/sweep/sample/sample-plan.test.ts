@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import {
+  parseVariedFactors,
+  parseSamplePlan,
+  formatSamplePlan,
+  valuesOfFactor,
+} from "../../../../../src/ui/pages/sweep/sample/sample-plan.ts";
+import { sortedUniqueValues } from "../../../../../src/ui/pages/sweep/charts/layout.ts";
+import { parseSweepUrl, sweepHash } from "../../../../../src/ui/views/experiments/sweep-url.ts";
+import { sweepCommand } from "../../../../../src/ui/pages/sweep/sweep-command.ts";
+
+const vary = [
+  ["loss", "linear(0..0.3, 7)"],
+  ["order", "fifo, lifo"],
+] as const;
+
+test("a sample is a text of a link and of a command", () => {
+  const sample = "latin:32";
+  expect(formatSamplePlan(parseSamplePlan(sample)!)).toBe(sample);
+  expect(["latin:1", "latin", "64", "halton:8"].map(parseSamplePlan)).toEqual(Array(4).fill(undefined));
+  const address = { of: "x", vary, seeds: 5, sample };
+  const [of, query] = sweepHash(address).replace("#/sweep/", "").split("?");
+  expect(parseSweepUrl(of!, query!)).toEqual(address);
+  expect(sweepCommand({ file: "a.yaml", set: [] }, address, [])).toBe(
+    "npx lightcone sweep a.yaml --vary loss=0..0.3 --vary order=fifo,lifo --sample latin:32 --seeds 5",
+  );
+});
+
+test("a sample needs a range or two values of each setting", () => {
+  const read = parseVariedFactors([...vary, ["nodes", "3"], ["loss", "0..1"]]).map(valuesOfFactor);
+  expect(read.map((values) => (values.ok ? values.value.join() : values.error))).toEqual([
+    "0,0.3",
+    "fifo,lifo",
+    '"3" is not a range, and a list needs two values',
+    "loss varies already",
+  ]);
+});
+
+test("an axis has the values of a sample by their size, and words as they come", () => {
+  expect(sortedUniqueValues(["2s", "30ms", "2s", "1ms"])).toEqual(["1ms", "30ms", "2s"]);
+  expect(sortedUniqueValues(["lifo", "fifo", "lifo"])).toEqual(["lifo", "fifo"]);
+});

@@ -1,0 +1,35 @@
+import { expect, test } from "vitest";
+import { BackendHealthHistory } from "../../../../src/ui/run/data/backend-health.ts";
+
+const note = (timeUs: number, text: string, node = 0) => ({
+  event: timeUs,
+  node,
+  timeUs,
+  kind: "health",
+  text,
+  value: 0,
+});
+
+test("a node is out from when a balancer takes it out until it is back", () => {
+  const takenOut = new BackendHealthHistory();
+  takenOut.add(note(10, "shop2 is out"));
+  takenOut.add(note(20, "shop2 is back"));
+  takenOut.add(note(30, "shop2 is ejected"));
+  expect([9, 10, 19, 20, 29, 30].map((timeUs) => takenOut.isOut("shop2", timeUs))).toEqual([
+    false,
+    true,
+    true,
+    false,
+    false,
+    true,
+  ]);
+  expect(takenOut.isOut("shop1", 30)).toBe(false);
+});
+
+test("one of two balancers is enough", () => {
+  const takenOut = new BackendHealthHistory();
+  takenOut.add(note(10, "shop2 is out", 0));
+  takenOut.add(note(10, "shop2 is out", 1));
+  takenOut.add(note(20, "shop2 is back", 0));
+  expect(takenOut.isOut("shop2", 20)).toBe(true);
+});

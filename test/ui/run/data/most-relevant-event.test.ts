@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import type { RunReport } from "../../../../src/session/index.ts";
+import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { mostRelevantEvent } from "../../../../src/ui/run/data/most-relevant-event.ts";
+import { infoOf } from "./infos.ts";
+import { chunkOf } from "./records.ts";
+
+const data = new RunData(infoOf(["n1", "n2"]));
+data.append({
+  columns: chunkOf(Array.from({ length: 50 }, (_, index) => ({ timeUs: index, node: 0 }))),
+  notes: [{ node: 0, kind: "role", text: "leader", value: 1, event: 20, timeUs: 20 }],
+  history: [],
+  violations: [],
+});
+
+const judged = (...events: number[]): RunReport => ({
+  summary: { status: "failed", title: "", detail: "", others: [] },
+  done: true,
+  operations: { invoke: 0, ok: 0, fail: 0, info: 0, inFlight: 0 },
+  checks: events.map((event) => ({ name: "linearizable", says: "", verdict: "invalid", why: "", event })),
+  claims: [],
+  metrics: [],
+  coverage: {},
+});
+
+test("a finished run is worth opening at its first violation, or else where somebody last came to lead", () => {
+  expect(mostRelevantEvent(data, judged(40, 30))).toBe(30);
+  expect(mostRelevantEvent(data, judged())).toBe(20);
+  expect(mostRelevantEvent(new RunData(infoOf(["n1"])), undefined)).toBe(-1);
+});

@@ -1,0 +1,20 @@
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { queryEngine, onEngineFailure, stopEngine } from "../../../../src/ui/run/engine/connection.ts";
+
+beforeEach(stopEngine);
+
+afterEach(() => {
+  onEngineFailure(() => {});
+  stopEngine();
+});
+
+test("a browser that starts no worker ends the run with its reason", async () => {
+  const failures: string[] = [];
+  onEngineFailure((message) => failures.push(message));
+  vi.stubGlobal("Worker", function () {
+    throw new Error("no workers here");
+  });
+  expect(await queryEngine((api) => api.judge(0))).toBeUndefined();
+  expect(await queryEngine((api) => api.judge(0))).toBeUndefined();
+  expect(failures).toEqual(["no workers here"]);
+});

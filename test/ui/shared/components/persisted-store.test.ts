@@ -1,0 +1,40 @@
+import { expect, test, vi } from "vitest";
+import { createPersistedStore } from "../../../../src/ui/shared/components/persisted-store.ts";
+
+function storageOf(start: Readonly<Record<string, string>>): Map<string, string> {
+  const kept = new Map(Object.entries(start));
+  vi.stubGlobal("localStorage", {
+    getItem: (key: string) => kept.get(key) ?? null,
+    setItem: (key: string, value: string) => void kept.set(key, value),
+  });
+  return kept;
+}
+
+test("a store begins with what was kept, and keeps what it is told", () => {
+  const kept = storageOf({ a: '{"count":2}', damaged: "{", list: "[1]" });
+  const store = createPersistedStore("a", { count: 0, word: "x" });
+  expect(store.getState()).toEqual({ count: 2, word: "x" });
+  store.setState({ count: 3 });
+  expect(kept.get("a")).toBe('{"count":3,"word":"x"}');
+  for (const key of ["damaged", "list"])
+    expect(createPersistedStore(key, { count: 0 }).getState()).toEqual({ count: 0 });
+});
+
+test("what another tab keeps is there at once", () => {
+  const kept = storageOf({});
+  let listener: ((event: { key: string }) => void) | undefined;
+  vi.stubGlobal("addEventListener", (_: string, call: typeof listener) => (listener = call));
+  const store = createPersistedStore("a", { count: 0 });
+  kept.set("a", '{"count":5}');
+  listener?.({ key: "b" });
+  expect(store.getState().count).toBe(0);
+  listener?.({ key: "a" });
+  expect(store.getState().count).toBe(5);
+});
+
+test("without storage a store works for as long as the page is open", () => {
+  vi.stubGlobal("localStorage", undefined);
+  const store = createPersistedStore("a", { count: 0 });
+  store.setState({ count: 1 });
+  expect(store.getState().count).toBe(1);
+});

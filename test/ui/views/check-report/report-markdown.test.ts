@@ -1,0 +1,10 @@
+import { expect, test } from "vitest";
+import { formatReportMarkdown } from "../../../../src/ui/views/check-report/report-markdown.ts";
+import { judged } from "./recorded.ts";
+
+test("a judgement as text has the verdict, the operations with their places, and what would have been right", () => {
+  const text = formatReportMarkdown(judged, "linearizable");
+  expect(text).toContain("**history: linearizable is invalid**");
+  expect(text).toContain("- bob: `read = 1` (lines 7 and 8, 0.04 s, for 10 ms)");
+  expect(text).toContain("  - right would be `2`, after write 2 by alice");
+});

@@ -1,0 +1,67 @@
+import { readFileSync } from "node:fs";
+import { beforeEach, expect, test } from "vitest";
+import { deleteCourse, saveCourse, savedCourses } from "../../../../src/ui/views/courses/saved-courses.ts";
+import {
+  parseCourseFile,
+  unpackCourse,
+  courseHash,
+  serializeCourse,
+} from "../../../../src/ui/views/courses/course-file.ts";
+import { findCourse, findNextLesson, coursePositionOfUrl } from "../../../../src/ui/views/courses/courses.ts";
+
+beforeEach(() => {
+  for (const { name } of savedCourses()) deleteCourse(name);
+});
+
+const OWN = "#/x/mine";
+const text = serializeCourse({
+  title: "Mine",
+  steps: [
+    { lesson: OWN, title: "My lesson" },
+    { lesson: "replication/two-primaries", because: "It is next." },
+  ],
+});
+
+test("a path comes back from its file and from its link, and so does one of the gallery", async () => {
+  const read = parseCourseFile(text);
+  if (!read.ok) throw new Error(read.error);
+  const hash = await courseHash(read.value);
+  expect(await unpackCourse(hash.slice("#/path/".length))).toEqual(read);
+  expect(parseCourseFile(readFileSync("courses/start-here.yaml", "utf8")).ok).toBe(true);
+});
+
+test("a lesson of one's own leads on to the next of its path", () => {
+  const read = parseCourseFile(text);
+  if (!read.ok) throw new Error(read.error);
+  expect(coursePositionOfUrl(OWN)).toBeUndefined();
+  saveCourse(read.value);
+  saveCourse(read.value);
+  expect(savedCourses()).toHaveLength(1);
+  expect(findCourse(read.value.name)?.title).toBe("Mine");
+  expect(findNextLesson(OWN, coursePositionOfUrl(OWN))).toMatchObject({
+    title: "Two primaries",
+    because: "It is next.",
+  });
+});
+
+test.each([
+  ["title: Mine", "lightcone-path"],
+  ["lightcone-path: 1\ntitle: Mine\nsteps: []", "steps"],
+  ["lightcone-path: 1\ntitle: Mine\nsteps: [{ lessen: a }]", "steps.0"],
+  ["lightcone-path: 1\ntitle: [", "line 2"],
+])("what is wrong with a file is told: %s", (wrong, place) => {
+  expect(parseCourseFile(wrong)).toMatchObject({
+    ok: false,
+    error: expect.stringContaining(place) as string,
+  });
+});
+
+test("a link that was cut off is told", async () => {
+  const read = parseCourseFile(text);
+  if (!read.ok) throw new Error(read.error);
+  const hash = await courseHash(read.value);
+  expect(await unpackCourse(hash.slice("#/path/".length, -20))).toEqual({
+    ok: false,
+    error: "it is cut off or damaged",
+  });
+});

@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import type { BranchInfo } from "../../../../src/session/index.ts";
+import { describeUserChanges, hasOtherChanges } from "../../../../src/ui/views/inspector/user-changes.ts";
+import { infoOf } from "../../run/data/infos.ts";
+
+const branch = (id: number, what: string, parent?: number, seed = "1"): BranchInfo => ({
+  id,
+  name: what,
+  what,
+  seed,
+  divergeUs: 0,
+  computedUs: 0,
+  done: true,
+  ...(parent === undefined ? {} : { parent }),
+});
+
+test("a run as its document describes it has no changes", () => {
+  expect(describeUserChanges(infoOf(["n1"], { branches: [branch(0, "")] }), "1")).toEqual([]);
+});
+
+test("a parameter is called by its label, whether an address or a branch changed it", () => {
+  const info = infoOf(["n1"], {
+    params: [{ name: "drift", path: "faults[0].by", value: "-100ppm", label: "drift of n1" }],
+    set: [["faults[0].by", "-100ppm"]],
+    branches: [branch(0, ""), branch(1, "drift: -100ppm", 0)],
+    branch: 1,
+  });
+  expect(describeUserChanges(info, "1")).toEqual(["“drift of n1”"]);
+});
+
+test("faults, text and seed are told once each, over all branches that led here", () => {
+  const info = infoOf(["n1"], {
+    seed: "7",
+    branches: [
+      branch(0, ""),
+      branch(1, "crash n1 at 1 s", 0),
+      branch(2, "without crash n1 at 1 s", 1),
+      branch(3, "edited scenario", 2),
+      branch(4, "seed 7", 3, "7"),
+    ],
+    branch: 4,
+  });
+  expect(describeUserChanges(info)).toEqual(["the seed", "the scenario's text", "the faults"]);
+});
+
+test("detects settings and seeds from a link that a lesson's suggestion would inherit", () => {
+  const set = [["stall", "4s"]] as const;
+  expect(hasOtherChanges({ set, seed: "1" }, "1", [])).toBe(true);
+  expect(hasOtherChanges({ set, seed: "1" }, "1", [["load", "60/s"]])).toBe(true);
+  expect(hasOtherChanges({ set: [], seed: "2" }, "1", [])).toBe(true);
+  expect(hasOtherChanges({ set, seed: "1" }, "1", [["stall", "1s"]])).toBe(false);
+});

@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { incidentTimeline } from "../../../../src/ui/views/services/incident-timeline.ts";
+import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
+import { loadInfo, samplesOf } from "./load-infos.ts";
+
+const info = loadInfo([
+  { name: "shop", kind: "service" },
+  { name: "people", kind: "clients", calls: ["shop"] },
+]);
+
+/** From 2 s on all slots are busy, with a blink at 1 s; from 3 s on half of the requests are repeated. */
+function value(_: number, name: string, row: number): number {
+  if (name === "active") return row === 9 || row >= 19 ? 4 : 1;
+  if (name === "slots") return 4;
+  if (name === "offered") return row * 10;
+  return name === "offered retries" ? Math.max(0, row - 29) * 5 : 0;
+}
+
+test("a story tells what lasts after the last fault, in order of time", () => {
+  const data = new RunData(info);
+  data.samples!.append(samplesOf(info, 60, value));
+  data.faults.spans = [{ id: 0, event: 0, startUs: 500_000, text: "slow n1", kind: "slow", nodes: [0] }];
+  const load = new RunLoad(info, data);
+  load.extend();
+  const story = (row: number): string[] =>
+    incidentTimeline(load, data, "shop", load.timeAt(row)).map(
+      ({ timeUs, text }) => `${timeUs / 1e6} ${text}`,
+    );
+  expect(story(3)).toEqual([]);
+  expect(story(59)).toEqual(["0.5 slow n1", "2 all 4 slots are taken", "3.1 callers ask again"]);
+  // A fault without an effect has no story.
+  expect(incidentTimeline(load, data, "shop", load.timeAt(59), [0])).toEqual([]);
+});

@@ -1,0 +1,80 @@
+import { expect, test } from "vitest";
+import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { formatWholePercent } from "../../../../src/ui/views/services/data/cache-load.ts";
+import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
+import { formatForScreenReader } from "../../../../src/ui/views/services/graph/pack-labels.ts";
+import { queueFullScale, queueLoad } from "../../../../src/ui/views/services/data/queue-load.ts";
+import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
+import { formatSystemLabels } from "../../../../src/ui/views/services/system-labels.ts";
+import { loadInfo, samplesOf } from "./load-infos.ts";
+
+const ROWS = 100;
+
+/** A run of one system, whose totals grow by `rates` a second and whose levels stay. */
+function loadWith(
+  kind: "cache" | "queue" | "stream",
+  rates: Readonly<Record<string, number>>,
+  levels: Readonly<Record<string, number>>,
+): RunLoad {
+  const info = loadInfo([
+    { name: "it", kind },
+    { name: "people", kind: "clients", calls: ["it"] },
+  ]);
+  const data = new RunData(info);
+  const valueOf = (_: number, name: string, row: number): number =>
+    levels[name] ?? ((rates[name] ?? 0) * (row + 1)) / 10;
+  data.samples!.append(samplesOf(info, ROWS, valueOf));
+  const load = new RunLoad(info, data);
+  load.extend();
+  return load;
+}
+
+const wordsOf = (load: RunLoad): string =>
+  formatForScreenReader(formatSystemLabels(load, load.groups[0]!, ROWS - 1)!);
+
+test("a cache tells the share of reads from memory, stale ones included", () => {
+  const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, room: 10 });
+  expect(wordsOf(load)).toBe("90% from memory, 10 missed a second, 10 stale");
+  const [ratio] = createLoadChart(load, load.groups[0]!, 10_000_000, false).rows();
+  expect(ratio!.says(0)[0]).toBe("–");
+});
+
+test("only all of them are 100%, and only none of them 0%", () => {
+  expect([1, 0.999, 0.5, 0.001, 0, undefined].map(formatWholePercent)).toEqual([
+    "100%",
+    "> 99%",
+    "50%",
+    "< 1%",
+    "0%",
+    "–",
+  ]);
+});
+
+test("a queue tells who waits, for how long, and what was given up", () => {
+  const levels = { "queue-length": 12, queued: 12, out: 3, age: 2_500_000, "dead-letters": 1, room: 50 };
+  const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
+  expect(wordsOf(load)).toBe(
+    "12 wait, the oldest for 2.5 s, 3 with consumers, 1 dead letter, 4 delivered again",
+  );
+  const now = queueLoad(load, load.groups[0]!, ROWS - 1);
+  expect(queueFullScale(now, 12)).toEqual({ full: 50, isBound: true });
+  // A room for a million tells nothing of twelve.
+  expect(queueFullScale({ ...now, room: 1_000_000 }, 12)).toEqual({ full: 15, isBound: false });
+  expect(queueFullScale({ ...now, room: 0 }, 12)).toEqual({ full: 15, isBound: false });
+});
+
+test("a stream tells how far its slowest group is behind, and its chart counts each bin once", () => {
+  const load = loadWith("stream", { offered: 100, rebalances: 1 }, { "consumer-lag": 700, age: 7_000_000 });
+  expect(wordsOf(load)).toBe("700 behind, the oldest for 7 s");
+  const chart = createLoadChart(load, load.groups[0]!, 10_000_000, false);
+  chart.extend(5_000_000);
+  chart.extend(10_000_000);
+  expect(chart.length).toBe(chart.bins.count);
+  expect(chart.rows().map(({ title, says }) => [title, says(chart.length - 1)[0]])).toEqual([
+    ["arrive", "100"],
+    ["behind", "700 behind"],
+    ["age", "age 7 s"],
+    ["delivered again", "0"],
+    ["rebalances", "10"],
+  ]);
+});

@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import {
+  fitCaptionLines,
+  formatSideCaption,
+  type SideCount,
+} from "../../../../src/ui/views/topology/side-labels.ts";
+
+const side = (own: number, bridges: string[], total: number, needsMajority = true): SideCount => ({
+  own,
+  ownUp: own,
+  bridges,
+  total,
+  needsMajority,
+});
+
+test("a side counts with the bridges that it reaches", () => {
+  expect(formatSideCaption(side(2, [], 5))).toEqual({ count: "2 of 5", verdict: "no majority" });
+  expect(formatSideCaption(side(2, ["n6"], 6))).toEqual({ count: "3 of 6 with n6", verdict: "no majority" });
+  expect(formatSideCaption(side(3, ["n6"], 6))).toEqual({ count: "4 of 6 with n6", verdict: "a majority" });
+  expect(formatSideCaption(side(2, ["n6", "n7", "n8"], 8)).count).toBe("5 of 8 with 3 in between");
+});
+
+test("a node that is down makes no majority", () => {
+  expect(formatSideCaption({ ...side(3, [], 5), ownUp: 2 })).toEqual({
+    count: "2 of 5 up",
+    verdict: "no majority",
+  });
+  expect(formatSideCaption({ ...side(4, [], 5), ownUp: 3 })).toEqual({
+    count: "3 of 5 up",
+    verdict: "a majority",
+  });
+});
+
+test("words take as many lines as they need, and give way where there is no room", () => {
+  const words = formatSideCaption(side(2, [], 5));
+  expect(fitCaptionLines(words, 2, 200, 13)).toEqual(["2 of 5, no majority"]);
+  expect(fitCaptionLines(words, 2, 100, 13)).toEqual(["2 of 5,", "no majority"]);
+  expect(fitCaptionLines(words, 1, 100, 13)).toEqual(["2 of 5"]);
+  expect(fitCaptionLines(words, 2, 60, 13)).toEqual(["2 of 5"]);
+  expect(fitCaptionLines(words, 2, 20, 13)).toEqual([]);
+});
+
+test("where a majority can do no more than a minority, only the count is told", () => {
+  const words = formatSideCaption(side(3, [], 5, false));
+  expect(fitCaptionLines(words, 2, 200, 13)).toEqual(["3 of 5"]);
+  expect(fitCaptionLines(words, 2, 20, 13)).toEqual([]);
+});
