@@ -10,7 +10,7 @@ import { reportFigure, reportMissing } from "./row.ts";
  * scheduling delays.
  */
 const MAX_TASK_MS = 50;
-const LEADER_CUT_OFF = "#/run/consensus/a-leader-is-cut-off?select=n1";
+const LEADER_CUT_OFF = "#/run/consensus/leader-partition?select=n1";
 const viewport = { width: 1280, height: 720 };
 type Step = readonly [name: string, work: (page: Page) => Promise<void>];
 

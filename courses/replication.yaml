@@ -2,16 +2,16 @@ lightcone-path: 1
 title: Replication
 says: Copies of the data, and what survives a crash
 steps:
-  - lesson: replication/one-copy
-  - lesson: replication/what-a-write-waits-for
+  - lesson: replication/single-point-of-failure
+  - lesson: replication/synchronous-replication
     because: One copy is away when its server is. With more copies somebody must decide when a write is done.
   - lesson: replication/async-failover
     because: A write that waits for nobody is fast. This is its risk.
-  - lesson: replication/the-old-primary-wakes-up
+  - lesson: replication/stale-primary
     because: That primary was dead. This one only stood still, and comes back.
-  - lesson: replication/the-manager-beside-the-store
+  - lesson: replication/sentinel-discovery
     because: The same mistake in a store that many people run, with three managers beside it.
-  - lesson: replication/two-primaries
+  - lesson: replication/split-brain
     because: "Here nobody stands still: the network is cut, and both sides have a primary."
   - lesson: replication/fencing
     because: The old primary cannot know that it was replaced. So the others must stop listening to it.
@@ -25,9 +25,9 @@ steps:
     because: Two of three always meet. Smaller quorums are faster, and may miss each other.
   - lesson: replication/sloppy-quorum
     because: When too few of the right nodes are up, others can stand in for them. That saves the write only if they live.
-  - lesson: replication/a-deleted-row-returns
+  - lesson: replication/tombstone-resurrection
     because: Copies that were missed are handed over later. That goes wrong for something that is no longer there.
-  - lesson: replication/a-deletion-is-overtaken
+  - lesson: replication/stale-redelivery
     because: Replicas compare what they hold. A search index or a cache only hears of changes, and not always in order.
   - lesson: replication/text-merge
     because: So far one of two writes had to lose. Texts can keep both.

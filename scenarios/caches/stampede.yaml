@@ -21,4 +21,4 @@ claims:
   - { description: "With stale-while-revalidate, no request waits once the cache is filled.", with: { stale: 5s }, expect: "metric(latency max, from=5s) < 5ms" }
   - { description: "If only two pages can be made at once, no request succeeds after 30 s.", with: { services.pages.concurrency: 2 }, expect: "metric(operations-ok, from=30s) == 0" }
 lesson: ./stampede.md
-next: caches/flushed-cache
+next: caches/cold-cache

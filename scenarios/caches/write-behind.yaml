@@ -24,4 +24,4 @@ claims:
   - { description: "Written through, none is lost.", with: { writes: write-through }, expect: "metric(lost-updates) == 0" }
   - { description: "Then a write takes twice as long.", with: { writes: write-through }, expect: "metric(write-latency p50) >= 20ms" }
 lesson: ./write-behind.md
-next: messages/a-queue-without-a-bound
+next: messages/unbounded-queue

@@ -25,4 +25,4 @@ claims:
   - { description: "The p99 latency is about 20 ms.", expect: "metric(latency p99) > 18ms and metric(latency p99) < 22ms" }
   - { description: "Without PreVote, n5 forces nearly 30 elections.", with: { preVote: false }, expect: "metric(elections) > 25 and metric(elections) < 30" }
 lesson: ./flapping-link-with-prevote.md
-next: consensus/killed-or-silent
+next: consensus/crash-vs-pause

@@ -41,4 +41,4 @@ claims:
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
   - { description: "Raft's own safety properties hold. The read did not use the log.", expect: "check(raft/state-machine-safety) == valid and check(raft/leader-completeness) == valid" }
 lesson: ./lease-read.md
-next: consensus/duelling-proposers
+next: consensus/dueling-proposers

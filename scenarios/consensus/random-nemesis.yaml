@@ -31,4 +31,4 @@ claims:
   - { description: "After the faults there is one leader, and it stays.", expect: "leaders() == 1 and count(elected, from=50s) == 0" }
   - { description: "Without faults every operation is answered.", expect: "metric(operations-info, from=50s) == 0" }
 lesson: ./random-nemesis.md
-next: replication/one-copy
+next: replication/single-point-of-failure

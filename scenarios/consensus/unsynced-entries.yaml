@@ -41,4 +41,4 @@ claims:
   - { description: "n1 comes back as a follower.", expect: "role(n1, at=3s) == follower" }
   - { description: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
 lesson: ./unsynced-entries.md
-next: consensus/a-minority-of-two
+next: consensus/minority-partition

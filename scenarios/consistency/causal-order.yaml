@@ -43,5 +43,5 @@ claims:
   - { description: "No client waits: a read takes one round trip.", expect: "metric(read-latency mean) < 15ms" }
   - { description: "Causality holds, and replicas that have seen the same writes agree.", expect: "check(causal) == valid and check(causal-convergence) == valid" }
 lesson: ./causal-order.md
-next: consistency/each-his-own-last
+next: consistency/causal-divergence
 view: { selected: n3 }

@@ -40,5 +40,5 @@ claims:
   - { description: "Later he reads 2.", expect: "result(bob, 3) == 2" }
   - { description: "The history is not linearizable, but it is sequentially consistent.", expect: "check(linearizable) == invalid and check(sequential) == valid" }
 lesson: ./follower-reads.md
-next: consistency/your-own-photo
+next: consistency/read-your-writes
 view: { selected: n3 }

@@ -45,4 +45,4 @@ claims:
   - { description: "In the end the tea is missing, too, although no later write replaced it.", expect: "metric(lost-updates) == 1" }
   - { description: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and result(c3, 1) == "milk, eggs"' }
 lesson: ./lww-clock-skew.md
-next: consistency/or-set-keeps-both
+next: consistency/or-set

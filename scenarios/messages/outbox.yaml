@@ -27,4 +27,4 @@ claims:
   - { description: "The shop recovers, and the database publishes its backlog.", expect: "metric(recovered) == 1 and metric(recovery-time) > 9s and metric(recovery-time) < 10s" }
   - { description: "A warehouse that does not remember carries some out twice.", with: { remembers: 1ms }, expect: "metric(updates-duplicated of warehouse) > 0" }
 lesson: ./outbox.md
-next: messages/a-view-that-lags
+next: messages/projection-lag

@@ -23,4 +23,4 @@ claims:
   - { description: "At the end of the queue the bad message does less harm.", with: { back: tail }, expect: "metric(queue-length max) < 10" }
   - { description: "But it is still in the queue at the end, 12 s after it arrived.", with: { back: tail }, expect: "metric(queue-age max) > 11.9s" }
 lesson: ./poison-message.md
-next: messages/the-order-that-a-retry-breaks
+next: messages/retry-reordering

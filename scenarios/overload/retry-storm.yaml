@@ -32,5 +32,5 @@ claims:
   - { description: "Before the pause every request is answered.", expect: "metric(operations-fail, from=0s, to=1.5s) == 0 and metric(operations-ok, from=1s, to=2s) > 0" }
   - { description: "From two seconds after the pause on, no request succeeds.", expect: "metric(operations-ok, from=4.5s, to=10s) == 0" }
 lesson: ./retry-storm.md
-next: overload/how-long-a-stall
+next: overload/stall-tolerance
 view: { selected: n1 }

@@ -47,5 +47,5 @@ claims:
   - { description: "The 2 never comes back.", expect: "result(c2, 4) == 3" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./async-failover.md
-next: replication/the-old-primary-wakes-up
+next: replication/stale-primary
 view: { selected: n1 }

@@ -45,5 +45,5 @@ claims:
   - { description: "With all three owners up and connected, c2 reads 1: the 2 is lost while n4 and n5 are down.", expect: "result(c2, 2) == 1" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./sloppy-quorum.md
-next: replication/a-deleted-row-returns
+next: replication/tombstone-resurrection
 view: { selected: n4 }

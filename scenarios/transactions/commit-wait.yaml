@@ -39,5 +39,5 @@ claims:
   - { description: "Every read after her answer finds the post.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
   - { description: "The order of the timestamps is the order in which things happened.", expect: "check(strict-serializable) == valid" }
 lesson: ./commit-wait.md
-next: transactions/the-coordinator-dies
+next: transactions/two-phase-commit-blocking
 view: { selected: n1 }

@@ -39,5 +39,5 @@ claims:
   - { description: "Snapshot isolation holds.", expect: "check(snapshot-isolation) == valid and check(transactional/first-committer-wins) == valid" }
   - { description: "The history is not serializable: neither transaction can come first.", expect: "check(serializable) == invalid" }
 lesson: ./write-skew.md
-next: transactions/serializable-mends-it
+next: transactions/write-skew-serializable
 view: { selected: n1 }

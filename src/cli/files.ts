@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { err, nearestName, ok, type InputError, type Result } from "../base/index.ts";
+import { err, migrateScenarioName, nearestName, ok, type InputError, type Result } from "../base/index.ts";
 import { StoppedAtStartup, withEnding } from "./cancellation.ts";
 import { listScenarios, scenarioFolder } from "./gallery.ts";
 import { fileProblem } from "./io-error.ts";
@@ -57,7 +57,7 @@ export function readScenarioFile(
 
 /** Resolves a name from `lightcone list` to its file. An existing path takes precedence. */
 export function scenarioPath(name: string): string {
-  const inGallery = `${scenarioFolder}/${name.replace(/\.yaml$/, "")}.yaml`;
+  const inGallery = `${scenarioFolder}/${migrateScenarioName(name.replace(/\.yaml$/, ""))}.yaml`;
   return !piped.has(name) && !existsSync(name) && existsSync(inGallery) ? inGallery : name;
 }
 

@@ -1,7 +1,7 @@
 /** Turns the first argument of a library function into scenario text, and runs engine code on it. */
 import { LineCounter, isMap, isSeq, isNode, parseDocument, stringify } from "yaml";
 import * as z from "zod";
-import { InvalidInputError, nearestName, type InputError } from "../base/index.ts";
+import { InvalidInputError, migrateScenarioName, nearestName, type InputError } from "../base/index.ts";
 import type { SweepSource } from "../experiments/index.ts";
 import {
   decodeScenarioFile,
@@ -89,7 +89,7 @@ async function resolveInput(input: unknown): Promise<{ readonly file: string; re
 
 async function readBundled(file: string): Promise<{ readonly file: string; readonly text: string }> {
   const { gallery } = await import("./gallery.ts");
-  const text = gallery.get(file);
+  const text = gallery.get(migrateScenarioName(file));
   if (text !== undefined) return { file: `${file}.yaml`, text };
   const names = [...gallery.keys()];
   const nearest = names.find((name) => name.endsWith(`/${file}`)) ?? nearestName(file, names);

@@ -240,7 +240,7 @@ export interface RunInfo {
   /** Parameters and paths whose values differ from the scenario's, starting with the overrides from the source. */
   readonly set: readonly (readonly [path: string, value: string])[];
   /**
-   * The file name under which `command` expects `text` to be saved, such as `a-leader-is-cut-off.crash-n3-at-2-s.yaml`.
+   * The file name under which `command` expects `text` to be saved, such as `leader-partition.crash-n3-at-2-s.yaml`.
    */
   readonly fileName: string;
   /** The command that reproduces this run: `npx lightcone run … --seed …`. */

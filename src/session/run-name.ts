@@ -6,7 +6,7 @@ type NamedBranch = Pick<BranchInfo, "id" | "name">;
 const MAX_NAME_LENGTH = 80;
 
 /**
- * Returns the file name for an edited run's scenario, such as `a-leader-is-cut-off.crash-n3-at-2-s.yaml`. The scenario
+ * Returns the file name for an edited run's scenario, such as `leader-partition.crash-n3-at-2-s.yaml`. The scenario
  * name makes the file easy to find, and the branch name prevents branches from overwriting each other. There is no
  * directory, because browser downloads have none.
  */
@@ -17,7 +17,7 @@ export function editedFileName(file: string, branch: number, branches: readonly 
   return `${scenario}.${branch === 0 ? "edited" : branchName(branch, branches)}.yaml`;
 }
 
-/** Returns the common prefix of a run's file names, such as `a-leader-is-cut-off.crash-n3-at-2-s.seed-42`. */
+/** Returns the common prefix of a run's file names, such as `leader-partition.crash-n3-at-2-s.seed-42`. */
 export function runName(fileName: string, seed: string): string {
   return `${sanitize(stemOf(fileName), 2 * MAX_NAME_LENGTH)}.seed-${sanitize(seed)}`;
 }

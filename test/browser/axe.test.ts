@@ -22,7 +22,7 @@ import {
  * next one dark, and a phone has the other theme than a wide page; at large each walk is both.
  */
 
-const scenario = "#/run/consensus/a-leader-is-cut-off?seed=7";
+const scenario = "#/run/consensus/leader-partition?seed=7";
 
 class Walk {
   readonly findings: string[] = [];

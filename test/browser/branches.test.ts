@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { browserTest, screenshot } from "./browser.ts";
 import { drawn, escape, computed, openFaults, clock, opened, scrubTo, until } from "./lab-steps.ts";
 
-const scenario = "#/run/consensus/a-leader-is-cut-off?seed=7";
+const scenario = "#/run/consensus/leader-partition?seed=7";
 
 const rows = (page: Page): ReturnType<Page["locator"]> => page.locator(".branch-name:not(.shown)");
 

@@ -121,7 +121,7 @@ browserTest("a phone builds as well", async ({ visit }) => {
 });
 
 browserTest("a run of the gallery is built further", async ({ visit }) => {
-  const { page, problems } = await visit("#/run/overload/two-choices");
+  const { page, problems } = await visit("#/run/overload/power-of-two-choices");
   await mark(page, "shop").waitFor();
   await build(page);
   await panel(page)

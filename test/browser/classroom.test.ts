@@ -106,13 +106,13 @@ for (const [kind, address, value] of [
   );
 
 browserTest("a teacher ticks what a class may do, and gets a link", async ({ visit }) => {
-  const { page, problems } = await visit("#/run/replication/one-copy?path=start-here");
+  const { page, problems } = await visit("#/run/replication/single-point-of-failure?path=start-here");
   await opened(page);
   const dialog = await openShare(page);
   await dialog.getByRole("checkbox", { name: "look into nodes and verdicts" }).uncheck();
   await dialog.getByRole("textbox", { name: "Class code" }).fill("7b");
   const copy = dialog.getByRole("button", { name: "Copy link for a class" });
-  const address = "#/run/replication/one-copy?path=start-here&hide=changes+details&class=7b";
+  const address = "#/run/replication/single-point-of-failure?path=start-here&hide=changes+details&class=7b";
   await until("the link has it all", async () => (await copy.getAttribute("title"))!.endsWith(address));
   expect(problems).toEqual([]);
 });
@@ -221,7 +221,7 @@ browserTest(
   },
 );
 
-const OVERLOAD = "#/run/overload/a-store-loses-its-leader";
+const OVERLOAD = "#/run/overload/metastable-failure";
 
 browserTest("a class link without verdicts has no recovery verdict on the stage", async ({ visit }) => {
   const { page } = await visit(`${OVERLOAD}?hide=details`);
@@ -337,7 +337,7 @@ browserTest("the title and the whole question fit a projector of 1280 × 720", a
       .locator(selector)
       .evaluate((one) => [one.scrollWidth - one.clientWidth, one.scrollHeight - one.clientHeight]);
   expect(await overflow(".lesson-text")).toEqual([0, 0]);
-  await page.evaluate(() => (location.hash = "#/run/overload/how-long-a-stall"));
+  await page.evaluate(() => (location.hash = "#/run/overload/stall-tolerance"));
   await page.getByRole("heading", { level: 1, name: "How long a stall" }).waitFor();
   expect((await overflow(".head h1"))[0]).toBe(0);
 });
@@ -387,7 +387,7 @@ function packedLink(name: string, branches: SavedRun["branches"], hide?: string)
   );
 }
 
-const DEADLINES = "overload/deadlines-handed-on";
+const DEADLINES = "overload/deadline-propagation";
 
 browserTest("parts hidden from a class are not visible while the run opens", async ({ openPage }) => {
   const hide = "changes lesson details views";
@@ -414,7 +414,7 @@ browserTest(
 );
 
 browserTest("a lesson without a seed asks its question only for the default seed", async ({ visit }) => {
-  const name = "overload/healthy-and-unasked";
+  const name = "overload/outlier-ejection";
   expect(readFileSync(`scenarios/${name}.yaml`, "utf8")).not.toMatch(/^seed:/m);
   for (const [seed, questions] of [
     ["1", 1],

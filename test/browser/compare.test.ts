@@ -4,7 +4,7 @@ import { browserTest } from "./browser.ts";
 import { addressHolds, saysShown } from "./document-address.ts";
 import { escape, computed, openFaults, clock, opened, predict, scrubTo, until } from "./lab-steps.ts";
 
-const scenario = "#/run/consensus/a-leader-is-cut-off?seed=7";
+const scenario = "#/run/consensus/leader-partition?seed=7";
 
 /** Crashes a replica at a share of the run: the run on the page is then a branch. */
 async function crashed(page: Page, node: number, share: number): Promise<void> {

@@ -6,7 +6,7 @@ import { isThorough } from "../thorough.ts";
 import { axeFindings, browserTest, screenshot, thoroughTest } from "./browser.ts";
 import { escape, clock, inspector, isFocused, landing, opened, predict, until } from "./lab-steps.ts";
 
-const FILE = "scenarios/consensus/a-leader-is-cut-off.yaml";
+const FILE = "scenarios/consensus/leader-partition.yaml";
 const calm = { reducedMotion: "reduce" } as const;
 
 /** What the page shows of the standard scenario, from its start to its end. */

@@ -168,7 +168,7 @@ describe("what can be turned", () => {
   });
 
   test("a pasted scenario is not compared with the one that it replaced", async ({ visit }) => {
-    const { page } = await visit("#/run/overload/how-long-a-stall");
+    const { page } = await visit("#/run/overload/stall-tolerance");
     await (await openEditor(page)).click();
     await page.keyboard.press("ControlOrMeta+a");
     await page.keyboard.insertText(`lightcone: 1

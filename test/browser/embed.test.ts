@@ -93,7 +93,7 @@ browserTest("messages that cannot be used are answered, those of others are not"
 });
 
 browserTest("a frame shows the run and nothing else, and leads to the page", async ({ openPage }) => {
-  const { page, problems } = await openPage("?embed=1#/run/consensus/a-leader-is-cut-off", {
+  const { page, problems } = await openPage("?embed=1#/run/consensus/leader-partition", {
     serviceWorkers: "allow",
     viewport: { width: 960, height: 600 },
     reducedMotion: "reduce",
@@ -101,13 +101,13 @@ browserTest("a frame shows the run and nothing else, and leads to the page", asy
   await until("the run is there", async () => (await page.locator(".stage .node").count()) === 5);
   expect(await page.locator("header").count()).toBe(0);
   expect(await page.getByRole("link", { name: "Open in Lightcone" }).getAttribute("href")).toMatch(
-    /\/#\/run\/consensus\/a-leader-is-cut-off$/,
+    /\/#\/run\/consensus\/leader-partition$/,
   );
   await screenshot(page, "embed");
   // It stays where it was put: no service worker, no address of its own.
   await page.keyboard.press("End");
   await page.waitForTimeout(3_000);
-  expect(page.url()).toContain("?embed=1#/run/consensus/a-leader-is-cut-off");
+  expect(page.url()).toContain("?embed=1#/run/consensus/leader-partition");
   expect(await page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length)).toBe(0);
   await page
     .getByRole("link", { name: "Open in Lightcone" })

@@ -112,7 +112,7 @@ browserTest("stage and diagram are pictures that stand alone, light and dark", a
     await page.emulateMedia({ colorScheme });
     for (const what of ["Stage", "Space-time diagram"]) {
       const svg = await save(page, `${what} as SVG`);
-      expect(svg.name).toBe(`a-leader-is-cut-off.seed-42.${what === "Stage" ? "stage" : "diagram"}.svg`);
+      expect(svg.name).toBe(`leader-partition.seed-42.${what === "Stage" ? "stage" : "diagram"}.svg`);
       const read = await readSvg(page, svg.bytes.toString());
       expect(read.errors).toBe(0);
       expect(read.foreign).toBe(0);

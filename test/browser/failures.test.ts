@@ -4,7 +4,7 @@ import { clickAtOnce, clickIfThere, opened } from "./lab-steps.ts";
 
 browserTest("a search for what breaks a run finds a mistake, and opens where it shows", async ({ visit }) => {
   const { page, problems } = await visit(
-    "#/failures/consensus/a-leader-is-cut-off?set=cluster.options.bug=skip-log-check",
+    "#/failures/consensus/leader-partition?set=cluster.options.bug=skip-log-check",
   );
   const open = page.getByRole("button", { name: /^Open at/ }).first();
   await open.waitFor();

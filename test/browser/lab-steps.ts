@@ -13,7 +13,7 @@ export const LONGEST_WAIT_MS = 180_000;
 const POLL_MS = 50;
 
 /** The first visitor's run at its start, without its opening. */
-export const landing = "#/run/consensus/a-leader-is-cut-off?select=n1";
+export const landing = "#/run/consensus/leader-partition?select=n1";
 
 /** Waits until the page says so, or shows what it says instead. It asks less and less often: each time costs both sides. */
 export async function until(what: string, holds: () => Promise<boolean>): Promise<void> {

@@ -89,7 +89,7 @@ test("Escape and the browser's Back lead to the laboratory as it was left", asyn
 });
 
 test("nothing is lit before the reader has predicted", async ({ visit }) => {
-  const { page } = await visit("#/run/consensus/a-leader-is-cut-off?models=");
+  const { page } = await visit("#/run/consensus/leader-partition?models=");
   await page.getByRole("button", { name: "Show them now" }).waitFor();
   expect(await page.locator(".map-model.holds, .map-model.violated").count()).toBe(0);
   await page.getByRole("button", { name: "Show them now" }).click();
@@ -98,7 +98,7 @@ test("nothing is lit before the reader has predicted", async ({ visit }) => {
 
 test("judging a long history says how far it is, and ends when it is cancelled", async ({ visit }) => {
   const set = "set=workload.rate=4000/s&set=cluster.options.reads=local";
-  const { page, problems } = await visit(`#/run/consensus/a-minority-of-two?${set}&models=`);
+  const { page, problems } = await visit(`#/run/consensus/minority-partition?${set}&models=`);
   const progress = page.locator(".map-progress");
   await clickAtOnce(page, "Cancel");
   await progress.getByText(/^Cancelled: \d of 10 models are known/).waitFor();

@@ -3,7 +3,7 @@ import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { clock, computed, inspector, opened } from "./lab-steps.ts";
 
 browserTest("a message is followed from its client to each place where it took effect", async ({ visit }) => {
-  const { page, problems } = await visit("#/run/messages/paid-twice?at=7.2s");
+  const { page, problems } = await visit("#/run/messages/duplicate-delivery?at=7.2s");
   await opened(page);
   await computed(page);
   await page

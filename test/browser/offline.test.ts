@@ -49,7 +49,7 @@ browserTest(
     const folder = `${pageFolder}-newer`;
     cpSync(pageFolder, folder, { recursive: true });
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    if (!isThorough) writeFileSync(`${folder}/sw.js`, workerWith(["a-leader-is-cut-off", "split-vote"]));
+    if (!isThorough) writeFileSync(`${folder}/sw.js`, workerWith(["leader-partition", "split-vote"]));
     const server = await served(folder);
     const { url } = server;
     const page = await newPage(browser, {

@@ -20,7 +20,7 @@ export async function pageAsFile(): Promise<string> {
 
 /** Of the first lesson, which the page opens with. */
 export function fingerprintInNode(): string {
-  const file = "scenarios/consensus/a-leader-is-cut-off.yaml";
+  const file = "scenarios/consensus/leader-partition.yaml";
   const scenario = parseScenario(readFileSync(file, "utf8"), file);
   if (!scenario.ok) throw new Error(`${file} cannot be read`);
   const run = createRun(scenario.value);

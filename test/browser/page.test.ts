@@ -46,10 +46,10 @@ browserTest(
 );
 
 browserTest("the page computes the very run that Node computes", async ({ visit }) => {
-  const { page } = await visit("#/run/consensus/a-leader-is-cut-off?seed=7");
+  const { page } = await visit("#/run/consensus/leader-partition?seed=7");
   await opened(page);
   const shown = await computed(page);
-  const file = "scenarios/consensus/a-leader-is-cut-off.yaml";
+  const file = "scenarios/consensus/leader-partition.yaml";
   const scenario = parseScenario(readFileSync(file, "utf8"), file);
   if (!scenario.ok) throw new Error("the scenario does not parse");
   const run = createRun(scenario.value, { seed: "7" });

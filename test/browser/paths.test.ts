@@ -9,7 +9,7 @@ browserTest(
     const path = page.getByRole("region", { name: "Start here" });
     await path.getByRole("link", { name: "Begin" }).click();
     await opened(page);
-    expect(new URL(page.url()).hash).toBe("#/run/replication/one-copy?path=start-here");
+    expect(new URL(page.url()).hash).toBe("#/run/replication/single-point-of-failure?path=start-here");
 
     await predict(page);
     const lesson = page.getByRole("complementary", { name: "Lesson" });
@@ -23,7 +23,7 @@ browserTest(
     await path.getByRole("link", { name: "Go on with 2" }).waitFor();
     await path.getByRole("link", { name: /^Read: One copy/ }).waitFor();
     expect(await page.evaluate(() => localStorage.getItem("lightcone-read"))).toBe(
-      '{"names":["replication/one-copy"]}',
+      '{"names":["replication/single-point-of-failure"]}',
     );
     expect(await axeFindings(path)).toEqual([]);
     expect(problems).toEqual([]);

@@ -5,7 +5,7 @@ import { clock, opened, predict, timeline, until } from "./lab-steps.ts";
 browserTest(
   "the story is told while it plays, and a remote works after the speed was set",
   async ({ visit }) => {
-    const { page, problems } = await visit("#/run/consensus/a-leader-is-cut-off?select=n1&at=1.9s");
+    const { page, problems } = await visit("#/run/consensus/leader-partition?select=n1&at=1.9s");
     await opened(page);
     await predict(page);
     await page.getByRole("slider", { name: "Speed" }).fill("0");

@@ -95,7 +95,7 @@ for (const [kind, query] of [
     async ({ openPage }) => {
       const defects: string[] = [];
       for (const [name, hasQuestion] of [
-        ["how-long-a-stall", false],
+        ["stall-tolerance", false],
         ["retry-storm", true],
       ] as const) {
         const { page } = await openPage(`#/run/overload/${name}${query}`, {

@@ -159,13 +159,13 @@ browserTest(
 );
 
 browserTest("a document that names settings of a policy opens", async ({ visit }) => {
-  const { page, problems } = await visit("#/run/overload/eight-remedies");
+  const { page, problems } = await visit("#/run/overload/retry-storm-mitigations");
   await mark(page, "gateway").waitFor();
   expect(problems).toEqual([]);
 });
 
 browserTest("each service of a chain tells its queue on the stage", async ({ visit }) => {
-  const { page, problems } = await visit("#/run/overload/deadlines-handed-on?at=12s");
+  const { page, problems } = await visit("#/run/overload/deadline-propagation?at=12s");
   await page.getByRole("button", { name: /^stock, \d+ wait, 5 of 5 busy/ }).waitFor();
   await mark(page, "orders").waitFor();
   expect(await axeFindings(page.locator(".call-drawing"))).toEqual([]);

@@ -165,7 +165,7 @@ function unreadableLabels(): string[] {
 
 browserTest("a sweep labels a log axis and says why a run has no recovery time", async ({ visit }) => {
   const { page, problems } = await visit(
-    "#/sweep/overload/healthy-and-unasked?vary=services.shop.serviceTime=5ms,2s&seeds=1&show=recovery-time&cell=1",
+    "#/sweep/overload/outlier-ejection?vary=services.shop.serviceTime=5ms,2s&seeds=1&show=recovery-time&cell=1",
   );
   await page.getByText("work (log scale)").waitFor();
   await page.getByRole("cell", { name: /^no value: \w+/ }).waitFor();

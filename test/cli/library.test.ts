@@ -125,7 +125,7 @@ test("shrink returns the scenario that shrink prints", async () => {
 });
 
 test("modelCheck finds the counterexample that model-check prints", async () => {
-  const name = "transactions/the-coordinator-dies";
+  const name = "transactions/two-phase-commit-blocking";
   const { verdict, counterexample, ...result } = await modelCheck(name);
   expect(verdict).toBe("invalid");
   const printed = await json("model-check", name);

@@ -22,7 +22,7 @@ async function repeat(
 describe("lightcone run with several seeds", () => {
   it("does not judge the sentence of a claim that was written for other settings", async () => {
     const args = ["--set", "load=90/s", "--seeds", "2", "--workers", "1"];
-    const { out } = await run("run", "overload/the-hockey-stick", ...args);
+    const { out } = await run("run", "overload/utilization-and-latency", ...args);
     expect(out).toMatch(/^ {2}metric\(latency mean\) > 18ms .* written for other settings\) +0%/m);
   });
 

@@ -8,12 +8,12 @@ function lesson(name: string, set: SweepSource["set"] = []): SweepSource {
 }
 
 test("a lesson without remedies has those of the next one, where that is about the same systems", () => {
-  const asked = lesson("a-store-loses-its-leader", [["load", "140/s"]]);
-  const found = findMitigations(asked, lesson("eight-remedies"));
+  const asked = lesson("metastable-failure", [["load", "140/s"]]);
+  const found = findMitigations(asked, lesson("retry-storm-mitigations"));
   expect(found).toMatchObject({ isNext: true, load: 140 });
   expect(found!.list).toHaveLength(10);
   expect(found!.list).toMatchObject(found!.list.map(() => ({ atUs: 14_000_000, isFromStart: false })));
-  expect(findMitigations(asked, lesson("time-outs-that-are-too-short"))).toBeUndefined();
+  expect(findMitigations(asked, lesson("aggressive-timeouts"))).toBeUndefined();
   expect(findMitigations(asked)).toBeUndefined();
 });
 

@@ -5,7 +5,7 @@ import { isThorough } from "../thorough.ts";
 import { open, resultOf } from "./open.ts";
 
 const GALLERY = [
-  "consensus/a-leader-is-cut-off",
+  "consensus/leader-partition",
   "overload/retry-storm",
   "replication/async-failover",
   "transactions/lost-update",

@@ -107,7 +107,7 @@ describe("a run", () => {
   });
 
   it("makes every note that a claim counts, though nobody asks for a trace", () => {
-    const file = "scenarios/consensus/duelling-proposers.yaml";
+    const file = "scenarios/consensus/dueling-proposers.yaml";
     const text = readFileSync(file, "utf8");
     const scenario = open(text, [["cluster.options.backoff", "exponential(50ms)"]], file);
     const untraced = resultOf(scenario);

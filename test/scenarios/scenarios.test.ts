@@ -162,7 +162,7 @@ it("each lesson leads to the next, from the first scenario that a visitor sees t
   const lessons = [...scenarios.values()].filter(({ document }) => document.lesson !== undefined);
   const next = new Map(lessons.map(({ file, document }) => [file.slice("scenarios/".length, -".yaml".length), document.next]));
   const read = new Set<string>();
-  for (let name: string | undefined = "consensus/a-leader-is-cut-off"; name !== undefined; name = next.get(name)) {
+  for (let name: string | undefined = "consensus/leader-partition"; name !== undefined; name = next.get(name)) {
     expect(next.has(name), `there is a lesson ${name}`).toBe(true);
     expect(read.has(name), `${name} comes once`).toBe(false);
     read.add(name);

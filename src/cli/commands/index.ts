@@ -133,7 +133,7 @@ export const COMMAND_GROUPS: readonly {
       {
         name: "model-check",
         summary: "Check all interleavings within bounds",
-        examples: ["model-check transactions/the-coordinator-dies --out counterexample.yaml"],
+        examples: ["model-check transactions/two-phase-commit-blocking --out counterexample.yaml"],
         load: async () => (await import("./model-check/model-check.ts")).defineModelCheck,
       },
       {

@@ -23,7 +23,7 @@ checks: [linearizable, raft/election-safety]
 metrics: [time-to-leader, latency p99]
 claims:
   - { description: "No acknowledged write is lost", expect: "check(linearizable) == valid" }
-lesson: ./a-leader-is-cut-off.md`;
+lesson: ./leader-partition.md`;
 
 const QUANTITIES: readonly (readonly [string, string])[] = [
   ["a duration", "`400us`, `150ms`, `2s`, `5min`, `1h`; a bare `0` needs no unit"],

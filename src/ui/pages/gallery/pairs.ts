@@ -18,7 +18,7 @@ export interface Pair {
 }
 
 const LEASE = "consensus/lease-read";
-const PRIMARIES = "replication/two-primaries";
+const PRIMARIES = "replication/split-brain";
 const SPANNER = "transactions/without-commit-wait";
 
 export const pairs: readonly Pair[] = [
@@ -45,7 +45,7 @@ export const pairs: readonly Pair[] = [
     says: "A shopping cart under one fast clock: one store drops updates, the other keeps them all",
     sides: [
       { scenario: "consistency/lww-clock-skew", name: "last write wins" },
-      { scenario: "consistency/or-set-keeps-both", name: "merges" },
+      { scenario: "consistency/or-set", name: "merges" },
     ],
     atUs: 3_900_000,
   },

@@ -1,5 +1,6 @@
 import { gallery, type GalleryHead } from "virtual:gallery";
 import type { Prediction } from "virtual:gallery-details";
+import { migrateScenarioName } from "../../../base/index.ts";
 
 export type { GalleryHead } from "virtual:gallery";
 export type { Prediction } from "virtual:gallery-details";
@@ -24,14 +25,14 @@ export const firstScenario: GalleryHead | undefined =
   gallery[0];
 
 export function findScenario(name: string): GalleryHead | undefined {
-  return gallery.find((entry) => entry.name === name);
+  return gallery.find((entry) => entry.name === migrateScenarioName(name));
 }
 
 export async function scenarioFile(name: string): Promise<ScenarioFile | undefined> {
   const entry = findScenario(name);
   if (entry === undefined) return undefined;
   const document = await (await import("virtual:gallery-details")).readGalleryScenario(entry.file);
-  return document && { file: `scenarios/${name}.yaml`, text: document.text, data: document.data };
+  return document && { file: `scenarios/${entry.name}.yaml`, text: document.text, data: document.data };
 }
 
 /**

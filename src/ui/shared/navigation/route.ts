@@ -1,3 +1,4 @@
+import { migrateScenarioName } from "../../../base/index.ts";
 /** A route, parsed from the URL fragment. */
 export type Route =
   | { readonly page: "gallery" }
@@ -79,7 +80,8 @@ const QUERY_KEYS = [
 export function parseRoute(hash: string, first: string): Route {
   const text = hash.replace(/^#\/?/, "");
   const mark = text.indexOf("?");
-  const path = mark < 0 ? text : text.slice(0, mark);
+  const written = mark < 0 ? text : text.slice(0, mark);
+  const path = written.replace(/(?<=^\w+\/).+/, migrateScenarioName);
   const query = mark < 0 ? "" : text.slice(mark + 1);
   if (path === "") return { page: "lab", isFirst: true, ...parseRunUrlParams(first, query) };
   if (path === "gallery") return { page: "gallery" };

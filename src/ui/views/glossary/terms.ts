@@ -12,12 +12,12 @@ export const terms: readonly Term[] = [
   {
     names: ["replica"],
     says: "One of several servers that hold a copy of the same data.",
-    lesson: "replication/what-a-write-waits-for",
+    lesson: "replication/synchronous-replication",
   },
   {
     names: ["primary"],
     says: "The replica that takes all writes and sends them to the others, its backups.",
-    lesson: "replication/what-a-write-waits-for",
+    lesson: "replication/synchronous-replication",
   },
   {
     names: ["failover"],
@@ -27,7 +27,7 @@ export const terms: readonly Term[] = [
   {
     names: ["split brain"],
     says: "Two servers both believe that they lead, and both take writes. The two histories cannot both be kept.",
-    lesson: "replication/two-primaries",
+    lesson: "replication/split-brain",
   },
   {
     names: ["fencing"],
@@ -42,7 +42,7 @@ export const terms: readonly Term[] = [
   {
     names: ["majority"],
     says: "More than half of all nodes, those that are down included. Any two majorities share a node.",
-    lesson: "consensus/a-leader-is-cut-off",
+    lesson: "consensus/leader-partition",
   },
   {
     names: ["sloppy quorum"],
@@ -57,7 +57,7 @@ export const terms: readonly Term[] = [
   {
     names: ["tombstone", "tombstones"],
     says: "What a deletion leaves behind: a marker with a timestamp. It wins over older values that other replicas still have.",
-    lesson: "replication/a-deleted-row-returns",
+    lesson: "replication/tombstone-resurrection",
   },
   {
     names: ["term", "terms"],
@@ -72,7 +72,7 @@ export const terms: readonly Term[] = [
   {
     names: ["ballot", "ballots"],
     says: "In Paxos, the number of a proposer's attempt. Acceptors promise to ignore lower ones.",
-    lesson: "consensus/duelling-proposers",
+    lesson: "consensus/dueling-proposers",
   },
   {
     names: ["election", "elections"],
@@ -87,7 +87,7 @@ export const terms: readonly Term[] = [
   {
     names: ["heartbeat", "heartbeats"],
     says: "A message that says no more than: I am still here. A leader whose heartbeats stay away is replaced.",
-    lesson: "consensus/a-leader-is-cut-off",
+    lesson: "consensus/leader-partition",
   },
   {
     names: ["PreVote"],
@@ -107,12 +107,12 @@ export const terms: readonly Term[] = [
   {
     names: ["partition", "network partition"],
     says: "Links of the network are cut, and nodes on the two sides, all of them alive, do not hear each other.",
-    lesson: "consensus/a-leader-is-cut-off",
+    lesson: "consensus/leader-partition",
   },
   {
     names: ["stream partition"],
     says: "An ordered part of a stream's log. One consumer of each group reads it.",
-    lesson: "messages/consumer-lag-and-a-rebalance",
+    lesson: "messages/consumer-lag",
   },
   {
     names: ["linearizable", "linearizability"],
@@ -137,22 +137,22 @@ export const terms: readonly Term[] = [
   {
     names: ["PRAM"],
     says: "All clients see the writes of any one client in the order in which it made them. Writes of different clients may be seen in any order.",
-    lesson: "consistency/reply-before-question",
+    lesson: "consistency/causality-violation",
   },
   {
     names: ["read your writes", "read-your-writes"],
     says: "A client finds what it has written itself.",
-    lesson: "consistency/your-own-photo",
+    lesson: "consistency/read-your-writes",
   },
   {
     names: ["monotonic reads", "monotonic-reads"],
     says: "A client that has seen a value never reads an older one later.",
-    lesson: "consistency/time-runs-backwards",
+    lesson: "consistency/monotonic-reads",
   },
   {
     names: ["serializable", "serializability"],
     says: "The outcome is one that the transactions could have had one after the other, in some order.",
-    lesson: "transactions/serializable-mends-it",
+    lesson: "transactions/write-skew-serializable",
   },
   {
     names: ["snapshot isolation"],
@@ -197,7 +197,7 @@ export const terms: readonly Term[] = [
   {
     names: ["CRDT", "conflict-free"],
     says: "A type of data whose replicas can always be merged, in any order, with the same result.",
-    lesson: "consistency/or-set-keeps-both",
+    lesson: "consistency/or-set",
   },
   {
     names: ["retry storm"],
@@ -212,37 +212,37 @@ export const terms: readonly Term[] = [
   {
     names: ["backoff"],
     says: "A client waits before it tries again, longer each time.",
-    lesson: "overload/everybody-comes-back-at-once",
+    lesson: "overload/thundering-herd",
   },
   {
     names: ["jitter"],
     says: "A random part of a waiting time, so that clients do not all come back in the same instant.",
-    lesson: "overload/everybody-comes-back-at-once",
+    lesson: "overload/thundering-herd",
   },
   {
     names: ["circuit breaker", "breaker"],
     says: "A caller stops calling a service that fails too often. After a while it lets a few requests through to see whether it works again.",
-    lesson: "overload/a-breaker-opens-on-a-healthy-service",
+    lesson: "overload/circuit-breaker-false-trip",
   },
   {
     names: ["retry budget"],
     says: "Retries may be a fixed share of all requests, and no more. It limits the load when everything fails.",
-    lesson: "overload/eight-remedies",
+    lesson: "overload/retry-storm-mitigations",
   },
   {
     names: ["goodput"],
     says: "Responses per second that a client still waited for. The throughput metric counts only these.",
-    lesson: "overload/a-queue-that-sheds",
+    lesson: "overload/load-shedding",
   },
   {
     names: ["rebalance", "rebalances"],
     says: "A consumer has come or gone, and the partitions of a stream are shared anew. Meanwhile they stand still.",
-    lesson: "messages/consumer-lag-and-a-rebalance",
+    lesson: "messages/consumer-lag",
   },
   {
     names: ["write-ahead log"],
     says: "A server writes a command to its disk before it answers. After a crash it reads the log and has everything that it had acknowledged.",
-    lesson: "replication/one-copy",
+    lesson: "replication/single-point-of-failure",
   },
   {
     names: ["sync", "syncs"],
@@ -257,12 +257,12 @@ export const terms: readonly Term[] = [
   {
     names: ["raft/log-matching"],
     says: "If two logs have an entry with the same index and term, they are identical up to that entry.",
-    lesson: "consensus/a-leader-is-cut-off",
+    lesson: "consensus/leader-partition",
   },
   {
     names: ["raft/leader-append-only"],
     says: "A leader only appends to its log. It never overwrites or deletes an entry.",
-    lesson: "consensus/a-leader-is-cut-off",
+    lesson: "consensus/leader-partition",
   },
   {
     names: ["raft/leader-completeness"],

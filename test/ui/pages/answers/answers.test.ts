@@ -14,7 +14,7 @@ import { toCsv } from "../../../../src/ui/pages/answers/export-answers.ts";
 import { resolveAnswer } from "../../../../src/ui/pages/answers/resolve-answer.ts";
 import { tallyAnswers } from "../../../../src/ui/pages/answers/tally.ts";
 
-const LESSON = "replication/one-copy";
+const LESSON = "replication/single-point-of-failure";
 
 const answersOf = (id: string, choice: number, reason = ""): Answers => ({
   id,

@@ -10,10 +10,10 @@ test("every scenario with a lesson has a place in its topic, and a problem stand
     .map((file) => file.slice(0, -".md".length));
   for (const name of names) expect(compareScenarios(name, UNKNOWN), name).toBeLessThan(0);
   for (const [problem, remedy] of [
-    ["consistency/your-own-photo", "consistency/your-own-photo-with-a-token"],
-    ["consistency/reply-before-question", "consistency/causal-order"],
+    ["consistency/read-your-writes", "consistency/session-token"],
+    ["consistency/causality-violation", "consistency/causal-order"],
     ["transactions/without-commit-wait", "transactions/commit-wait"],
-    ["consistency/lww-clock-skew", "consistency/or-set-keeps-both"],
+    ["consistency/lww-clock-skew", "consistency/or-set"],
   ] as const)
     expect(compareScenarios(problem, remedy), remedy).toBeLessThan(0);
 });

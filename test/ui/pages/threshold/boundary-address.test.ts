@@ -3,7 +3,7 @@ import { thresholdHash, parseThresholdUrl } from "../../../../src/ui/views/exper
 import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
 
 test.each([
-  { of: "overload/a-store-loses-its-leader" },
+  { of: "overload/metastable-failure" },
   { of: "overload/retry-storm", seed: "7", set: [["load", "90/s"]] as const, range: "10/s..300/s" },
   { of: "x/pVJNb9s-_w", range: "10/s..300/s" },
 ])("an address of the breaking point is read as it was written: %j", (address) => {

@@ -18,7 +18,7 @@ const text = serializeCourse({
   title: "Mine",
   steps: [
     { lesson: OWN, title: "My lesson" },
-    { lesson: "replication/two-primaries", because: "It is next." },
+    { lesson: "replication/split-brain", because: "It is next." },
   ],
 });
 

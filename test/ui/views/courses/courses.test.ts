@@ -10,7 +10,7 @@ import {
 
 test("ten lessons lead from one copy of the data to eventual", () => {
   expect(START_COURSE?.steps).toHaveLength(10);
-  expect(START_COURSE?.steps[0]?.lesson).toBe("replication/one-copy");
+  expect(START_COURSE?.steps[0]?.lesson).toBe("replication/single-point-of-failure");
 });
 
 describe.each(paths.map((path) => [path.name, path] as const))("%s", (_, { steps }) => {
@@ -26,10 +26,10 @@ test("the next lesson is the path's for who is on one, and the topic's otherwise
   const onPath = findNextLesson(lesson, positionInCourse(START_COURSE, lesson));
   expect(onPath).toMatchObject({
     title: "Two primaries",
-    href: "#/run/replication/two-primaries?path=start-here",
+    href: "#/run/replication/split-brain?path=start-here",
   });
   const alone = findNextLesson(lesson, undefined);
-  expect(alone?.href).toBe("#/run/replication/the-old-primary-wakes-up");
+  expect(alone?.href).toBe("#/run/replication/stale-primary");
   expect(alone?.because).toMatch(/^That primary was dead/);
   expect(onPath?.because).not.toBe(alone?.because);
 });
@@ -39,16 +39,19 @@ test("a path goes on behind a lesson that is missing, and ends", () => {
     name: "mine",
     title: "Mine",
     steps: [
-      { lesson: "replication/one-copy" },
+      { lesson: "replication/single-point-of-failure" },
       { lesson: "no/such" },
-      { lesson: "replication/two-primaries" },
+      { lesson: "replication/split-brain" },
     ],
   };
-  expect(findNextLesson("replication/one-copy", positionInCourse(path, "replication/one-copy"))?.title).toBe(
-    "Two primaries",
-  );
   expect(
-    findNextLesson("replication/two-primaries", positionInCourse(path, "replication/two-primaries")),
+    findNextLesson(
+      "replication/single-point-of-failure",
+      positionInCourse(path, "replication/single-point-of-failure"),
+    )?.title,
+  ).toBe("Two primaries");
+  expect(
+    findNextLesson("replication/split-brain", positionInCourse(path, "replication/split-brain")),
   ).toBeUndefined();
   expect(positionInCourse(path, "consensus/split-vote")).toBeUndefined();
   expect(findCourse("no-such-path")).toBeUndefined();

@@ -141,7 +141,7 @@ test("a fault is found from anywhere on its lines", () => {
 });
 
 test("every place of a real scenario can be asked", () => {
-  const text = readFileSync("scenarios/consensus/a-leader-is-cut-off.yaml", "utf8");
+  const text = readFileSync("scenarios/consensus/leader-partition.yaml", "utf8");
   for (let offset = 0; offset <= text.length; offset += isThorough ? 7 : 131) {
     for (const place of completionLocations(text, offset)) suggestionsAt(schema, place);
     const place = yamlLocationAt(text, offset);

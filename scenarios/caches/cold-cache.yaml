@@ -1,0 +1,29 @@
+lightcone: 2
+title: A flushed cache, and a dead database
+concept: caches
+summary: The cache is flushed once. The database gets more than twenty times its usual load, and neither of them recovers.
+keywords: [cold cache, cache avalanche, thundering herd, metastable failure, cache restart]
+services:
+  cache: { program: cache, calls: database }
+  database: { concurrency: 4, serviceTime: 10ms, maxInFlight: 1000 }
+clients:
+  people: { calls: cache, count: 10, rate: 300/s, keys: 2000, keyDistribution: zipf(0.8), mix: { read: 98, write: 2 }, policy: { timeout: 1s, retry: { maxAttempts: 2 } } }
+network: { latency: 500us }
+faults:
+  - { at: 5s, load: people, to: 1000/s, ramp: 10s }
+  - { at: 25s, admin: cache1, command: purge }
+run: { until: 60s }
+params:
+  singleFlight: { path: services.cache.singleFlight, choices: [false, true], label: single flight }
+metrics: [hit-ratio from 20s to 25s, goodput from 20s to 25s, hit-ratio from 50s, goodput from 50s, latency p99 from 50s, recovered]
+claims:
+  - { description: "The cache answers 95% of all requests.", expect: "metric(hit-ratio, from=20s, to=25s) > 0.95" }
+  - { description: "Half a minute after the purge, most requests still fail.", expect: "metric(goodput, from=50s) < 400/s" }
+  - { description: "The site does not come back.", expect: "metric(recovered) == 0" }
+  - { description: "After the purge, the cache sends nearly 60,000 reads to the database.", expect: "metric(cache-fetches, from=25s) > 55000 and metric(cache-fetches, from=25s) < 60000" }
+  - { description: "With single flight, the site recovers.", with: { singleFlight: true }, expect: "metric(recovered) == 1" }
+  - { description: "Then the cache is as good as before.", with: { singleFlight: true }, expect: "metric(hit-ratio, from=50s) > 0.95" }
+  - { description: "It sends about 2,600 reads after the purge.", with: { singleFlight: true }, expect: "metric(cache-fetches, from=25s) > 2500 and metric(cache-fetches, from=25s) < 2700" }
+  - { description: "No request fails, and the latency is back to normal after about 14 s.", with: { singleFlight: true }, expect: "metric(operations-fail) == 0 and metric(recovery-time) > 13s and metric(recovery-time) < 15s" }
+lesson: ./cold-cache.md
+next: caches/synchronized-expiry

@@ -1,0 +1,24 @@
+lightcone: 2
+title: A report reads everything once
+concept: caches
+summary: A nightly report reads a thousand keys a second that nobody asks for again. What happens to everybody else depends on who has to go.
+keywords: [cache pollution, scan resistance, lru, sieve, eviction policy, s3-fifo]
+services:
+  cache: { program: cache, calls: database, capacity: 200 }
+  database: { concurrency: 50, serviceTime: constant(20ms) }
+clients:
+  people: { calls: cache, count: 5, rate: 300/s, keys: 1000, keyDistribution: zipf(1), mix: { read: 100, write: 0 } }
+  report: { calls: cache, count: 1, rate: 1000/s, from: 10s, until: 20s, keys: 100000, mix: { read: 100, write: 0 } }
+network: { latency: 500us }
+run: { until: 30s }
+params:
+  evicts: { path: services.cache.eviction, choices: [lru, sieve, s3-fifo, fifo], label: evicts by }
+metrics: [latency mean of people from 5s to 10s, latency mean of people from 11s to 20s, latency mean of people from 22s]
+claims:
+  - { description: "The report raises the mean latency above 12 ms.", expect: "metric(latency mean of people, from=11s, to=20s) > 12ms" }
+  - { description: "Before it, a request took less than 9 ms on average.", expect: "metric(latency mean of people, from=5s, to=10s) < 9ms" }
+  - { description: "With SIEVE, the mean latency stays below 7.5 ms during the report.", with: { evicts: sieve }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
+  - { description: "With S3-FIFO, it also stays below 7.5 ms.", with: { evicts: s3-fifo }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
+  - { description: "FIFO is worse than LRU.", with: { evicts: fifo }, expect: "metric(latency mean of people, from=11s, to=20s) > 14ms" }
+lesson: ./scan-resistance.md
+next: caches/hot-key

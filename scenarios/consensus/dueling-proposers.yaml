@@ -1,0 +1,44 @@
+lightcone: 2
+title: Two proposers outbid each other for ever
+concept: consensus
+summary: No node crashes, no message is lost, and yet no value is ever chosen.
+keywords: [Paxos livelock, dueling proposers, FLP impossibility, backoff]
+cluster:
+  nodes: 5
+  program: multi-paxos
+  options: { proposers: any, backoff: 0s }
+network: { latency: 5ms, latencyByMessage: { Accept: 30ms } }
+workload:
+  clients: 2
+  deadline: 20s
+  timeout: 20s
+  overrides: { c1: { target: n1 }, c2: { target: n5 } }
+  script:
+    - { at: 100ms, client: c1, write: [x, 1] }
+    - { at: 120ms, client: c2, write: [x, 2] }
+run: { until: 3s }
+seed: 1
+params:
+  backoff: { path: cluster.options.backoff, choices: ["0s", "20ms", "exponential(50ms)"] }
+  accept: { path: network.latencyByMessage.Accept, choices: ["5ms", "30ms"], label: latency of Accept }
+checks: [multi-paxos/*]
+metrics: [elections, operations-ok, messages]
+predict:
+  question: Two nodes propose at nearly the same time. When is a value chosen?
+  at: 100ms
+  choices:
+    - At once, since a majority votes for the first
+    - After a few rounds, when the higher ballot has won
+    - Never, as long as each tries again at once
+  answer: 3
+  revealAt: 400ms
+  explanation: Each completes its phase 1 just before the other's phase 2 arrives. The acceptors keep their promises, so neither phase 2 succeeds.
+claims:
+  - { description: "In three seconds neither write is answered.", expect: "metric(operations-ok) == 0" }
+  - { description: "More than 60 ballots have been prepared.", expect: "count(prepare) > 60 and metric(elections) > 60" }
+  - { description: "The proposers have passed phase 1 more than 60 times.", expect: "count(elected) > 60" }
+  - { description: "No slot was chosen.", expect: "count(commit) == 0" }
+  - { description: "Safety holds: no slot has two values.", expect: "check(multi-paxos/agreement) == valid" }
+lesson: ./dueling-proposers.md
+next: consensus/random-nemesis
+view: { selected: n1, from: 90ms, to: 400ms }

@@ -1,0 +1,53 @@
+lightcone: 2
+title: A leader is cut off from its followers
+concept: consensus
+summary: A partition leaves two leaders for four seconds. Only one of them can commit.
+keywords: [network partition, split brain, stale leader, etcd, MongoDB]
+cluster:
+  nodes: 5
+  program: raft
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1 }
+network: { latency: "lognormal(5ms, 0.4)", loss: 0 }
+workload:
+  clients: 2
+  overrides: { c1: { target: n1, deadline: 3s } }
+  script:
+    - { at: 500ms, client: c1, write: [x, 5] }
+    - { at: 1.2s, client: c2, read: x }
+    - { at: 2.1s, client: c1, write: [x, 7] }
+    - { at: 3s, client: c2, write: [x, 9] }
+    - { at: 4s, client: c2, read: x }
+    - { at: 7s, client: c1, read: x }
+    - { at: 8s, client: c2, write: [x, 11] }
+    - { at: 9s, client: c1, read: x }
+faults:
+  - { at: 2s, partition: [[n1, n2, c1], [n3, n4, n5, c2]] }
+  - { at: 6s, heal: all }
+run: { until: 10s }
+seed: 42
+params:
+  latency: { path: network.latency, choices: ["1ms", "lognormal(5ms, 0.4)", "lognormal(20ms, 0.4)"], label: latency }
+  electionTimeout: { path: cluster.options.electionTimeout, choices: ["150ms..300ms", "300ms..600ms", "1s..2s"] }
+  heartbeat: { path: cluster.options.heartbeatInterval, range: [20ms, 140ms] }
+  loss: { path: network.loss, range: [0, 0.3] }
+checks: [linearizable, raft/*]
+metrics: [elections, leaderless, max-term, operations-ok, operations-info, latency p99]
+predict:
+  question: n1 and n4 both say that they lead. Which of the two can you trust?
+  at: 2.145s
+  choices: ["n1, the old leader", "n4, the new leader", Both, Neither]
+  answer: 2
+  revealAt: 4.04s
+  explanation: n1 reaches two of five nodes, so its writes are never committed. n4 reaches three, a majority. c2's write of 9 is acknowledged there, while c1's write of 7 gets no answer.
+claims:
+  - { description: "For four seconds two nodes believe that they lead.", expect: "leaders(at=5s) == 2" }
+  - { description: "n1 is one of them and does not know of the other.", expect: "role(n1, at=5s) == leader and leader(at=5s) != n1" }
+  - { description: "The side with three of five elects a leader within a second of the split.", expect: "count(elected, from=2s, to=3s) >= 1 and count(elected, from=3s) == 0" }
+  - { description: "c1 never learns whether its write of 7 happened.", expect: "outcome(c1, 2) == info" }
+  - { description: "c2 writes 9 on the other side and reads it there.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 9" }
+  - { description: "After the heal there is one leader, and n1 follows it.", expect: "leaders(at=7s) == 1 and role(n1, at=7s) == follower" }
+  - { description: "c1 reads the 9. Its own 7 was discarded.", expect: "result(c1, 3) == 9" }
+  - { description: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
+lesson: ./leader-partition.md
+next: consensus/first-election
+view: { opening: Five servers keep one value. See what happens when the network splits., from: 1.97s, speed: 0.04, selected: n4 }

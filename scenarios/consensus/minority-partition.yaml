@@ -1,0 +1,38 @@
+lightcone: 2
+title: A minority of two keeps a stale leader
+concept: consensus
+summary: Clients of the old leader get no answer, because any answer might be wrong.
+keywords: [stale leader, CAP, ReadIndex, minority partition]
+cluster:
+  nodes: 5
+  program: raft
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1, checkQuorum: false }
+network: { latency: "lognormal(5ms, 0.4)" }
+workload:
+  clients: 3
+  rate: 30/s
+  mix: { read: 70, write: 30 }
+  keys: 1
+  until: 9s
+  timeout: 400ms
+  deadline: 1200ms
+  overrides: { c1: { target: n1 } }
+faults:
+  - { at: 2s, partition: [[n1, n2, c1], [n3, n4, n5, c2, c3]], for: 4s }
+run: { until: 10s }
+seed: 7
+params:
+  checkQuorum: { path: cluster.options.checkQuorum, choices: [false, true], label: CheckQuorum }
+  reads: { path: cluster.options.reads, choices: [read-index, log, lease, local] }
+checks: [linearizable, raft/*]
+metrics: [operations-ok, operations-fail, operations-info, stale-reads, elections, leaderless]
+claims:
+  - { description: "The old leader goes on leading its side.", expect: "role(n1, at=5s) == leader" }
+  - { description: "n2 follows it and does not hear of a later term.", expect: "term(n2, at=5s) == 1 and role(n2, at=5s) == follower" }
+  - { description: "No read is stale.", expect: "metric(stale-reads) == 0" }
+  - { description: "Every answer is linearizable.", expect: "check(linearizable) == valid" }
+  - { description: "Some operations got no answer. This is the price.", expect: "metric(operations-info) + metric(operations-fail) > 0" }
+  - { description: "The majority's side goes on answering: more than 30 operations succeed in three seconds.", expect: "metric(operations-ok, from=3s, to=6s) > 30" }
+  - { description: "With local reads, every read is answered, and some are stale.", with: { reads: local }, expect: "metric(reads-ok) == metric(reads) and metric(stale-reads) > 0" }
+lesson: ./minority-partition.md
+next: consensus/flapping-link

@@ -1,0 +1,56 @@
+lightcone: 2
+title: A reader sees new data, then old data
+concept: consistency
+summary: A client's replica crashes. The next one has older data, and the client reads a value that it has already seen replaced.
+keywords: [monotonic reads, sticky sessions, failover]
+cluster:
+  nodes: 3
+  program: causal
+  options: { antiEntropyInterval: 500ms, dependencyTimeout: 300ms }
+  disk: { fsyncLatency: 1ms }
+network:
+  latency: 5ms
+  links: [{ from: n1, to: n2, latency: 400ms }]
+workload:
+  clients: [eve, ed]
+  target: sticky
+  timeout: 100ms
+  session: none
+  overrides: { ed: { target: n1 } }
+  script:
+    - { at: 50ms, client: ed, write: [news, morning] }
+    - { at: 200ms, client: ed, write: [news, evening] }
+    - { at: 300ms, client: eve, read: news }
+    - { at: 400ms, client: eve, read: news }
+    - { at: 800ms, client: eve, read: news }
+faults:
+  - { at: 350ms, crash: n1, for: 1s }
+run: { until: 1500ms }
+seed: 1
+params:
+  session: { path: workload.session, choices: [none, token], label: what a session carries }
+  target: { path: workload.target, choices: [sticky, n3], label: whom eve asks }
+checks: [monotonic-reads: invalid, read-your-writes, causal/*]
+metrics: [read-latency mean, operations-ok, operations-fail]
+predict:
+  question: "eve has read the evening news from n1. Then n1 crashes. At 400 ms she reads again, and her client turns to n2. What does she read?"
+  at: 390ms
+  choices: [The evening news, The morning news, Nothing]
+  answer: 2
+  revealAt: 515ms
+  explanation: n2 is far from n1. The morning news has arrived there, the evening news is still on its way, and n2 does not know what eve has seen.
+claims:
+  - { description: "First eve sees the evening news.", expect: 'result(eve, 1) == "evening"' }
+  - { description: "Then she sees the morning news.", expect: 'result(eve, 2) == "morning"' }
+  - { description: "Later she sees the evening news again.", expect: 'result(eve, 3) == "evening"' }
+  - { description: "Monotonic reads is violated.", expect: "check(monotonic-reads) == invalid" }
+  - { description: "Read your writes holds: eve has written nothing.", expect: "check(read-your-writes) == valid" }
+  - description: With a token and with n1 cut off from the other replicas, the second read waits for n1 to restart.
+    with:
+      session: token
+      faults: [{ at: 150ms, cut: [n1, [n2, n3]] }, { at: 350ms, crash: n1, for: 1s }]
+      run.until: 2s
+    expect: 'result(eve, 2) == "evening" and metric(read-latency max) == 1130ms'
+lesson: ./monotonic-reads.md
+next: consistency/causality-violation
+view: { selected: n2 }

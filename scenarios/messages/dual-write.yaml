@@ -1,0 +1,25 @@
+lightcone: 2
+title: Written, and never published
+concept: messages
+summary: A shop writes an order and then tells the warehouse. It dies in between, and the warehouse never hears of it.
+keywords: [transactional outbox, dual write, change data capture, cdc, event]
+services:
+  shop: { replicas: 2, concurrency: 20, serviceTime: 1ms, calls: [database, events] }
+  database: { program: single-node, nodes: 1 }
+  events: { program: queue, consumer: warehouse, prefetch: 20 }
+  warehouse: { program: single-node, nodes: 1 }
+clients:
+  people: { calls: shop, count: 4, rate: 300/s, until: 8s, mix: { read: 0, write: 100 }, keys: 20, policy: { timeout: 1s } }
+network: { latency: 10ms }
+faults:
+  - { at: 4s, crash: shop1, for: 1s }
+run: { until: 12s }
+checks: [at-least-once: invalid]
+metrics: [updates-undelivered of warehouse, updates-undelivered of database]
+claims:
+  - { description: "Six orders are in the database and never reach the warehouse.", expect: "metric(updates-undelivered of warehouse) == 6" }
+  - { description: "The database has lost nothing.", expect: "metric(updates-undelivered of database) == 0" }
+  - { description: "The queue keeps up, and the shop recovers: only the six orders are missing.", expect: "metric(queue-length max) < 10 and metric(recovered) == 1" }
+  - { description: "With the two calls swapped, six orders reach the warehouse and are not in the database.", with: { services.shop.calls: [events, database] }, expect: "metric(updates-undelivered of database) == 6 and metric(updates-undelivered of warehouse) == 0" }
+lesson: ./dual-write.md
+next: messages/outbox

@@ -1,0 +1,28 @@
+lightcone: 2
+title: A breaker opens on a healthy service
+concept: overload
+summary: A burst of requests finds the caller's own limit full. Its circuit breaker counts that as failures, and shuts out a service that was never ill.
+keywords: [circuit breaker, bulkhead, opossum, false positive]
+services:
+  shop: { concurrency: 50, serviceTime: 100ms }
+clients:
+  page:
+    calls: shop
+    count: [web]
+    rate: [[0s, 5/s], [10s, 5/s], [10s, 1000/s], [10200ms, 1000/s], [10200ms, 5/s]]
+    mix: { read: 100 }
+    policy: { preset: opossum, bulkhead: 10 }
+network: { latency: 500us }
+run: { until: 50s }
+params:
+  room: { path: clients.page.policy.bulkhead, choices: [10, "{ maxConcurrent: 10, queueSize: 500 }"], label: requests at a time }
+metrics: [operations-ok, operations-fail, operations-fail from 11s to 40s]
+claims:
+  - { description: "For half a minute after the burst nobody reaches the shop, though it has nothing to do.", expect: "metric(operations-ok, from=11s, to=40s) == 0 and metric(operations, from=11s, to=40s) > 0" }
+  - { description: "If the burst waits instead of failing, nobody is refused.", with: { room: { maxConcurrent: 10, queueSize: 500 } }, expect: "metric(operations-fail) == 0" }
+  - { description: "Another library's breaker gives the shop up for ten seconds, not thirty.", with: { clients.page.policy: { preset: cockatiel-sampling, bulkhead: 10 } }, expect: "metric(operations-ok, from=21s, to=40s) > 60" }
+  - { description: "A minimum of 200 calls is too low: the window also holds the calls before the burst.", with: { clients.page.policy.circuitBreaker.minCalls: 200 }, expect: "metric(operations-ok, from=11s, to=39s) == 0" }
+  - { description: "With a minimum of 250 calls, the breaker stays closed.", with: { clients.page.policy.circuitBreaker.minCalls: 250 }, expect: "metric(operations-fail, from=11s) == 0" }
+lesson: ./circuit-breaker-false-trip.md
+next: overload/circuit-breaker-with-retries
+view: { selected: web, from: 8s }

@@ -1,0 +1,29 @@
+lightcone: 2
+title: Everybody comes back at once
+concept: overload
+summary: Four hundred fans want a ticket in the same instant. All who are refused ask again after exactly one second, in the same instant.
+keywords: [thundering herd, jitter, exponential backoff, synchronized retries]
+services:
+  tickets: { concurrency: 5, serviceTime: 20ms, maxInFlight: 25 }
+clients:
+  fans:
+    calls: tickets
+    count: 20
+    rate: 4000/s
+    from: 1s
+    until: 1100ms
+    mix: { read: 100 }
+    policy: { retry: { maxAttempts: 20, initialBackoff: 1s, multiplier: 1, jitter: 100% } }
+network: { latency: 500us }
+run: { until: 30s }
+params:
+  jitter: { path: clients.fans.policy.retry.jitter, choices: [100%, 0%..100%, 0%..200%], label: share of the wait }
+  factor: { path: clients.fans.policy.retry.multiplier, choices: [1, 2], label: each wait is longer by }
+metrics: [operations-ok, latency p50, latency max, requests-rejected]
+claims:
+  - { description: "No request fails, but the last fan waits more than ten seconds for a ticket, although the service needs only two seconds for all of them.", expect: "metric(operations-fail) == 0 and metric(latency max) > 10s" }
+  - { description: "With a random backoff of up to two seconds, the last fan waits about two seconds.", with: { jitter: 0%..200% }, expect: "metric(operations-fail) == 0 and metric(latency max) < 2500ms" }
+  - { description: "Doubling the waits alone makes it worse: they still come together, only later.", with: { factor: 2 }, expect: "metric(operations-ok, from=0s, to=3s) > 100 and metric(latency max) > 15s" }
+  - { description: "With that jitter, the service is about 80% utilized during the sale.", with: { jitter: 0%..200% }, expect: "metric(utilization, from=1s, to=3s) > 0.75 and metric(utilization, from=1s, to=3s) < 0.85" }
+lesson: ./thundering-herd.md
+next: overload/hedged-requests

@@ -1,0 +1,50 @@
+lightcone: 2
+title: One copy of the data
+concept: replication
+summary: A single copy is never wrong, only sometimes unavailable.
+keywords: [single point of failure, write-ahead log, outage]
+cluster:
+  nodes: 3
+  program: single-node
+  disk: { fsyncLatency: 20ms }
+network: { latency: 5ms }
+workload:
+  clients: 2
+  timeout: 300ms
+  deadline: 800ms
+  target: n1
+  overrides: { c1: { retry: false } }
+  script:
+    - { at: 200ms, client: c1, write: [x, 1] }
+    - { at: 600ms, client: c2, read: x }
+    - { at: 980ms, client: c1, write: [x, 2] }
+    - { at: 1.2s, client: c2, read: x }
+    - { at: 3.2s, client: c2, read: x }
+    - { at: 3.5s, client: c1, write: [x, 3] }
+    - { at: 3.8s, client: c2, read: x }
+faults:
+  - { at: 1s, crash: n1, for: 2s }
+run: { until: 4s }
+seed: 1
+params:
+  crash: { path: "faults[0].at", choices: [1s, 1010ms], label: the crash }
+  sync: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms], label: sync }
+checks: [linearizable]
+metrics: [operations-ok, operations-info, operations-fail, read-latency mean, write-latency mean]
+predict:
+  question: "c1's write of 2 reaches n1 15 ms before the crash; a sync takes 20 ms. What does c2 read at 3.2 s, when n1 is back?"
+  at: 990ms
+  choices: ["1", "2", "Nothing, since n1 has lost its memory"]
+  answer: 1
+  revealAt: 3.22s
+  explanation: n1 reads its disk when it restarts. The 1 is on it. The sync for the 2 had not completed, and n1 had not acknowledged it.
+claims:
+  - { description: "The write of 1 is acknowledged, and read.", expect: "outcome(c1, 1) == ok and result(c2, 1) == 1" }
+  - { description: "c1 never learns what became of its 2.", expect: "outcome(c1, 2) == info" }
+  - { description: "While n1 is down no client is answered, although two other nodes are up.", expect: "outcome(c2, 2) == fail" }
+  - { description: "After its restart n1 has what was on its disk.", expect: "result(c2, 3) == 1" }
+  - { description: "Then it works as before.", expect: "outcome(c1, 3) == ok and result(c2, 4) == 3" }
+  - { description: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
+lesson: ./single-point-of-failure.md
+next: replication/synchronous-replication
+view: { selected: n1 }

@@ -1,0 +1,60 @@
+lightcone: 2
+title: The old primary wakes up
+concept: replication
+summary: A primary stands still for four seconds and is replaced. Then it takes ten more seconds of writes, and all of them are lost.
+keywords: [Redis Sentinel failover, split brain, lost write, GC pause]
+# Measured with redis 7.0.15 and three Sentinels (down-after 1 s): a replica led 1.4 to 2.4 s after the primary was stopped.
+# When the old primary ran again it took writes for 10.0 s more, about 500 a second, until the Sentinels made it a replica.
+# Of these 2,700 to 6,300 acknowledged writes in each run none was left. The isolation stands for the Sentinels' delay.
+cluster:
+  nodes: 3
+  program: primary-backup
+  options: { mode: async, failover: automatic, fencing: false, heartbeatInterval: 100ms, failoverTimeout: 1500ms }
+network: { latency: "uniform(0.1ms, 0.3ms)" }
+workload:
+  clients: 3
+  thinkTime: 1500us
+  mix: { write: 100 }
+  keys: 100000
+  timeout: 10s
+  deadline: 20s
+  overrides:
+    c1: { target: n1 }
+    c2: { target: n1, maxOperations: 0 }
+    c3: { target: n2, maxOperations: 0 }
+  script:
+    - { at: 1s, client: c2, write: [order, 1] }
+    - { at: 5s, client: c3, read: order }
+    - { at: 8s, client: c2, write: [order, 2] }
+    - { at: 9s, client: c2, read: order }
+    - { at: 9s, client: c3, read: order }
+    - { at: 17s, client: c3, read: order }
+faults:
+  - { at: 2s, pause: n1, for: 4s }
+  - { at: 2s, isolate: n1, for: 14s }
+run: { until: 19s }
+seed: 1
+params:
+  fencing: { path: cluster.options.fencing, choices: [false, true] }
+  mode: { path: cluster.options.mode, choices: [async, semi-sync], label: replication }
+  isolated: { path: "faults[1].for", choices: [5s, 9s, 14s], label: n1 is not told for }
+checks: [linearizable: invalid, primary-backup/*]
+metrics: [lost-updates, operations-ok, time-to-leader]
+predict:
+  question: "n1 stood still for 4 s, and n2 has replaced it. Now n1 runs again, and c1 sends it 500 writes a second. What becomes of them?"
+  at: 5900ms
+  choices: [n1 refuses them, "n1 acknowledges them, and all are lost", n1 passes them on to n2]
+  answer: 2
+  revealAt: 16.1s
+  explanation: Nobody has told n1 of the failover. It still takes itself for the primary, and asynchronous replication waits for no backup.
+claims:
+  - { description: "n2 takes over after 1.4 to 2.4 s.", expect: "leader(at=5s) == n2 and metric(time-to-leader) > 1383ms and metric(time-to-leader) < 2407ms" }
+  - { description: "There is one primary just before 6 s, and there are two at 7 s and still at 15 s.", expect: "leaders(at=5.9s) == 1 and leaders(at=7s) == 2 and leaders(at=15s) == 2" }
+  - { description: "n1 acknowledges c2's write, and c2 reads it back.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 2" }
+  - { description: "At n2 the write is never seen.", expect: "result(c3, 2) == 1 and result(c3, 3) == 1" }
+  - { description: "When n1 hears of n2 it steps down and discards ten seconds of writes.", expect: "role(n1, at=17s) == backup and count(truncate, from=15s) == 1" }
+  - { description: "Between 2,700 and 6,300 acknowledged writes are lost.", expect: "metric(lost-updates) > 2700 and metric(lost-updates) < 6300" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+lesson: ./stale-primary.md
+next: replication/sentinel-discovery
+view: { selected: n1 }

@@ -1,0 +1,45 @@
+lightcone: 2
+title: What a write waits for
+concept: replication
+summary: A primary waits for no backup, for one, or for all. Each choice has its latency and its risk.
+keywords: [synchronous replication, semi-synchronous replication, replication lag, PostgreSQL, MySQL, Kafka]
+cluster:
+  nodes: 3
+  program: primary-backup
+  options: { mode: semi-sync, acks: 1, failover: manual }
+  disk: { fsyncLatency: 2ms }
+network:
+  latency: 5ms
+  links: [{ between: [n3, [n1, n2]], latency: 40ms }]
+workload:
+  clients: 2
+  thinkTime: exponential(40ms)
+  mix: { read: 0, write: 100 }
+  target: n1
+  timeout: 2s
+  deadline: 4s
+faults:
+  - { at: 2s, pause: n3, for: 1s }
+  - { at: 3.5s, pause: n2, for: 1s }
+run: { until: 7s }
+seed: 2
+params:
+  mode: { path: cluster.options.mode, choices: [async, semi-sync, sync], label: replication }
+  acks: { path: cluster.options.acks, choices: [0, 1, 2], label: backups to wait for }
+  unreachable: { path: cluster.options.unreachable, choices: [block, skip], label: a silent backup }
+checks: [linearizable, primary-backup/*]
+metrics: [write-latency min, write-latency p50, write-latency max, operations-ok]
+predict:
+  question: "n1 waits for one backup's disk. n2 is 5 ms away, n3 40 ms. From 3.5 s on, n2 is silent for a second. What happens to writes?"
+  at: 3.4s
+  choices: [They wait until n2 is back, "They go on, at n3's pace", They go on as fast as before]
+  answer: 2
+  explanation: One acknowledgement is enough, from either backup. n3's takes 40 ms each way and a sync.
+claims:
+  - { description: "A write takes 22 ms: to n1, to the near backup and its disk, and back.", expect: "metric(write-latency min) == 22ms" }
+  - { description: "While the far backup is silent, writes still take less than 30 ms.", expect: "metric(write-latency max, from=2s, to=3s) < 30ms" }
+  - { description: "While the near one is silent, writes wait for the far one: the median is above 80 ms.", expect: "metric(write-latency p50, from=3.6s, to=4.4s) > 80ms" }
+  - { description: "No write takes 200 ms or more, and no acknowledged write is lost.", expect: "metric(write-latency max) < 200ms and check(primary-backup/durability) == valid" }
+lesson: ./synchronous-replication.md
+next: replication/async-failover
+view: { selected: n1 }

@@ -1,0 +1,36 @@
+lightcone: 2
+title: The coordinator dies, and everyone waits
+concept: transactions
+summary: Three databases have promised to commit. The node that decides crashes before it tells them, and none of them may go on alone.
+keywords: [two-phase commit, 2PC, blocking, XA transaction]
+cluster:
+  nodes: 4
+  program: two-phase-commit
+  options: { prepareTime: 20ms, decisionTime: 20ms }
+  disk: { fsyncLatency: 1ms }
+network: { latency: 5ms }
+faults:
+  - { at: 35ms, crash: n1, for: 3s }
+modelCheck: { maxCrashes: 1, eventually: [committed + aborted >= 2] }
+run: { until: 3500ms }
+params:
+  crash: { path: "faults[0].at", choices: [10ms, 35ms, 100ms], label: crash of the coordinator }
+checks: [two-phase-commit/*]
+predict:
+  question: n2, n3 and n4 are prepared. At 35 ms the coordinator n1 crashes. What do the three do?
+  at: 35ms
+  choices: ["They commit, since all are prepared", "They abort after a time-out", "They wait until n1 is back"]
+  answer: 3
+  revealAt: 3s
+  explanation: Each has promised to do what n1 decides, and none knows what that is. n1 may have told one of the others.
+claims:
+  - description: Three seconds later all three still wait.
+    expect: role(n2, at=3s) == prepared and role(n3, at=3s) == prepared and role(n4, at=3s) == prepared
+  - description: The coordinator comes back, finds no decision on its disk, and aborts.
+    expect: role(n2) == aborted and role(n3) == aborted and role(n4) == aborted
+  - description: Had it crashed after the decision, all would have committed.
+    with: { crash: 100ms }
+    expect: role(n2, at=200ms) == committed and role(n3, at=200ms) == committed and role(n4, at=200ms) == committed
+lesson: ./two-phase-commit-blocking.md
+next: overload/utilization-and-latency
+view: { selected: n1 }
