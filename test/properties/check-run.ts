@@ -125,7 +125,7 @@ function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations 
 /** Counters of requests that have left a node. */
 export const OUTCOMES = [
   "served",
-  "availability",
+  "answered",
   "refused",
   "throttled",
   "shed",
