@@ -34,6 +34,8 @@ interface RequestCounts {
   storeOnlyUs: number;
   /** Requests that succeeded within the scope's time span, regardless of when they started. */
   completed: number;
+  /** Requests that ended within the part's time span with any outcome, whenever they started. */
+  ended: number;
 }
 
 type Entry = Pick<RecordedEntry, "type" | "process" | "f" | "error" | "update" | "spent">;
@@ -103,6 +105,7 @@ export class RunMetrics implements Observer {
           spentUs: [],
           storeOnlyUs: 0,
           completed: 0,
+          ended: 0,
         },
       }));
   }
@@ -175,7 +178,10 @@ export class RunMetrics implements Observer {
     if (startUs > this.#lastStartUs) return;
     for (let index = 0; index < this.tallies.length; index++) {
       const { part, requests } = this.tallies[index]!;
-      if (hasSucceeded && includes(part, client, timeUs)) requests.completed++;
+      if (!isStart && includes(part, client, timeUs)) {
+        requests.ended++;
+        if (hasSucceeded) requests.completed++;
+      }
       if (!includes(part, client, startUs)) continue;
       if (isStart) requests.started++;
       else if (hasSucceeded) countSuccess(requests, timeUs - startUs, entry);

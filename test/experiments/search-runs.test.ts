@@ -594,3 +594,22 @@ describe("the availability of a time span around a burst that overflows a queue"
     expect(spans.map((span) => held(span, 4940, "150ms"))).toEqual([undefined, undefined, false]);
   });
 });
+
+describe("a limit on error-rate", () => {
+  it.each([
+    ["metric(error-rate) < 0.6", true],
+    ["metric(error-rate) < 0.4", false],
+    ["metric(latency p99) < 16ms and metric(error-rate) < 0.6", true],
+    ["metric(latency p99) < 16ms and metric(error-rate) > 0.4", false],
+  ])("acts like one on availability if every second request is rejected: %s", (condition, expected) => {
+    expect(evaluate(condition, "serviceTime: 15ms, maxInFlight: 1", STEADY).held).toBe(expected);
+  });
+
+  it("counts requests that never complete as errors", () => {
+    // The last 101 of 1,000 requests reach a paused service, and have no timeout.
+    const more = "faults: [{ at: 8995ms, pause: s, for: 1h }]\nrun: { until: 10s }";
+    const held = (limit: string) =>
+      evaluate(`metric(error-rate, to=10s) <= ${limit}`, "serviceTime: 1ms", STEADY, more).held;
+    expect([held("0.1"), held("0.101")]).toEqual([false, true]);
+  });
+});

@@ -41,9 +41,10 @@ function errorsOf(source: string) {
 }
 
 it.each([
-  ["tps", "goodput"],
+  ["tps", "throughput"],
   ["success rate", "availability"],
-  ["error rate", "availability"],
+  ["error rate", "error-rate"],
+  ["failure rate", "error-rate"],
   ["p99", "latency p99"],
   ["p99.9", "latency p99.9"],
   ["p95", "latency p95"],
@@ -54,10 +55,6 @@ it.each([
 ])("suggests for the metric %s: %s", (name, nearest) => {
   const source = `${SOURCE}metrics: [${name}]\nclaims: [{ description: S, expect: "metric(${name}) > 0" }]`;
   expect(errorsOf(source).map((error) => error.nearest)).toEqual([nearest, nearest]);
-});
-
-it("explains that the error rate is the complement of the suggested metric", () => {
-  expect(errorsOf(`${SOURCE}metrics: [error-rate]`)[0]!.problem).toContain('1 minus "availability"');
 });
 
 it.each([

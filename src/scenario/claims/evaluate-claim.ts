@@ -152,11 +152,16 @@ function boundedBelow(expression: Expression): MetricRequest[] {
   if (expression.is !== "binary") return [];
   const { operator, left, right } = expression;
   if (operator === "and") return [...boundedBelow(left), ...boundedBelow(right)];
-  const larger = [
-    ...([">", ">=", "=="].includes(operator) ? [left] : []),
-    ...(["<", "<=", "=="].includes(operator) ? [right] : []),
-  ];
-  return larger.flatMap((side) => (side.is === "call" ? (side.call.metric ?? []) : []));
+  const metricsOnLargerSide = (first: Expression, second: Expression): MetricRequest[] =>
+    [
+      ...([">", ">=", "=="].includes(operator) ? [first] : []),
+      ...(["<", "<=", "=="].includes(operator) ? [second] : []),
+    ].flatMap((side) => (side.is === "call" ? (side.call.metric ?? []) : []));
+  // An upper bound on the error rate is a lower bound on the availability.
+  const implied = metricsOnLargerSide(right, left)
+    .filter(({ name }) => name === "error-rate")
+    .map((request) => ({ ...request, name: "availability" }));
+  return [...metricsOnLargerSide(left, right), ...implied];
 }
 
 /** Applies an operator in three-valued (Kleene) logic. */

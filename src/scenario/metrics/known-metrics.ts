@@ -18,8 +18,8 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["", true, undefined, undefined, ["split-votes", "term-increase", "skipped-faults"]],
   ["1 or 0", true, undefined, undefined, ["first-election-split"]],
   ["ms", true, "clients", undefined, ["latency mean", "latency sd", "latency min", "latency p10", "latency p25", "latency p50", "latency p75", "latency p90", "latency p95", "latency p99", "latency p99.9", "latency max", "read-latency mean", "read-latency sd", "read-latency min", "read-latency p10", "read-latency p25", "read-latency p50", "read-latency p75", "read-latency p90", "read-latency p95", "read-latency p99", "read-latency p99.9", "read-latency max", "write-latency mean", "write-latency sd", "write-latency min", "write-latency p10", "write-latency p25", "write-latency p50", "write-latency p75", "write-latency p90", "write-latency p95", "write-latency p99", "write-latency p99.9", "write-latency max", "cas-latency mean", "cas-latency sd", "cas-latency min", "cas-latency p10", "cas-latency p25", "cas-latency p50", "cas-latency p75", "cas-latency p90", "cas-latency p95", "cas-latency p99", "cas-latency p99.9", "cas-latency max", "queue-time", "service-time", "network-time", "backoff-time", "pool-wait-time", "store-time", "retry-time"]],
-  ["per s", true, "clients", undefined, ["goodput"]],
-  ["", true, "clients", undefined, ["availability", "operations-in-flight", "operations", "operations-ok", "operations-fail", "operations-info", "reads", "reads-ok", "reads-fail", "reads-info", "writes", "writes-ok", "writes-fail", "writes-info", "cas", "cas-ok", "cas-fail", "cas-info"]],
+  ["per s", true, "clients", undefined, ["goodput", "throughput", "request-rate"]],
+  ["", true, "clients", undefined, ["availability", "error-rate", "operations-in-flight", "operations", "operations-ok", "operations-fail", "operations-info", "reads", "reads-ok", "reads-fail", "reads-info", "writes", "writes-ok", "writes-fail", "writes-info", "cas", "cas-ok", "cas-fail", "cas-info"]],
   ["ms", true, "clients", "history", ["completion-time", "staleness mean", "staleness p50", "staleness p90", "staleness p95", "staleness p99", "staleness p99.9", "staleness max"]],
   ["", true, "clients", "history", ["stale-reads", "fresh-reads", "staleness-versions mean", "staleness-versions p50", "staleness-versions p90", "staleness-versions p95", "staleness-versions p99", "staleness-versions p99.9", "staleness-versions max", "resurrected-keys", "discarded-writes"]],
   ["", false, undefined, "history", ["lost-updates"]],
@@ -28,6 +28,7 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["1 or 0", true, undefined, "recovery", ["recovered"]],
   ["", true, "replicas", "samples", ["requests", "requests-retried", "requests-queued", "requests-expired", "requests-rejected", "requests-throttled", "requests-shed", "requests-served", "ejections", "cache-hits", "cache-misses", "cache-fetches", "cache-evictions", "hit-ratio", "utilization", "cpu-utilization", "in-flight mean", "messages-dropped", "dead-letters", "queue-length max", "messages-processed", "messages-redelivered", "messages-lost", "rebalances", "consumer-lag max"]],
   ["", true, undefined, "samples", ["attempts", "late-responses", "wasted-work"]],
+  ["per s", true, "clients", "samples", ["offered-load"]],
   ["ms", true, "replicas", "samples", ["queue-age max", "message-age max"]],
   ["ms", true, "replicas", "level", ["time-until active", "time-until queue-length", "time-until consumer-lag"]],
   ["", false, undefined, "samples", ["error-budget"]],
@@ -36,4 +37,4 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
 ];
 
 // prettier-ignore
-export const FRACTION_METRICS: readonly string[] = ["availability", "fresh-reads", "hit-ratio", "wasted-work", "utilization", "cpu-utilization"];
+export const FRACTION_METRICS: readonly string[] = ["availability", "error-rate", "fresh-reads", "hit-ratio", "wasted-work", "utilization", "cpu-utilization"];

@@ -85,11 +85,8 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
 function unknownMetric(name: string): TextDiagnostic {
   const nearest =
     findMeant(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames);
-  // A claim about an error rate would mean the opposite if only the name were replaced.
-  const note =
-    nearest === "availability" && /^(error|failure)/i.test(name) ? ': it is 1 minus "availability"' : "";
   return {
-    problem: `unknown metric "${name}"${note}${nearest === undefined ? ": see the list of metrics in docs/scenario-format.md" : ""}`,
+    problem: `unknown metric "${name}"${nearest === undefined ? ": see the list of metrics in docs/scenario-format.md" : ""}`,
     offset: 0,
     found: name,
     nearest,
@@ -179,8 +176,8 @@ function checkLevel(name: string, { text, offset }: Word): TextDiagnostic | unde
 
 /** Client metrics, each with the closest service metric. */
 const COUNTERPARTS = [
-  [/^(goodput|availability|operations-ok)$/, "requests-served"],
-  [/^operations$/, "requests"],
+  [/^(goodput|throughput|availability|operations-ok)$/, "requests-served"],
+  [/^(operations|request-rate|offered-load)$/, "requests"],
 ] as const;
 
 /** Validates the nodes of an `of` clause. */

@@ -32,6 +32,7 @@ const LATENCY = /^((?:\w+-)?latency) (.+)$/;
 /** The parts of the mean latency, such as `queue-time`. */
 const LATENCY_PARTS: ReadonlySet<string> = new Set(latencyBreakdownMetrics.map(({ name }) => name));
 const AVAILABILITY = "availability";
+const ERROR_RATE = "error-rate";
 
 interface ObjectiveValue {
   /** The value in the metric's unit. */
@@ -62,7 +63,8 @@ const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
   "in-flight mean",
 ]);
 /** Matches the metrics that describe only client requests. A backlog affects them only through those requests. */
-const CLIENT_METRIC = /^(availability|error-budget|goodput|operations(-.+)?)$/;
+const CLIENT_METRIC =
+  /^(availability|error-rate|error-budget|goodput|throughput|request-rate|offered-load|operations(-.+)?)$/;
 
 function isLatencyMetric(name: string): boolean {
   return LATENCY.test(name) || LATENCY_PARTS.has(name);
@@ -100,6 +102,7 @@ export function objectiveValue(
       bestCase: computeMetric(request, run),
     };
   if (request.name === ERROR_BUDGET) return worstErrorBudget(bounded, run);
+  if (request.name === ERROR_RATE) return errorRate(request, bounded, run);
   if (!isLatencyMetric(request.name) && request.name !== AVAILABILITY)
     return { value: computeMetric(request, run) };
   const { min, max } = countDiscarded(request, run);
@@ -107,6 +110,19 @@ export function objectiveValue(
   if (min === max) return worst;
   const best = valueOfRequests(request, bounded, run, min);
   return { ...worst, bestCase: best.bestCase ?? best.value };
+}
+
+/** Returns the complement of the availability, so that a search treats the two metrics alike. */
+function errorRate(request: MetricRequest, bounded: readonly MetricRequest[], run: RunView): ObjectiveValue {
+  const { value, bestCase, ...rest } = objectiveValue({ ...request, name: AVAILABILITY }, bounded, run);
+  // Rounding removes the error of the subtraction, so that 1 failure in 100 meets `<= 1%`.
+  const complement = (fraction: number | null): number | null =>
+    fraction === null ? null : Number((1 - fraction).toFixed(15));
+  return {
+    ...rest,
+    value: complement(value),
+    ...(bestCase !== undefined && { bestCase: complement(bestCase) }),
+  };
 }
 
 /** Returns the error budget consumption of the client group that has used the largest fraction of its budget. */
@@ -356,7 +372,7 @@ export function findUncertainDiscards(
   const { name, fromUs, toUs } = request;
   const hasUnconfirmed = brokerDiscards(view).some(({ unconfirmed }) => unconfirmed > 0);
   if (BACKLOG_METRICS.has(name)) return hasUnconfirmed ? "unconfirmed" : undefined;
-  if (!isLatencyMetric(name) && name !== AVAILABILITY && name !== ERROR_BUDGET) return undefined;
+  if (!isLatencyMetric(name) && ![AVAILABILITY, ERROR_RATE, ERROR_BUDGET].includes(name)) return undefined;
   const { min, max } = countDiscarded(request, view);
   if (min === max) return undefined;
   return hasUnconfirmed ? "unconfirmed" : fromUs === undefined && toUs === undefined ? "overlap" : "span";

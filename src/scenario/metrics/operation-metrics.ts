@@ -50,31 +50,38 @@ export const operationMetrics: readonly Metric[] = [
     fromCounts: ({ requests }, spanUs) => perSecond(requests.completed, spanUs),
   },
   {
-    name: "availability",
-    unit: "",
-    isFraction: true,
-    says:
-      "The fraction of requests that succeeded. A cas that found another value is a success, and an `update` is one " +
-      "request. Requests in flight at the end of the run are left out, and their number is reported. A claim about it is unknown if more requests are overdue than have failed. None if no request completed.",
+    name: "throughput",
+    unit: "per s",
+    says: "Completed requests per second of virtual time, including those that failed or timed out. A request counts when it completes. An `update` is one request.",
     hasWindow: true,
     scope: "clients",
-    compute: (view) => availability(outcomesOf(view)),
-    fromCounts: (tally) => availability(outcomesOfTally(tally)),
-    coverage(view, tally) {
-      const { started, succeeded, failed } = tally === undefined ? outcomesOf(view) : outcomesOfTally(tally);
-      return withOverdue(
-        { requests: started, covered: succeeded + failed, inFlight: started - succeeded - failed },
-        view,
-      );
-    },
-    whyUnknown(view, tally) {
-      const { started, succeeded, failed } = tally === undefined ? outcomesOf(view) : outcomesOfTally(tally);
-      const inFlight = started - succeeded - failed;
-      return inFlight <= failed
-        ? undefined
-        : describeUndecided(Math.min(inFlight, countOverdue(view)), failed);
-    },
+    compute: (view) =>
+      perSecond(
+        requestsOf(view, "endUs").filter(({ endUs }) => endUs !== undefined).length,
+        view.untilUs - view.fromUs,
+      ),
+    fromCounts: ({ requests }, spanUs) => perSecond(requests.ended, spanUs),
   },
+  {
+    name: "request-rate",
+    unit: "per s",
+    says: "New requests per second of virtual time, excluding retries and hedges. A request counts when it starts. An `update` is one request.",
+    hasWindow: true,
+    scope: "clients",
+    compute: (view) => perSecond(requestsOf(view).length, view.untilUs - view.fromUs),
+    fromCounts: ({ requests }, spanUs) => perSecond(requests.started, spanUs),
+  },
+  outcomeFraction(
+    "availability",
+    "succeeded",
+    "The fraction of requests that succeeded. A cas that found another value is a success, and an `update` is one " +
+      "request. Requests in flight at the end of the run are left out, and their number is reported. A claim about it is unknown if more requests are overdue than have failed. None if no request completed.",
+  ),
+  outcomeFraction(
+    "error-rate",
+    "failed",
+    "The fraction of completed requests that failed or timed out: 1 minus `availability`. A request that succeeds on a retry is not an error.",
+  ),
   {
     name: "operations-in-flight",
     unit: "",
@@ -167,8 +174,36 @@ function outcomesOfTally({ counts, requests }: Tally, f?: string): Outcomes {
   return { started: begun, succeeded, failed: ok + fail + info - succeeded };
 }
 
-function availability({ succeeded, failed }: Outcomes): number | null {
-  return succeeded + failed === 0 ? null : succeeded / (succeeded + failed);
+/** Returns the metric for the fraction of completed requests that had the given outcome. */
+function outcomeFraction(name: string, outcome: "succeeded" | "failed", says: string): Metric {
+  const fractionOf = (outcomes: Outcomes): number | null => {
+    const completed = outcomes.succeeded + outcomes.failed;
+    return completed === 0 ? null : outcomes[outcome] / completed;
+  };
+  return {
+    name,
+    unit: "",
+    isFraction: true,
+    says,
+    hasWindow: true,
+    scope: "clients",
+    compute: (view) => fractionOf(outcomesOf(view)),
+    fromCounts: (tally) => fractionOf(outcomesOfTally(tally)),
+    coverage(view, tally) {
+      const { started, succeeded, failed } = tally === undefined ? outcomesOf(view) : outcomesOfTally(tally);
+      return withOverdue(
+        { requests: started, covered: succeeded + failed, inFlight: started - succeeded - failed },
+        view,
+      );
+    },
+    whyUnknown(view, tally) {
+      const { started, succeeded, failed } = tally === undefined ? outcomesOf(view) : outcomesOfTally(tally);
+      const inFlight = started - succeeded - failed;
+      return inFlight <= failed
+        ? undefined
+        : describeUndecided(Math.min(inFlight, countOverdue(view)), failed);
+    },
+  };
 }
 
 function latencyMetric(f: string | undefined, statistic: string): Metric {
@@ -308,6 +343,6 @@ function count(
   };
 }
 
-function perSecond(events: number, spanUs: number): number | null {
+export function perSecond(events: number, spanUs: number): number | null {
   return spanUs <= 0 ? null : (events * 1e6) / spanUs;
 }

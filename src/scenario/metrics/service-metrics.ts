@@ -2,6 +2,7 @@ import { countLeading, formatPercent, valueAt } from "../../base/index.ts";
 import { measureNode, type Node, type NodeId } from "../../runtime/index.ts";
 import { gaugeMaxMetric, timeUntilMetric } from "./gauge-metrics.ts";
 import { sampledMetricFields, type Metric, type RunView } from "./metric.ts";
+import { perSecond } from "./operation-metrics.ts";
 
 /** The metrics of services. They are computed from samples, and are exact at sample times and at the end of the run. */
 export const serviceMetrics: readonly Metric[] = [
@@ -78,6 +79,18 @@ export const serviceMetrics: readonly Metric[] = [
     },
   },
   globalCounterMetric("attempts", "attempts", "Requests that clients sent, repeated ones included."),
+  {
+    ...sampledMetricFields(
+      "offered-load",
+      "Attempts that clients sent per second of virtual time, including retries and hedges. Requests that a client's policy rejects before sending are not counted. Each read and compare-and-set of an `update` is an attempt.",
+    ),
+    unit: "per s",
+    scope: "clients",
+    compute(view) {
+      const attempts = counterIncrease(view, "attempts", view.clients);
+      return attempts === null ? null : perSecond(attempts, view.untilUs - view.fromUs);
+    },
+  },
   globalCounterMetric(
     "late-responses",
     "late",

@@ -83,8 +83,8 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   idempotencykeys: ["idempotency", "options.idempotency"],
   consumers: ["consumerGroups", "calls", "consumer"],
   // Clients
-  rps: ["rate", "goodput"],
-  qps: ["rate", "goodput"],
+  rps: ["rate", "throughput"],
+  qps: ["rate", "throughput"],
   throughput: ["rate"],
   users: ["nodes", "count", "clients"],
   distribution: ["keyDistribution", "serviceTime", "latency"],
@@ -103,10 +103,9 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   duration: ["for", "until"],
   length: ["until"],
   // Metrics
-  tps: ["goodput"],
+  tps: ["throughput"],
   successrate: ["availability"],
-  errorrate: ["availability"],
-  failurerate: ["availability"],
+  failurerate: ["error-rate"],
   latency: ["latency mean", "serviceTime"],
   responsetime: ["latency mean"],
   meanlatency: ["latency mean"],

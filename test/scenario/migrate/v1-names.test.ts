@@ -41,7 +41,9 @@ describe("migrateCheckName", () => {
   it("converts every version 1 check to one that exists", () => {
     expect(Object.keys(checks).map(migrateCheckName)).toEqual(Object.values(checks));
     const reference = scenarioReference();
-    expect(Object.values(checks).filter((name) => !reference.includes(`\n| \`${name}\` |`))).toEqual([]);
+    // The table of keys renames the program in front of the slash.
+    const names = Object.values(checks).map((name) => name.replace(/^two-phase\//, "two-phase-commit/"));
+    expect(names.filter((name) => !reference.includes(`\n| \`${name}\` |`))).toEqual([]);
   });
 
   it("returns other text unchanged", () => {

@@ -65,7 +65,7 @@ export function worstCell(summaries: readonly CellSummary[], measure: Measure): 
 
 /** Metrics for which higher values are better. */
 const MORE_IS_BETTER =
-  /^(goodput|availability|recovered|fresh-reads|hit-ratio|cache-hits|requests-served|messages-processed|network-delivered|error-budget|(operations|reads|writes|cas)(-ok)?)( of | from | to | number |$)/;
+  /^(goodput|throughput|availability|recovered|fresh-reads|hit-ratio|cache-hits|requests-served|messages-processed|network-delivered|error-budget|(operations|reads|writes|cas)(-ok)?)( of | from | to | number |$)/;
 
 export function isMoreBetter({ kind, name }: Measure): boolean {
   return kind !== "metric" || MORE_IS_BETTER.test(name);
