@@ -3,6 +3,12 @@ export { InvalidInputError, type InputError } from "./base/index.ts";
 export type { CheckReport, RecordedEntry as HistoryEntry } from "./checkers/report/index.ts";
 export { checkHistory, type CheckHistoryOptions } from "./library/check-history.ts";
 export {
+  defineProgram,
+  type InvariantDefinition,
+  type OptionDefinition,
+  type ProgramDefinition,
+} from "./library/define-program.ts";
+export {
   findThreshold,
   optimize,
   sweep,
@@ -38,3 +44,5 @@ export {
   type Simulation,
   type SimulationResult,
 } from "./library/simulate.ts";
+export type { ClientRequest, Context, Message, NodeId } from "./runtime/index.ts";
+export type { CustomProgram } from "./scenario/index.ts";

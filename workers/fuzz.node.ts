@@ -1,5 +1,8 @@
 import { setFlagsFromString } from "node:v8";
 import { runFuzzJob, TrialRunner, type FuzzJobResult, type FuzzJob } from "../src/experiments/index.ts";
+import { loadInheritedPlugins } from "./plugins.node.ts";
+
+await loadInheritedPlugins();
 
 let runner: TrialRunner | undefined;
 

@@ -1,4 +1,7 @@
 import { RareRunner, type RareJobResult, type RareJob } from "../src/experiments/index.ts";
+import { loadInheritedPlugins } from "./plugins.node.ts";
+
+await loadInheritedPlugins();
 
 const runner = new RareRunner();
 

@@ -1,5 +1,8 @@
 import { setFlagsFromString } from "node:v8";
 import { JobRunner, type SweepTask } from "../src/experiments/index.ts";
+import { loadInheritedPlugins } from "./plugins.node.ts";
+
+await loadInheritedPlugins();
 
 let runner: JobRunner | undefined;
 

@@ -1,10 +1,11 @@
 import { Command, CommanderError } from "commander";
 import manifest from "../../package.json" with { type: "json" };
+import { InvalidInputError } from "../base/index.ts";
 import { resolveAliases } from "./aliases.ts";
 import { StoppedAtStartup } from "./cancellation.ts";
 import { COMMAND_GROUPS } from "./commands/index.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
-import { printJson, tell } from "./output/print.ts";
+import { printInputErrors, printJson, tell } from "./output/print.ts";
 
 const HELP_FOOTER = `
 Run "lightcone help COMMAND" for a command's options and examples.
@@ -22,6 +23,7 @@ export async function execute(words: readonly string[]): Promise<ExitCode> {
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return endOfParsing(error, words.includes("--json"));
+    if (error instanceof InvalidInputError) return printInputErrors(error.errors, words.includes("--json"));
     if (!(error instanceof StoppedAtStartup)) throw error;
     tell(error.message, true);
     if (words.includes("--json")) printJson({ verdict: "unknown", ended: error.ended });

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { piped, preloadPipes } from "./files.ts";
+import { addPluginOption } from "./options/plugin-option.ts";
 import { refuseOverwrite } from "./output/overwrite.ts";
 import { addWarnings } from "./output/warnings.ts";
 import { recordInvocation } from "./results/result-record.ts";
@@ -9,6 +10,7 @@ export function addHooks(command: Command): void {
   command.hook("preAction", refuseOverwrite);
   command.hook("preAction", () => preloadPipes(possiblePipes(command)));
   command.hook("postAction", () => piped.clear());
+  addPluginOption(command);
   recordInvocation(command);
   addWarnings(command);
 }

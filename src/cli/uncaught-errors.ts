@@ -19,8 +19,18 @@ export function endWithError(error: unknown): never {
 /** `words`: the command line's arguments. An error in a run has a replay line of its own, which is shorter to repeat. */
 function describeBug(error: unknown, words: readonly string[]): string {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  if (words.some((word) => /^--plugin(?:=|$)/.test(word))) return describePluginError(error, text);
   const replay = text.includes("\n  replay: ")
     ? ""
     : `  replay: npx lightcone ${words.map(shellQuote).join(" ")}\n`;
   return `Internal error: this is a bug in Lightcone, not in your scenario.\n${text}\n${replay}`;
+}
+
+/** The cause has the stack of the handler that threw. */
+function describePluginError(error: unknown, text: string): string {
+  const details =
+    error instanceof Error && error.cause instanceof Error
+      ? `${error.message}\nCaused by: ${error.cause.stack}`
+      : text;
+  return `Unexpected error in a plugin or in Lightcone. To replay it, pass the same --plugin flags.\n${details}\n`;
 }

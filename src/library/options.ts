@@ -26,14 +26,15 @@ export const seedSchema = z
 export function parseOptions<Shape extends z.ZodRawShape>(
   shape: Shape,
   options: unknown,
+  { argument, member } = { argument: "options", member: "option" },
 ): z.output<z.ZodObject<Shape>> {
   const parsed = z.strictObject(shape).safeParse(options);
   if (parsed.success) return parsed.data;
   throw new InvalidInputError(
     parsed.error.issues.flatMap((issue) => {
-      const name = issue.path.join(".") || "options";
+      const name = issue.path.join(".") || argument;
       return issue.code === "unrecognized_keys" && issue.path.length === 0
-        ? issue.keys.map((key) => unknownName(at(name), "option", key, Object.keys(shape)))
+        ? issue.keys.map((key) => unknownName(at(name), member, key, Object.keys(shape)))
         : { ...at(name), problem: issue.message.replace(/^(?:Invalid \w+|Too \w+): /, "") };
     }),
   );

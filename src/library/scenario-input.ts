@@ -5,9 +5,14 @@ import { InvalidInputError, migrateScenarioName, nearestName, type InputError } 
 import type { SweepSource } from "../experiments/index.ts";
 import {
   decodeScenarioFile,
+  extendRegistry,
   findSettingConflicts,
+  isCustomProgram,
   parseScenario,
+  withRegistry,
+  type CustomProgram,
   type LaterSettings,
+  type ProgramRegistry,
   type Scenario,
 } from "../scenario/index.ts";
 import { at, invalid, settingSchema, unwrap, type SettingValue } from "./options.ts";
@@ -19,11 +24,22 @@ export type ScenarioInput = string | Uint8Array | object;
 export interface ScenarioOptions {
   /** Overrides, by parameter name or path: `{ "network.loss": 0.1 }`. They are applied in order, like `--set`. */
   readonly set?: Readonly<Record<string, SettingValue>>;
+  /** Programs from `defineProgram` that the scenario can use in this call, as a list or as the values of an object. */
+  readonly programs?: readonly CustomProgram[] | Readonly<Record<string, CustomProgram>>;
   /** Cancels the call, which then rejects with the signal's reason. With a signal, the call periodically yields to the event loop. */
   readonly signal?: AbortSignal;
 }
 
+const programSchema = z.custom<CustomProgram>(isCustomProgram, "expected the result of defineProgram()");
+
 export const scenarioShape = {
+  programs: z
+    .preprocess(
+      (value) => (isPlainObject(value) && !isCustomProgram(value) ? Object.values(value) : value),
+      z.array(programSchema, "expected a list of programs"),
+    )
+    .default([])
+    .transform(toRegistry),
   set: z.record(z.string(), settingSchema).default({}),
   signal: z.instanceof(AbortSignal, { error: "expected an AbortSignal" }).optional(),
 };
@@ -40,7 +56,7 @@ const TIME_SLICE_MS = 50;
 /** Resolves a scenario argument and runs a task on it. */
 export async function withScenario<T>(
   input: ScenarioInput,
-  { set, signal }: z.output<z.ZodObject<typeof scenarioShape>>,
+  { programs, set, signal }: z.output<z.ZodObject<typeof scenarioShape>>,
   start: (source: SweepSource) => Task<T>,
 ): Promise<T> {
   const { file, text } = await resolveInput(input);
@@ -49,7 +65,7 @@ export async function withScenario<T>(
   try {
     for (;;) {
       signal?.throwIfAborted();
-      const step = task.next();
+      const step = withRegistry(programs, () => task.next());
       if (step.done === true) return step.value;
       if (signal === undefined || performance.now() < pauseAtMs) continue;
       await new Promise((resolve) => setTimeout(resolve));
@@ -71,6 +87,24 @@ export function parseSource(source: SweepSource, later: LaterSettings = {}): Sce
 export function checkSettings(source: SweepSource, later: LaterSettings): void {
   const conflicts = findSettingConflicts(source, later);
   if (conflicts.length > 0) unwrap({ ok: false, error: conflicts });
+}
+
+/** The most recent registry. The engine caches the scenario schema by registry, and rebuilding it takes longer than a short run. */
+let lastRegistry:
+  | { readonly programs: readonly CustomProgram[]; readonly registry: ProgramRegistry }
+  | undefined;
+
+function toRegistry(programs: readonly CustomProgram[]): ProgramRegistry {
+  const last = lastRegistry;
+  if (
+    last?.programs.length === programs.length &&
+    last.programs.every((one, index) => one === programs[index])
+  )
+    return last.registry;
+  const registry = extendRegistry(programs);
+  if (!registry.ok) throw invalid("programs", registry.error);
+  lastRegistry = { programs, registry: registry.value };
+  return registry.value;
 }
 
 async function resolveInput(input: unknown): Promise<{ readonly file: string; readonly text: string }> {

@@ -7,7 +7,9 @@ import {
   singleRunRecording,
   untriggeredSettings,
   warningsOf,
+  withRegistry,
   type Advance,
+  type AdvanceLimits,
   type Param,
   type Run,
   type RunResult,
@@ -117,6 +119,9 @@ export async function createSimulation(
   });
   const { cluster } = run;
   let outcome: Advance = "running";
+  const advance = (limits: AdvanceLimits): void => {
+    if (outcome === "running") outcome = withRegistry(parsed.programs, () => run.advance(limits));
+  };
   return {
     get nowUs() {
       return cluster.nowUs;
@@ -124,13 +129,8 @@ export async function createSimulation(
     get isDone() {
       return outcome !== "running";
     },
-    step() {
-      if (outcome === "running") outcome = run.advance({ maxEvents: cluster.events + 1 });
-    },
-    runUntil(time) {
-      const untilUs = time === undefined ? Infinity : parseTime(time);
-      if (outcome === "running") outcome = run.advance({ untilUs });
-    },
+    step: () => advance({ maxEvents: cluster.events + 1 }),
+    runUntil: (time) => advance({ untilUs: time === undefined ? Infinity : parseTime(time) }),
     nodes: () =>
       cluster.nodes.map(({ name, program, status, state }) => ({
         name,
@@ -139,7 +139,7 @@ export async function createSimulation(
         ...(state === undefined ? {} : program.roleOf?.(state)),
         state: clone(state),
       })),
-    result: () => evaluate(run, outcome),
+    result: () => withRegistry(parsed.programs, () => evaluate(run, outcome)),
   };
 }
 

@@ -123,4 +123,12 @@ export {
   type Summary,
 } from "./evaluate/summary.ts";
 export { isSelfCheck } from "./evaluate/checks.ts";
-export { programs } from "./programs.ts";
+export { programs, setPrograms } from "./programs.ts";
+export {
+  extendRegistry,
+  isCustomProgram,
+  toCustomProgram,
+  withRegistry,
+  type CustomProgram,
+  type ProgramRegistry,
+} from "./program-registry.ts";

@@ -12,3 +12,7 @@ export const loadPrograms: typeof whole.loadPrograms = async () => {
   if (isLoaded) programs = { ...protocols, ...services };
   return isLoaded;
 };
+
+export const setPrograms: typeof whole.setPrograms = (registry) => {
+  programs = registry;
+};

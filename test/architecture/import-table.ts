@@ -37,7 +37,7 @@ const table: Record<string, Layer> = {
     layers: ["base", "history", "kernel", "runtime", "scenario", "experiments"],
     packages: ["comlink", "zod"],
   },
-  workers: { layers: ["checkers", "checkers/report", "session", "experiments"], packages: "any" },
+  workers: { layers: ["checkers", "checkers/report", "scenario", "session", "experiments"], packages: "any" },
   ui: {
     layers: [
       "base",
@@ -52,7 +52,7 @@ const table: Record<string, Layer> = {
     types: ["scenario"],
     packages: "any",
   },
-  cli: { layers: belowFrontEnds, packages: "any" },
+  cli: { layers: [...belowFrontEnds, "workers"], packages: "any" },
   library: { layers: belowFrontEnds, packages: ["yaml", "zod"] },
 };
 

@@ -7,7 +7,7 @@ import { loadPageEngine } from "./page-engine.ts";
 
 const source = (program: string): ScenarioSource => ({
   file: "small.yaml",
-  text: `lightcone: 1\ntitle: Small\ncluster:\n  program: ${program}\nrun:\n  until: 1s\n`,
+  text: `lightcone: 2\ntitle: Small\ncluster:\n  program: ${program}\nrun:\n  until: 1s\n`,
 });
 
 async function begin(): Promise<{ readonly session: SessionApi; readonly names: () => string[] }> {

@@ -7,7 +7,9 @@ const { run, write } = workplace();
 
 const FLAG = /(?<![\w-])--[a-z][a-z-]*/g;
 const NODE_FLAGS = [
+  "--eval",
   "--expose-gc",
+  "--input-type",
   "--no-detect-ineffective-gcs-near-heap-limit",
   "--min-semi-space-size",
   "--max-old-space-size",

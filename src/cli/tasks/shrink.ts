@@ -2,6 +2,9 @@ import { ok, type InputError, type Result } from "../../base/index.ts";
 import { shrinkFailure, type Failure } from "../../experiments/index.ts";
 import { openScenario, type Opened } from "../input/open-scenario.ts";
 import type { Settings } from "../options/settings.ts";
+import { loadInheritedPlugins } from "../../../workers/plugins.node.ts";
+
+await loadInheritedPlugins();
 
 export interface Shrunk {
   readonly title: string;

@@ -1,6 +1,9 @@
 import type { InputError } from "../../base/index.ts";
 import { warningsOf } from "../../scenario/index.ts";
 import { openScenario } from "../input/open-scenario.ts";
+import { loadInheritedPlugins } from "../../../workers/plugins.node.ts";
+
+await loadInheritedPlugins();
 
 export interface Validation {
   readonly file: string;

@@ -1,0 +1,78 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { basename, relative, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { Command } from "commander";
+import { loadPlugin } from "../../../workers/plugins.node.ts";
+import { InvalidInputError, type InputError } from "../../base/index.ts";
+
+type Location = Pick<InputError, "file" | "line" | "column">;
+
+/** Commands that run no scenario themselves. `rerun` forwards the flag, and the web app of `serve` never loads plugins. */
+const WITHOUT_PLUGINS = ["list", "serve", "check", "cache-replay", "rerun"];
+
+/** Adds `--plugin`. Its hook must precede every hook that parses a scenario. */
+export function addPluginOption(command: Command): void {
+  if (WITHOUT_PLUGINS.includes(command.name())) return;
+  command.option(
+    "--plugin <file>",
+    "JavaScript module that exports custom programs; it runs with your permissions (repeatable)",
+    (file: string, previous: readonly string[] | undefined) => [...(previous ?? []), file],
+  );
+  command.hook("preAction", async () => {
+    for (const file of command.opts<{ plugin?: string[] }>().plugin ?? []) await load(file);
+  });
+}
+
+/** @throws InvalidInputError with the source location of the failure. */
+async function load(file: string): Promise<void> {
+  const whole = { file, line: 0, column: 0 };
+  if (!existsSync(file))
+    throw new InvalidInputError([{ ...whole, problem: "cannot load the plugin: there is no such file" }]);
+  const url = pathToFileURL(resolve(file)).href;
+  try {
+    await loadPlugin(url);
+  } catch (error) {
+    const location = error instanceof Error ? locate(error, url) : undefined;
+    const problem = `cannot load the plugin: ${error instanceof Error ? error.message : String(error)}`;
+    throw new InvalidInputError([{ ...(location ?? whole), problem }]);
+  }
+}
+
+function locate(error: Error, url: string): Location | undefined {
+  const stack = error.stack ?? "";
+  const location = locateExcerpt(stack) ?? locateFrame(stack) ?? locateImport(error.message);
+  if (location !== undefined || error.name !== "SyntaxError") return location;
+  // Node prints the position of a module's syntax error only if the error is uncaught.
+  const args = ["--input-type=module", "--eval", `import ${JSON.stringify(url)}`];
+  return locateExcerpt(spawnSync(process.execPath, args, { encoding: "utf8", timeout: 10_000 }).stderr);
+}
+
+/** Reads the header of a syntax error: `FILE:LINE`, the line of source code, and carets below the position. */
+function locateExcerpt(text: string): Location | undefined {
+  const [, file, line, indent] = /^(file:.+|\/.+|[A-Z]:\\.+):(\d+)\r?\n.*\r?\n([ \t]*)/m.exec(text) ?? [];
+  return file === undefined ? undefined : toLocation(file, Number(line), indent!.length + 1);
+}
+
+/** Returns the innermost stack frame in the user's own code. */
+function locateFrame(stack: string): Location | undefined {
+  const ownFolder = new URL(".", import.meta.url).href;
+  const frames = stack.matchAll(/^ +at (?:.*\()?(file:.+|\/.+|[A-Z]:\\.+):(\d+):(\d+)\)?$/gm);
+  const frame = [...frames].find(([, file]) => !file!.startsWith(ownFolder) && !/node_modules/.test(file!));
+  return frame && toLocation(frame[1]!, Number(frame[2]), Number(frame[3]));
+}
+
+/** Finds the import of a missing module. Node's message names only the module and the importing file. */
+function locateImport(message: string): Location | undefined {
+  const [, missing, importer] = /^Cannot find \w+ '(.+)' imported from (.+)$/m.exec(message) ?? [];
+  if (importer === undefined || !existsSync(importer)) return undefined;
+  const name = basename(missing!);
+  const lines = readFileSync(importer, "utf8").split("\n");
+  const index = lines.findIndex((text) => /\b(?:from|import)\s*\(?["']/.test(text) && text.includes(name));
+  return toLocation(importer, index + 1, 1);
+}
+
+function toLocation(pathOrUrl: string, line: number, column: number): Location {
+  const path = pathOrUrl.startsWith("file:") ? fileURLToPath(pathOrUrl) : pathOrUrl;
+  return { file: relative(".", path), line, column };
+}

@@ -1,0 +1,234 @@
+/** The public interface for writing a program, and its translation to the engine's `Program`. */
+import * as z from "zod";
+import { isLeadingRole } from "../base/index.ts";
+import type { Distribution } from "../kernel/index.ts";
+import {
+  CLIENT_MESSAGES,
+  createProgramEntry,
+  distribution,
+  duration,
+  probability,
+  wholeNumber,
+  type Context,
+  type Durable,
+  type Invariant,
+  type Message,
+  type NodeId,
+  type Program,
+  type Role,
+} from "../runtime/index.ts";
+import { toCustomProgram, type CustomProgram } from "../scenario/index.ts";
+import { invalid, parseOptions } from "./options.ts";
+
+/** An option that scenarios can set under `options`. Without a `default`, it is required. */
+export type OptionDefinition = { readonly description?: string } & (
+  | { readonly type: "duration" | "distribution" | "string"; readonly default?: string }
+  | { readonly type: "probability"; readonly default?: number | string }
+  | { readonly type: "integer"; readonly default?: number; readonly min?: number; readonly max?: number }
+  | { readonly type: "number"; readonly default?: number }
+  | { readonly type: "boolean"; readonly default?: boolean }
+);
+
+/** What handlers receive for each type of option. Durations are in microseconds. */
+export interface OptionTypes {
+  duration: number;
+  distribution: Distribution;
+  string: string;
+  probability: number;
+  integer: number;
+  number: number;
+  boolean: boolean;
+}
+
+export type OptionValues<O extends Record<string, OptionDefinition>> = {
+  readonly [Name in keyof O]: OptionTypes[O[Name]["type"]];
+};
+
+/** A safety property. It is checked after every event, on the node that handled the event. */
+export interface InvariantDefinition<S> {
+  /** Scenarios refer to it as `PROGRAM/NAME`. */
+  readonly name: string;
+  readonly description: string;
+  /**
+   * Returns a description of the violation, or undefined if the property holds.
+   *
+   * @param ghost - Plain data that all nodes share and that survives crashes, for properties that span nodes. Initially `{}`.
+   */
+  check(state: S, ghost: Record<string, unknown>, node: string): string | undefined;
+}
+
+/**
+ * A state machine that runs on each node. Handlers update `state` in place and act only through `ctx`. State and messages must be
+ * plain data, and a message must not be modified after it is sent.
+ */
+export interface ProgramDefinition<
+  S,
+  M extends Message,
+  O extends Record<string, OptionDefinition>,
+> extends Pick<Program<S, M>, "onDisk" | "onDisconnect" | "roles" | "roleOf" | "notes" | "contents"> {
+  /** The value of `program:` in a scenario. Lowercase letters, digits and hyphens. */
+  readonly name: string;
+  readonly options?: O;
+  /** The `kind` of every message that it sends. Include `Request` and `Response` to serve clients. */
+  readonly messages: readonly string[];
+  /** The name of every timer that it sets. */
+  readonly timers?: readonly string[];
+  /** Returns the initial state. */
+  init(options: OptionValues<O>, ctx: Context): S;
+  onMessage(state: S, from: NodeId, message: M, ctx: Context): void;
+  /** Required if there are `timers`. */
+  onTimer?(state: S, name: string, ctx: Context, key: number): void;
+  /** Returns the state after a crash, given what was synced to disk. Default: calls `init`. */
+  onRestart?(durable: Durable, ctx: Context, options: OptionValues<O>): S;
+  readonly invariants?: readonly InvariantDefinition<S>[];
+}
+
+const nameSchema = z.string().regex(/^[a-z][a-z\d-]*$/, "expected lowercase letters, digits and hyphens");
+const handler = z.custom((value) => typeof value === "function", "expected a function");
+const names = z.array(z.string().min(1));
+
+const OPTION_SCHEMAS: Readonly<Record<Exclude<keyof OptionTypes, "integer">, z.ZodType>> = {
+  duration,
+  distribution,
+  probability,
+  string: z.string(),
+  number: z.number(),
+  boolean: z.boolean(),
+};
+
+const optionBase = { description: z.string().optional(), default: z.unknown().optional() };
+const definitionShape = {
+  name: nameSchema,
+  options: z
+    .record(
+      z.string(),
+      z.discriminatedUnion(
+        "type",
+        [
+          z.strictObject({ ...optionBase, type: z.literal(Object.keys(OPTION_SCHEMAS)) }),
+          z.strictObject({
+            ...optionBase,
+            type: z.literal("integer"),
+            min: z.int().optional(),
+            max: z.int().optional(),
+          }),
+        ],
+        { error: `expected a type: ${Object.keys(OPTION_SCHEMAS).join(", ")} or integer` },
+      ),
+    )
+    .optional(),
+  messages: names,
+  timers: names.optional(),
+  roles: names.optional(),
+  notes: names.optional(),
+  init: handler,
+  onMessage: handler,
+  onTimer: handler.optional(),
+  onRestart: handler.optional(),
+  onDisk: handler.optional(),
+  onDisconnect: handler.optional(),
+  roleOf: handler.optional(),
+  contents: handler.optional(),
+  invariants: z
+    .array(z.strictObject({ name: nameSchema, description: z.string(), check: handler }))
+    .optional(),
+};
+
+/**
+ * Defines a program that scenarios can run. Pass it in the `programs` option, or export it from a `--plugin` file.
+ *
+ * @throws InvalidInputError if the definition is incomplete or has an unknown member.
+ */
+export function defineProgram<
+  S,
+  M extends Message = Message,
+  O extends Record<string, OptionDefinition> = Record<string, never>,
+>(definition: ProgramDefinition<S, M, O>): CustomProgram {
+  parseOptions(definitionShape, definition, { argument: "definition", member: "member" });
+  const { options, messages, timers = [], invariants = [], ...handlers } = definition;
+  if (timers.length > 0 && handlers.onTimer === undefined)
+    throw invalid("onTimer", "a program with timers requires this handler");
+  if ((handlers.roles === undefined) !== (handlers.roleOf === undefined))
+    throw invalid("roles", "roles and roleOf require each other");
+  // The engine checks consistency only for programs that have `contents`, so a store without it would always pass.
+  if (messages.includes("Response") && handlers.contents === undefined)
+    throw invalid(
+      "contents",
+      "a program that serves clients requires this function, which returns its keys and values",
+    );
+  const program: Program<S, M, OptionValues<O>> = {
+    onTimer: () => undefined,
+    onRestart: (_durable, ctx, values) => definition.init(values, ctx),
+    describe: (state) => ({ ...definition.roleOf?.(state), rows: [] }),
+    ...handlers,
+    timers,
+    notes: handlers.notes ?? [],
+    messages: Object.fromEntries(
+      messages.map((kind) => [kind, CLIENT_MESSAGES[kind] ?? { family: "other" }]),
+    ),
+    invariants: invariants.map(toInvariant),
+  };
+  const shape = Object.entries(options ?? {}).map(
+    ([name, option]) => [name, toOptionSchema(name, option)] as const,
+  );
+  const schema = z.strictObject(Object.fromEntries(shape)) as z.ZodType as z.ZodType<OptionValues<O>>;
+  return toCustomProgram(createProgramEntry(withRoleNotes(program), schema));
+}
+
+/** Records every change of `roleOf` in the notes from which election metrics and claims such as `leaders()` are computed. */
+function withRoleNotes<S, M extends Message, O>(program: Program<S, M, O>): Program<S, M, O> {
+  const { roleOf, onDisk, onDisconnect, notes = [] } = program;
+  if (roleOf === undefined) return program;
+  const record = (state: S, ctx: Context, previous?: Role): S => {
+    const { role, term } = roleOf(state);
+    if (role === previous?.role && term === previous.term) return state;
+    ctx.note("role", role, term);
+    if (isLeadingRole(role)) ctx.note("elected", `elected in term ${term}`, term);
+    return state;
+  };
+  const watch = (state: S, ctx: Context, handle: () => void): void => {
+    // `roleOf` may return part of the state, which the handler then modifies.
+    const { role, term } = roleOf(state);
+    handle();
+    record(state, ctx, { role, term });
+  };
+  return {
+    ...program,
+    notes: [...notes, "role", "elected"],
+    init: (options, ctx) => record(program.init(options, ctx), ctx),
+    onRestart: (durable, ctx, options) => record(program.onRestart(durable, ctx, options), ctx),
+    onMessage: (state, from, message, ctx) =>
+      watch(state, ctx, () => program.onMessage(state, from, message, ctx)),
+    onTimer: (state, name, ctx, key) => watch(state, ctx, () => program.onTimer(state, name, ctx, key)),
+    ...(onDisk && { onDisk: (state, token, ctx) => watch(state, ctx, () => onDisk(state, token, ctx)) }),
+    ...(onDisconnect && {
+      onDisconnect: (state, peer, reason, ctx) =>
+        watch(state, ctx, () => onDisconnect(state, peer, reason, ctx)),
+    }),
+  };
+}
+
+function toInvariant<S>(invariant: InvariantDefinition<S>): Invariant<S, Record<string, unknown>> {
+  return {
+    name: invariant.name,
+    says: invariant.description,
+    source: "",
+    ghost: () => ({}),
+    check(ghost, state, node, nameOf) {
+      const violation: unknown = invariant.check(state, ghost, nameOf(node));
+      if (violation === undefined || typeof violation === "string") return violation;
+      throw new TypeError(
+        `the invariant "${invariant.name}" must return a string or undefined, not a ${typeof violation}`,
+      );
+    },
+  };
+}
+
+function toOptionSchema(name: string, option: OptionDefinition): z.ZodType {
+  const base: z.ZodType =
+    option.type === "integer" ? wholeNumber(option.min ?? 0, option.max) : OPTION_SCHEMAS[option.type];
+  const issue = option.default === undefined ? undefined : base.safeParse(option.default).error?.issues[0];
+  if (issue !== undefined) throw invalid(`options.${name}.default`, issue.message);
+  const schema = option.default === undefined ? base : base.prefault(option.default);
+  return option.description === undefined ? schema : schema.describe(option.description);
+}

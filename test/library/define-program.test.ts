@@ -1,0 +1,141 @@
+import { expect, test } from "vitest";
+import {
+  createSimulation,
+  defineProgram,
+  fuzz,
+  InvalidInputError,
+  loadScenario,
+  simulate,
+  sweep,
+  type CustomProgram,
+} from "../../src/index.ts";
+
+/** Each node adds `increment` to its count at every tick. The first node leads from its second tick on. */
+function counter(increment: number): CustomProgram {
+  return defineProgram({
+    name: "counter",
+    options: {
+      interval: { type: "duration", default: "100ms" },
+      limit: { type: "integer", min: 1, default: 1_000 },
+    },
+    messages: [],
+    timers: ["tick"],
+    init({ interval, limit }, ctx) {
+      ctx.setTimer("tick", interval);
+      return { intervalUs: interval, limit, index: ctx.index, count: 0 };
+    },
+    onMessage() {},
+    onTimer(state, _name, ctx) {
+      state.count += increment;
+      ctx.setTimer("tick", state.intervalUs);
+    },
+    roles: ["follower", "leader"],
+    roleOf: ({ index, count }) => ({
+      role: index === 0 && count >= 2 * increment ? "leader" : "follower",
+      term: 1,
+    }),
+    invariants: [
+      {
+        name: "bounded",
+        description: "The count stays within the limit.",
+        check: ({ count, limit }, _ghost, node) => (count > limit ? `${node} reached ${count}` : undefined),
+      },
+    ],
+  });
+}
+
+const programs = [counter(1)];
+const scenario = {
+  lightcone: 2,
+  title: "Counter",
+  cluster: { nodes: 2, program: "counter" },
+  run: { until: "1050ms" },
+  metrics: ["time-to-leader"],
+};
+
+test("runs a custom program with its options, roles and invariants", async () => {
+  expect(await simulate(scenario, { programs })).toMatchObject({
+    verdict: "valid",
+    metrics: { "time-to-leader": 200 },
+  });
+  const { checks } = await simulate(scenario, {
+    programs: { counter: counter(1) },
+    set: { "cluster.options.limit": 3 },
+  });
+  expect(checks).toMatchObject([
+    { name: "counter/bounded", verdict: "invalid", why: expect.stringContaining("n1 reached 4") },
+  ]);
+});
+
+test("sweeps and fuzzes a custom program", async () => {
+  const { runs } = await sweep(scenario, {
+    programs,
+    vary: { "cluster.options.interval": ["10ms", "30ms"] },
+    seeds: 1,
+  });
+  expect(runs.map(({ metrics }) => metrics["time-to-leader"])).toEqual([20, 60]);
+  const { failures } = await fuzz(scenario, { programs, set: { "cluster.options.limit": 3 }, maxRuns: 16 });
+  expect(failures).toMatchObject([{ properties: ["counter/bounded"] }]);
+});
+
+test("interleaved simulations keep their own programs, and later calls see none", async () => {
+  const faults = [{ at: "550ms", crash: "n2", for: "250ms" }];
+  const simulations = await Promise.all(
+    [1, 10].map((increment) => createSimulation({ ...scenario, faults }, { programs: [counter(increment)] })),
+  );
+  while (!simulations[0]!.isDone) for (const simulation of simulations) simulation.step();
+  // By default, a restart calls `init` again.
+  expect(simulations.map((simulation) => simulation.nodes().map(({ state }) => state))).toMatchObject([
+    [{ count: 10 }, { count: 2 }],
+    [{ count: 100 }, { count: 20 }],
+  ]);
+  expect(simulations[1]!.result().verdict).toBe("valid");
+  await expect(simulate(scenario)).rejects.toThrow('unknown program "counter"');
+});
+
+test("validates a scenario against the program's options", async () => {
+  await expect(loadScenario(scenario, { programs, set: { "cluster.options.limit": 0 } })).rejects.toThrow(
+    "at least 1",
+  );
+  const cluster = { program: "counter", options: { intervall: "1s" } };
+  await expect(loadScenario({ ...scenario, cluster }, { programs })).rejects.toThrow(
+    'did you mean "interval"',
+  );
+});
+
+const minimal = { name: "counter", messages: [], init: () => ({}), onMessage() {} };
+
+test.each<[string, unknown]>([
+  ['programs: a program named "raft" already exists', [defineProgram({ ...minimal, name: "raft" })]],
+  ['programs: a program named "counter" already exists', [counter(1), counter(2)]],
+  ["programs.0: expected the result of defineProgram()", [minimal]],
+  ["programs: expected a list of programs", counter(1)],
+])("rejects with %s", async (message, given) => {
+  await expect(simulate(scenario, { programs: given as never })).rejects.toThrow(message);
+});
+
+test.each<[string, unknown]>([
+  ["definition: expected object, received undefined", undefined],
+  ["name: expected lowercase letters", { ...minimal, name: "My/Program" }],
+  ["init: expected a function", { ...minimal, init: undefined }],
+  ['unknown member "onTimmer"\n  did you mean "onTimer"?', { ...minimal, onTimmer() {} }],
+  ["onTimer: a program with timers requires this handler", { ...minimal, timers: ["tick"] }],
+  ["contents: a program that serves clients", { ...minimal, messages: ["Request", "Response"] }],
+  ["roles and roleOf require each other", { ...minimal, roles: ["leader"] }],
+  ["options.x.type: expected a type: duration", { ...minimal, options: { x: { type: "time" } } }],
+  ["options.x.default: ", { ...minimal, options: { x: { type: "duration", default: "soon" } } }],
+])("defineProgram throws %s", (message, definition) => {
+  expect(() => defineProgram(definition as never)).toThrow(message);
+  expect(() => defineProgram(definition as never)).toThrow(InvalidInputError);
+});
+
+test("an exception in a handler is the cause of the rejection", async () => {
+  const cause = new Error("broken");
+  const broken = defineProgram({
+    ...minimal,
+    init() {
+      throw cause;
+    },
+  });
+  await expect(simulate(scenario, { programs: [broken] })).rejects.toMatchObject({ cause, seed: "1" });
+});

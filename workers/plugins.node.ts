@@ -1,0 +1,31 @@
+/** Loads `--plugin` files, in the main thread and again in every worker thread, because functions cannot be sent between threads. */
+import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
+import { extendRegistry, isCustomProgram, setPrograms } from "../src/scenario/index.ts";
+
+/** The key under which new threads inherit the URLs of the plugins. */
+const PLUGIN_URLS = "lightcone:plugins";
+
+/** Imports a module and registers the programs that it exports, for this thread and for threads that start later. */
+export async function loadPlugin(url: string): Promise<void> {
+  await register(url);
+  setEnvironmentData(PLUGIN_URLS, [...pluginUrls(), url]);
+}
+
+/** Registers the main thread's plugins in a worker thread. */
+export async function loadInheritedPlugins(): Promise<void> {
+  if (!isMainThread) for (const url of pluginUrls()) await register(url);
+}
+
+function pluginUrls(): readonly string[] {
+  return (getEnvironmentData(PLUGIN_URLS) as string[] | undefined) ?? [];
+}
+
+async function register(url: string): Promise<void> {
+  const exported = Object.values((await import(/* @vite-ignore */ url)) as Record<string, unknown>);
+  const programs = exported.filter(isCustomProgram);
+  if (programs.length === 0)
+    throw new Error("the file exports no program; export the result of defineProgram()");
+  const registry = extendRegistry(programs);
+  if (!registry.ok) throw new Error(registry.error);
+  setPrograms(registry.value);
+}
