@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import {
+  cpSync,
   existsSync,
   lstatSync,
   mkdtempSync,
@@ -13,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { runInNewContext } from "node:vm";
 import { build, type Rolldown } from "vite";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 
 // What a stranger gets: the packed tarball, installed into an empty project.
@@ -47,14 +48,64 @@ test.each(["docs/library.md", "README.md"])("the library examples in %s run", (f
   const blocks = readFileSync(join(installed, file), "utf8").matchAll(/^```js\n(import [^]*?)^```/gm);
   for (const [, code] of blocks) {
     writeFileSync(join(project, "snippet.js"), code!);
-    expect(run(project, process.execPath, "snippet.js"), code).toMatch(/^(?![^]*undefined)./);
+    const output = run(project, process.execPath, "snippet.js");
+    expect(output, code).toMatch(/^(?![^]*undefined)./);
+    // A comment after `console.log` shows a line of the output.
+    for (const [, line] of code!.matchAll(/^console\.log.*; \/\/ (.+)$/gm))
+      expect(output.split("\n")).toContain(line);
   }
+});
+
+describe("the examples, copied into the project", () => {
+  const examples = join(project, "examples");
+  const node = (...args: string[]): string => run(examples, process.execPath, ...args);
+  beforeAll(() => cpSync(join(installed, "examples"), examples, { recursive: true }));
+
+  test("the custom protocol is safe only with durable votes", () => {
+    expect(node("protocol/run.js")).toMatch(
+      /^One run: valid.*\n.*true: valid after 300 runs\n.*false: invalid.*\n.* both led term/,
+    );
+  });
+
+  test("the installed command loads the custom protocol in its worker threads", () => {
+    const args = [
+      "sweep",
+      "protocol/election.yaml",
+      "--plugin",
+      "protocol/election.js",
+      "--seeds",
+      "3",
+      "--rows",
+    ];
+    expect(node(join(installed, "dist/node/cli.js"), ...args).match(/^\d,.*,valid,$/gm)).toHaveLength(3);
+  });
+
+  test("the sweep's confidence intervals contain the M/M/1 latencies", () => {
+    const intervals = [...node("sweep/sweep.js").matchAll(/CI (\S+) to (\S+)\)/g)];
+    const covers = [12.5, 20, 50].map(
+      (ms, index) => Number(intervals[index]![1]) <= ms && ms <= Number(intervals[index]![2]),
+    );
+    expect(covers).toEqual([true, true, true]);
+  });
+
+  test("the history check passes", () => {
+    expect(node("--test", "--test-reporter=tap", "history-check/store.test.js")).toContain(
+      "# pass 2\n# fail 0",
+    );
+  });
 });
 
 test("the library's types compile in strict mode", () => {
   writeFileSync(
     join(project, "use.ts"),
-    `import { simulate, sweep } from "lightcone";
+    `import { defineProgram, simulate, sweep } from "lightcone";
+    defineProgram({
+      name: "timer",
+      options: { delay: { type: "duration", default: "1s" } },
+      messages: [],
+      init: ({ delay }) => ({ delayUs: delay }),
+      onMessage: (state, _from, _message, ctx) => ctx.setTimer("tick", state.delayUs),
+    });
     const { verdict, metrics } = await simulate("consensus/first-election", { set: { "cluster.nodes": 3 } });
     export const result: ["valid" | "invalid" | "unknown", number | null] = [verdict, metrics["elections"]];
     // @ts-expect-error: seeds is a number.
