@@ -28,7 +28,7 @@ export interface HistoryEntry {
   /** Input on `invoke`; result on `ok`. `cas` takes `[expected, new]`. */
   readonly value: Value;
   readonly timeUs?: number;
-  /** The reason for a `fail` or `info`, such as `timed-out` or `not-leader`. */
+  /** The reason for a `fail` or `info`, such as `timeout` or `not-leader`. */
   readonly error?: string;
 }
 

@@ -263,7 +263,7 @@ export function onCallTimer(
   } else {
     forgetNode(caller, route, call.node);
     caller.hasNeededRetry ||= !isPastDeadline;
-    if (!caller.options.retry || isPastDeadline) return abandonCall(caller, slot, call, "timed-out", route);
+    if (!caller.options.retry || isPastDeadline) return abandonCall(caller, slot, call, "timeout", route);
     call.node = nextNode(caller, route, call);
     call.hops = 0;
   }

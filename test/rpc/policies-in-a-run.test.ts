@@ -12,8 +12,8 @@ it.each([false, true])(
     expect(
       answersOf("s: { serviceTime: 0 }", clients, "faults: [{ at: 900ms, pause: s, for: 300ms }]"),
     ).toEqual([
-      ["a", 1050, "timed-out"],
-      ["b", 2000, "breaker-open"],
+      ["a", 1050, "timeout"],
+      ["b", 2000, "circuit-open"],
       ["c", 3000],
       ["d", 4000],
     ]);
@@ -44,7 +44,7 @@ it.each(["", ", order: [bulkhead, retry]"])(
       `policy: { bulkhead: { maxConcurrent: 1, queueSize: 1, queueTimeout: 300ms }${order} }`,
     );
     expect(answersOf("s: { serviceTime: 5s }", clients)).toEqual([
-      ["b", 2300, "no-room"],
+      ["b", 2300, "bulkhead-full"],
       ["a", 6000],
     ]);
   },
@@ -65,7 +65,7 @@ describe("a timeout around a bulkhead", () => {
 
   it.each([
     ["600ms", ["b", 4000]],
-    ["300ms", ["b", 2300, "no-room"]],
+    ["300ms", ["b", 2300, "bulkhead-full"]],
   ])("is independent of a queue timeout of %s", (wait, expected) => {
     const clients = script(
       ["read: a", "read: b"],
@@ -84,15 +84,15 @@ it("a retry joins a bulkhead's queue at the end", () => {
   );
   expect(answersOf("s: { serviceTime: constant(2500ms) }", clients)).toEqual([
     ["a", 3500],
-    ["b", 4500, "no-room"],
+    ["b", 4500, "bulkhead-full"],
     ["c", 6000],
   ]);
 });
 
 describe.each(["breaker, limit", "breaker, retry", "breaker, limit, retry"])("with order [%s]", (order) => {
   it.each([
-    [false, "over-limit"],
-    [true, "breaker-open"],
+    [false, "client-rate-limited"],
+    [true, "circuit-open"],
   ])("a breaker counts rejections by the rate rateLimit: %s", (countsFull, error) => {
     const policy = `policy: { rateLimit: 1/min, retry: {}, circuitBreaker: { consecutiveFailures: 1, countsFull: ${countsFull} }, order: [${order}] }`;
     expect(
@@ -108,7 +108,7 @@ it("a breaker without trial calls stays open longer after each opening", () => {
     "s: { serviceTime: constant(100ms) }",
     script(["read: a", "read: b", "read: c"], policy),
   );
-  expect(answers.map(([, , error]) => error)).toEqual(["timed-out", "timed-out", "breaker-open"]);
+  expect(answers.map(([, , error]) => error)).toEqual(["timeout", "timeout", "circuit-open"]);
 });
 
 describe("adaptive throttling", () => {

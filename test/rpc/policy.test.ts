@@ -13,7 +13,7 @@ describe("a call under a policy", () => {
   it("is sent once where the policy has no retries", () => {
     const lone = withPolicy({ timeout: "100us" });
     lone.begin("read");
-    expect(lone.fire("timeout")).toMatchObject({ type: "fail", error: "timed-out" });
+    expect(lone.fire("timeout")).toMatchObject({ type: "fail", error: "timeout" });
     expect(lone.asked()).toEqual([0]);
     expect([...lone.timers]).toEqual([]);
   });
@@ -88,7 +88,7 @@ describe("a call under a policy", () => {
     lone.localUs = 100;
     lone.hear(0, { ...failed, attempt: 1 });
     lone.timers.set("timeout 0", 50);
-    expect(lone.fire("timeout")).toMatchObject({ type: "fail", error: "timed-out" });
+    expect(lone.fire("timeout")).toMatchObject({ type: "fail", error: "timeout" });
     expect([...lone.timers]).toEqual([]);
   });
 
@@ -146,7 +146,7 @@ describe("the layers of a caller", () => {
     lone.asked();
     lone.begin("read");
     expect(lone.asked()).toEqual([]);
-    expect(lone.fire("backoff")).toMatchObject({ type: "fail", error: "breaker-open" });
+    expect(lone.fire("backoff")).toMatchObject({ type: "fail", error: "circuit-open" });
     lone.localUs = 1000;
     lone.begin("read");
     expect(lone.asked()).toHaveLength(1);
@@ -158,7 +158,7 @@ describe("the layers of a caller", () => {
     lone.begin("read");
     lone.begin("read");
     expect(lone.asked()).toHaveLength(1);
-    expect(lone.fire("backoff", 2)).toMatchObject({ error: "no-room" });
+    expect(lone.fire("backoff", 2)).toMatchObject({ error: "bulkhead-full" });
     lone.hear(0, { session: 4, id: 1, outcome: "ok", attempt: 1 });
     expect(lone.requests()).toMatchObject([{ session: 14, id: 2 }]);
   });
@@ -167,7 +167,7 @@ describe("the layers of a caller", () => {
     const lone = withPolicy({ bulkhead: { maxConcurrent: 1, queueSize: 1, queueTimeout: "500us" } });
     lone.begin("read");
     lone.begin("read");
-    expect(lone.fire("timeout", 1)).toMatchObject({ type: "fail", error: "no-room" });
+    expect(lone.fire("timeout", 1)).toMatchObject({ type: "fail", error: "bulkhead-full" });
     expect(lone.caller.layers).toMatchObject({ inside: 1, waiting: 0 });
   });
 

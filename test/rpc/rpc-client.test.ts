@@ -29,7 +29,7 @@ describe("a call", () => {
       [1, 4, 1, 2],
       [2, 4, 1, 3],
     ]);
-    expect(lone.fire("timeout")).toMatchObject({ type: "info", error: "timed-out" });
+    expect(lone.fire("timeout")).toMatchObject({ type: "info", error: "timeout" });
     expect(lone.localUs).toBe(250);
     expect(lone.begin("write"), "a late attempt may still be carried out in the old session").toBe(14);
   });
@@ -52,10 +52,10 @@ describe("an answer that the server does not know the outcome of", () => {
     const lone = new LoneCaller();
     lone.begin("read");
     lone.begin("write");
-    const unknown = { outcome: "info", error: "timed-out" } as const;
+    const unknown = { outcome: "info", error: "timeout" } as const;
     expect(lone.hear(0, { session: 4, id: 1, ...unknown })).toMatchObject({
       type: "fail",
-      error: "timed-out",
+      error: "timeout",
     });
     expect(lone.hear(0, { session: 14, id: 2, ...unknown })).toMatchObject({ type: "info" });
   });

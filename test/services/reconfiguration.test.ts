@@ -129,7 +129,7 @@ describe("a new policy", () => {
     expect(answersOf("s: { concurrency: 9, serviceTime: 1s }", burst("abc"), faults)[0]).toEqual([
       "c",
       1020,
-      "no-room",
+      "bulkhead-full",
     ]);
   });
 

@@ -185,9 +185,9 @@ describe("histories of clients", () => {
       history.map(({ type, f, process, timeUs, error }) => [type, f, process, timeUs / 1000, error]),
     ).toEqual([
       ["invoke", "read", 0, 1000, undefined],
-      ["fail", "read", 0, 1700, "timed-out"],
+      ["fail", "read", 0, 1700, "timeout"],
       ["invoke", "write", 0, 2000, undefined],
-      ["info", "write", 0, 2700, "timed-out"],
+      ["info", "write", 0, 2700, "timeout"],
       ["invoke", "read", 1, 2800, undefined],
     ]);
   });

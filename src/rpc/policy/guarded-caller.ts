@@ -148,19 +148,6 @@ function reenter(caller: RpcClient, slot: number, call: GuardedCall, route: Rout
   }
 }
 
-/** The error that ends a call after a local rejection or a missing response, by failure kind. */
-const ERROR_BY_FAILURE: Readonly<Record<Failure, string>> = {
-  error: "error",
-  throttled: "throttled",
-  rejected: "refused",
-  timeout: "timed-out",
-  disconnected: "disconnected",
-  "circuit-open": "breaker-open",
-  "client-rate-limited": "over-limit",
-  "bulkhead-full": "no-room",
-  "client-throttled": "throttled-here",
-};
-
 /** Reports a call's final failure to the layers outside the retry loop and returns the error that ends the call. */
 function failCall(
   { layers, options }: RpcClient,
@@ -169,7 +156,7 @@ function failCall(
   nowUs: number,
 ): string {
   if (pass !== undefined) leaveLayers(layers!, options.policy!, pass, failure, nowUs);
-  return ERROR_BY_FAILURE[failure];
+  return failure;
 }
 
 /**
@@ -340,7 +327,7 @@ export function onGuardedResponse(
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(slot, token);
-  const isRejected = error === "throttled" || error === "refused";
+  const isRejected = error === "throttled" || error === "rejected";
   if (policy.adaptiveThrottling !== undefined)
     recordThrottleResult(layers.throttle!, policy.adaptiveThrottling, !isRejected, route.ctx.monotonicTime());
   let ended: CallResult | undefined;
@@ -357,7 +344,7 @@ export function onGuardedResponse(
     setLeaderHint(caller, from);
     ended = succeed(caller, slot, call, attempt, response, route);
   } else {
-    const failure = error === "refused" ? "rejected" : error === "throttled" ? error : "error";
+    const failure = isRejected ? error : "error";
     ended = endIfFailed(
       caller,
       slot,
@@ -543,7 +530,7 @@ function onDue(caller: RpcClient, slot: number, call: GuardedCall, route: Route)
       if (policy.adaptiveThrottling !== undefined)
         recordThrottleResult(layers.throttle!, policy.adaptiveThrottling, false, nowUs);
     }
-    return ERROR_BY_FAILURE.timeout;
+    return "timeout";
   }
   if (nowUs >= call.queueDeadlineUs) {
     layers.counts.bulkhead++;

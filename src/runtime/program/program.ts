@@ -396,12 +396,12 @@ export interface ClientResponse extends ReceiverTime {
    * A one-word error code. Callers handle the following specially, and treat any other as a server error (HTTP 500):
    *
    * - `throttled`: this caller exceeded its rate limit (429).
-   * - `refused`: the server has no capacity for any caller (503).
-   * - `too-late`: the request's `deadlineUs` has passed (504).
+   * - `rejected`: the server has no capacity for any caller (503).
+   * - `deadline-exceeded`: the request's `deadlineUs` has passed (504).
    * - `unsupported`: the operation is not supported, and is never retried.
    */
   readonly error?: string;
-  /** With `throttled` or `refused`, the minimum delay before a retry, in microseconds (HTTP Retry-After). */
+  /** With `throttled` or `rejected`, the minimum delay before a retry, in microseconds (HTTP Retry-After). */
   readonly retryAfterUs?: number;
   /**
    * The request's `attempt`, if the server echoes it. A caller can then distinguish a late response to an abandoned

@@ -76,7 +76,7 @@ function forward(state: BalancerState, handle: number, ctx: Context): void {
   recordArrival(state.saturation, state.waiting);
   const server = chooseBackend(state, pending, ctx);
   if (server === "none") {
-    failRequest(state, handle, "refused", ctx);
+    failRequest(state, handle, "rejected", ctx);
   } else if (server === "full" || isFull(state, server)) {
     // A retry that excludes a backend must not block the requests that can use it.
     const excluded = state.options.retries.to === "another" ? pending.failedAt.at(-1) : undefined;
@@ -184,7 +184,7 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
   const { client, server } = pending;
   if (client === undefined) {
     removePending(state, handle, ctx);
-    onHealthCheckResult(state, server, reply.error !== "refused", ctx);
+    onHealthCheckResult(state, server, reply.error !== "rejected", ctx);
     return;
   }
   if (reply.outcome === "redirect" && followRedirect(state, handle, reply, ctx)) return;
@@ -231,8 +231,8 @@ function followRedirect(
 
 /** Classifies a response as a backend failure. Returns undefined if the result reflects only the request itself. */
 function failureOf({ outcome, error }: ClientReply): Failure | undefined {
-  if (outcome === "ok" || error === undefined || error === "too-late") return undefined;
-  return error === "refused" ? "rejected" : error === "throttled" ? error : "error";
+  if (outcome === "ok" || error === undefined || error === "deadline-exceeded") return undefined;
+  return error === "rejected" || error === "throttled" ? error : "error";
 }
 
 /** Fails the attempts in flight to a backend whose connection was lost. */
@@ -260,7 +260,7 @@ export function onTimeout(state: BalancerState, handle: number, ctx: Context): v
   } else if (pending.waits === "connection") {
     state.triggered["connections.queueTimeout"] = true;
     state.saturation.heldBack++;
-    failRequest(state, handle, "refused", ctx);
+    failRequest(state, handle, "rejected", ctx);
   } else {
     pending.waits = undefined;
     recordLatency(pending, LATENCY_COMPONENT.backoff, ctx);
@@ -280,11 +280,9 @@ function onNoResponse(state: BalancerState, handle: number, failure: Failure, ct
   }
   if (failure !== "unreachable") pending.isUncertain = true;
   onFailure(state, server, failure, ctx);
-  if (!retry(state, handle, failure, ctx)) failRequest(state, handle, ERRORS[failure] ?? failure, ctx);
+  if (!retry(state, handle, failure, ctx))
+    failRequest(state, handle, failure === "unreachable" ? "rejected" : failure, ctx);
 }
-
-/** The error returned to the caller, for failures whose name differs from it. */
-const ERRORS: Readonly<Partial<Record<Failure, string>>> = { unreachable: "refused", timeout: "timed-out" };
 
 /** Retries a request that failed at its backend. Returns false if no retry is allowed. */
 function retry(state: BalancerState, handle: number, failure: Failure, ctx: Context): boolean {

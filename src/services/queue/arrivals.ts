@@ -37,7 +37,7 @@ function acceptMessage(state: QueueState, sender: Sender, ctx: Context): void {
     block(state, sender);
   } else if (overflow === "reject") {
     state.counts.refused++;
-    respond(sender.client, sender.request, { outcome: "fail", error: "refused" }, ctx);
+    respond(sender.client, sender.request, { outcome: "fail", error: "rejected" }, ctx);
   } else {
     state.triggered.room = true;
     state.counts.dropped++;

@@ -34,12 +34,12 @@ import { joinQueue, leaveQueue, takeNext } from "./waiting-queue.ts";
 import { beginWork, stopWork } from "./work.ts";
 
 const DONE: ServiceResponse = { outcome: "ok", isStateless: true };
-const REJECTED: ServiceResponse = { outcome: "fail", error: "refused" };
+const REJECTED: ServiceResponse = { outcome: "fail", error: "rejected" };
 /** Deadline exceeded. Sent so that intermediaries can release the request. */
-const DEADLINE_EXCEEDED: ServiceResponse = { outcome: "fail", error: "too-late" };
+const DEADLINE_EXCEEDED: ServiceResponse = { outcome: "fail", error: "deadline-exceeded" };
 
 /** The reason for dropping a request before service: its deadline, `queueTimeout` or `loadShedding`. */
-type DropReason = "too-late" | "expired" | "shed";
+type DropReason = "deadline-exceeded" | "expired" | "shed";
 
 /** Starts, queues or rejects a request. It may already have waited for the CPU or for a pause to end. */
 export function onRequest(state: ServiceState, client: NodeId, request: ClientRequest, ctx: Context): void {
@@ -130,7 +130,7 @@ function hasCpuBacklog({ cpuBacklog }: ServiceState, nowUs: number): boolean {
 
 /** Returns the limit that a waiting request has exceeded, if any. */
 function overdueReason(job: Job, nowUs: number): DropReason | undefined {
-  if (isPastDeadline(job, nowUs)) return "too-late";
+  if (isPastDeadline(job, nowUs)) return "deadline-exceeded";
   return remainingWaitUs(job, nowUs) < 0 ? timeoutReason(job) : undefined;
 }
 
@@ -152,7 +152,7 @@ function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropRea
 
 function drop(state: ServiceState, { client, request }: Job, reason: DropReason, ctx: Context): void {
   countsOf(state, request)[reason === "shed" ? "shed" : "expired"]++;
-  reply(state, client, request, reason === "too-late" ? DEADLINE_EXCEEDED : REJECTED, ctx);
+  reply(state, client, request, reason === "deadline-exceeded" ? DEADLINE_EXCEEDED : REJECTED, ctx);
 }
 
 function isFull(state: ServiceState): boolean {
@@ -349,7 +349,8 @@ function finish(
   depart(state, job, nowUs);
   reply(state, job.client, job.request, result, ctx, result.error === undefined ? job.time : undefined);
   if (result.error === undefined) countsOf(state, job.request).served++;
-  else if (result.error === "too-late" && isPastDeadline(job, nowUs)) countsOf(state, job.request).expired++;
+  else if (result.error === "deadline-exceeded" && isPastDeadline(job, nowUs))
+    countsOf(state, job.request).expired++;
   else countsOf(state, job.request).failed++;
   const hadSlot = state.options.blocking || state.options.calls.length === 0;
   if (job.unanswered === 0) slabRemove(state.jobs, handle);

@@ -82,7 +82,7 @@ describe("sloppy quorums and hinted handoff (§4.6)", () => {
   };
 
   it("a strict quorum refuses what a sloppy one accepts", () => {
-    expect(outcomes(runOf({ workload, faults }))).toEqual(["write info timed-out", "read fail unavailable"]);
+    expect(outcomes(runOf({ workload, faults }))).toEqual(["write info timeout", "read fail unavailable"]);
     const sloppy = runOf({ workload, faults, options: { sloppy: true } });
     expect(outcomes(sloppy)).toEqual(["write ok 1", "read ok 1"]);
     expect(notesOf(sloppy, "hint").map(({ text }) => text)).toEqual(["keeps x for n2", "keeps x for n3"]);
@@ -90,7 +90,7 @@ describe("sloppy quorums and hinted handoff (§4.6)", () => {
 
   it("hints do not count in a strict quorum", () => {
     const cluster = runOf({ workload, faults, options: { hintedHandoff: true } });
-    expect(outcomes(cluster)).toEqual(["write info timed-out", "read fail unavailable"]);
+    expect(outcomes(cluster)).toEqual(["write info timeout", "read fail unavailable"]);
     expect(notesOf(cluster, "hint")).toHaveLength(2);
   });
 

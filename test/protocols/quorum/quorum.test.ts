@@ -113,7 +113,7 @@ describe("get and put (§4.5)", () => {
       ],
     };
     const faults: StoreSetup["faults"] = [[50 * MS, { do: "crash", nodes: ["n2", "n3"] }]];
-    expect(endings({ workload, faults })).toEqual(["write info timed-out", "read fail unavailable"]);
+    expect(endings({ workload, faults })).toEqual(["write info timeout", "read fail unavailable"]);
     expect(endings({ workload, faults, options: { r: 1, w: 1 } })).toEqual(["write ok 1", "read ok 1"]);
   });
 });

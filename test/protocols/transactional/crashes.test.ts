@@ -16,7 +16,7 @@ describe("a crash", () => {
       [101, "c1", ["w", "x", 1]],
       [500, "c2", ["r", "x"]],
     ];
-    expect(outcomes(transactions)).toEqual(["timed-out", [null]]);
+    expect(outcomes(transactions)).toEqual(["timeout", [null]]);
     expect(outcomes(transactions, { bug: "ack-before-sync" })).toEqual([[], [null]]);
   });
 

@@ -91,7 +91,7 @@ describe("CoDel", () => {
     const clients = "people: { calls: s, rate: 12000/s, retry: false, mix: { read: 100 } }";
     const { cluster } = runOf("s: { serviceTime: 200us, loadShedding: codel }", clients, "", "700ms");
     const [first, ...others] = valuesOf(cluster.history)
-      .filter(({ error }) => error === "refused")
+      .filter(({ error }) => error === "rejected")
       .map(({ timeUs }) => timeUs);
     // The first request that leaves the queue from then on: there is one in 200 µs.
     const laws = [100, 170.7, 228.4, 278.5, 323.2].map((ms) => Math.ceil((first! + ms * 1_000) / 200) * 200);

@@ -99,7 +99,9 @@ describe("a propagated deadline", () => {
   ])("that expires before a call of %s makes a write %s", (calls, outcome) => {
     const work = outcome === "fail" ? "600ms" : "0";
     const services = `s: { serviceTime: ${work}, calls: ${calls}, policy: {} }\n${DB}\nslow: { serviceTime: 600ms }`;
-    expect(responsesOf(services, script(["write: [x, 1]"], policy))).toEqual([`${outcome} too-late`]);
+    expect(responsesOf(services, script(["write: [x, 1]"], policy))).toEqual([
+      `${outcome} deadline-exceeded`,
+    ]);
   });
 
   it("is reduced by the time that a request spends in a balancer", () => {
