@@ -1,19 +1,19 @@
 lightcone-path: 1
 title: Caches
-says: What a cache hides, until it is empty
+says: What a cache hides until it is cold
 steps:
   - lesson: caches/stampede
   - lesson: caches/cold-cache
-    because: One value that ends costs fifty fetches. Now all of them end, and the site depends on the cache.
+    because: One expired entry causes fifty fetches. Now every entry is gone, and the site depends on the cache.
   - lesson: caches/synchronized-expiry
-    because: It need not be a mistake. What was made together ends together.
+    because: No operator error is needed. Entries that were cached together expire together.
   - lesson: caches/purge-storm
-    because: A second cache behind the first one takes most of such a wave.
+    because: A second cache tier absorbs most of such a burst of misses.
   - lesson: caches/scan-resistance
-    because: A cache can also be full, and full of the wrong things.
+    because: A cache can also be full of the wrong entries.
   - lesson: caches/hot-key
-    because: More caches have more room. They do not help against one key.
+    because: More cache nodes add capacity, but they do not help with a single hot key.
   - lesson: caches/stale-set
-    because: So far the answers were only slow. They can also be wrong.
+    because: So far, responses were only slow. They can also be stale.
   - lesson: caches/write-behind
-    because: That was about reading. A cache that takes writes can lose them.
+    because: That was the read path. A cache that buffers writes can lose them.

@@ -1,9 +1,9 @@
 lightcone-path: 1
 title: Clocks
-says: The order of events when clocks disagree
+says: Ordering events when clocks disagree
 steps:
   - lesson: clocks/clock-skew
   - lesson: clocks/lamport-and-vector
-    because: If the time of day cannot put causes before effects, a counter can.
+    because: Wall-clock time cannot order causes before effects, but a counter can.
   - lesson: clocks/hybrid-logical-clock
-    because: A counter does not say how late it is. This clock does both.
+    because: A counter says nothing about wall-clock time. A hybrid logical clock provides both.

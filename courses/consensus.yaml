@@ -1,25 +1,25 @@
 lightcone-path: 1
 title: Consensus
-says: Agreement among nodes, and its limits when some cannot be reached
+says: Agreement among nodes, and its limits when some are unreachable
 steps:
   - lesson: consensus/leader-partition
   - lesson: consensus/first-election
-    because: Somebody had to become the leader first. This is how.
+    because: That leader had to be elected first. This is how an election works.
   - lesson: consensus/split-vote
     because: An election can also end without a winner.
   - lesson: consensus/unsynced-entries
-    because: A leader is elected. Now it crashes, and its disk has not kept everything that it knew.
+    because: A leader is elected. Now it crashes before all of its log is on disk.
   - lesson: consensus/minority-partition
-    because: A crashed leader is silent. One that is cut off goes on talking to its clients.
+    because: A crashed leader is silent. A partitioned leader keeps talking to its clients.
   - lesson: consensus/flapping-link
-    because: There the network was cut in both directions. Here a link fails in one direction only, again and again.
+    because: That partition cut both directions. Here a link fails repeatedly, in one direction only.
   - lesson: consensus/flapping-link-with-prevote
-    because: The same link once more, with the two rules that were made for it.
+    because: The same link, with the two Raft extensions designed for it.
   - lesson: consensus/crash-vs-pause
-    because: So far a leader was either there or gone. The others notice the one much earlier than the other.
+    because: A leader can crash or just pause. Its peers detect a crash much sooner.
   - lesson: consensus/lease-read
-    because: Asking a majority for every read is slow. A leader can trust its clock instead, if the clock is right.
+    because: Contacting a majority for every read is slow. A leader can rely on a lease instead, if its clock is accurate.
   - lesson: consensus/dueling-proposers
-    because: "Raft has one leader for this reason: two that propose at once can stop each other for ever."
+    because: "This is why Raft has a single leader: two concurrent proposers can preempt each other forever."
   - lesson: consensus/random-nemesis
-    because: Each fault so far came alone. Here they come in any order, and together.
+    because: So far, faults came one at a time. Here they overlap, in random order.

@@ -4,24 +4,24 @@ says: The values a read may return
 steps:
   - lesson: consistency/cp-partition
   - lesson: consistency/ap-partition
-    because: The same partition, and a store that made the other choice.
+    because: The same partition, in a store that chooses availability instead.
   - lesson: consistency/follower-reads
-    because: Between these two there is much room. This store gives up only that a read is new.
+    because: Many models lie between these two extremes. This store gives up only the freshness of reads.
   - lesson: consistency/read-your-writes
-    because: An old answer hurts most when the new value is your own.
+    because: A stale read hurts most when it misses your own write.
   - lesson: consistency/session-token
-    because: The same photo, and a client that carries what it has seen.
+    because: The same photo, but the client carries a token that records what it has seen.
   - lesson: consistency/monotonic-reads
-    because: Not only your own writes can go missing. What you have already read can, too.
+    because: Your own writes are not all that can disappear. So can data that you have already read.
   - lesson: consistency/causality-violation
-    because: The last lessons looked at one client. Between two clients effects can come before their causes.
+    because: The previous lessons followed one client. Across clients, effects can appear before their causes.
   - lesson: consistency/causal-order
     because: A replica can wait for the question before it shows the reply.
   - lesson: consistency/causal-divergence
-    because: Causality orders what depends on each other. The rest stays open.
+    because: Causal consistency orders dependent writes. It leaves concurrent writes unordered.
   - lesson: consistency/lww-clock-skew
-    because: Replicas can agree by taking the latest write. Then clocks decide what is kept.
+    because: Replicas can converge by keeping the latest write. Then clocks decide which write survives.
   - lesson: consistency/or-set
-    because: Nothing need be thrown away if the type of the data knows how to merge.
+    because: No write has to be discarded if the data type defines a merge.
   - lesson: consistency/causal-availability
-    because: Stores without a leader need such care. This is what one gets for it.
+    because: Leaderless stores need this extra care. In return, they stay available.

@@ -1,21 +1,21 @@
 lightcone-path: 1
 title: Queues and streams
-says: What comes twice, too late, or never
+says: Messages that arrive twice, late, or never
 steps:
   - lesson: messages/unbounded-queue
   - lesson: messages/backpressure
-    because: A bound can refuse messages. It can also slow down those who send them.
+    because: A bounded queue can reject messages. It can also slow down its producers.
   - lesson: messages/poison-message
-    because: Even a short queue can stand still. One message is enough.
+    because: Even a short queue can stall. One bad message is enough.
   - lesson: messages/retry-reordering
-    because: A message that fails is delivered again. By then others have gone by.
+    because: A failed message is redelivered. By then, later messages have overtaken it.
   - lesson: messages/duplicate-delivery
-    because: And sometimes it had not failed at all.
+    because: Sometimes the redelivered message had not failed at all.
   - lesson: messages/consumer-lag
-    because: A stream keeps the order with many workers. Each of them has a part of it, and that has to be agreed on.
+    because: A stream preserves order across many consumers. Each owns some partitions, and the group must agree on the assignment.
   - lesson: messages/dual-write
-    because: Twice is bad. Never is worse, and it happens before the queue has the message.
+    because: A duplicate is bad. A lost message is worse, and it is lost before it reaches the queue.
   - lesson: messages/outbox
-    because: Two systems cannot be changed together. One can.
+    because: Two systems cannot be updated atomically. A single database can.
   - lesson: messages/projection-lag
-    because: Who is told of changes knows them a little later. That shows when somebody looks.
+    because: A subscriber learns of each change a little later. Its readers can see the lag.

@@ -4,40 +4,40 @@ says: Outages that outlive their cause
 steps:
   - lesson: overload/utilization-and-latency
   - lesson: overload/retry-storm
-    because: A busy server has long queues. Impatient clients make them longer, and then they never end.
+    because: A busy server has a long queue. Retries make it longer, until it never drains.
   - lesson: overload/stall-tolerance
-    because: Not every stall ends like that. It depends on its length and on the load.
+    because: Not every stall ends in a retry storm. It depends on the stall's duration and on the load.
   - lesson: overload/metastable-failure
-    because: The stall need not be anybody's mistake. An election takes a second or two.
+    because: A stall needs no bug or operator error. A leader election takes a second or two.
   - lesson: overload/retry-storm-mitigations
-    because: So what would have helped? Ten changes to the same outage, each from the same moment.
+    because: What would have helped? Ten changes to the same outage, each applied at the same time.
   - lesson: overload/aggressive-timeouts
-    because: A storm needs no outage. A time-out below the usual answer is enough.
+    because: A retry storm needs no outage. A timeout below the typical latency is enough.
   - lesson: overload/thundering-herd
-    because: Waiting before the next attempt helps only if not everybody waits equally long.
+    because: Backoff helps only if clients do not all wait equally long.
   - lesson: overload/hedged-requests
-    because: "Retries can also do good: not after a failure, but before one."
+    because: A second attempt can also help, if it is sent before the first one fails.
   - lesson: overload/power-of-two-choices
     because: Where a request goes matters as much as how often it is sent.
   - lesson: overload/black-hole-server
-    because: The least busy server is a good choice, unless it is idle because it fails.
+    because: The least loaded server is a good choice, unless it is idle because it fails fast.
   - lesson: overload/thread-pool-exhaustion
-    because: So far one service was slow. It takes those with it that wait for it.
+    because: So far, one service was slow. It can also take down the callers that block on it.
   - lesson: overload/circuit-breaker-false-trip
-    because: A circuit breaker stops such calls. It must know whose fault a failure was.
+    because: A circuit breaker stops such calls, but it must attribute each failure to the right service.
   - lesson: overload/circuit-breaker-with-retries
-    because: "This one makes the opposite mistake: it does not open when it should."
+    because: "This breaker has the opposite problem: it stays closed when it should open."
   - lesson: overload/lifo-under-overload
-    because: When there is more work than time, somebody is not served. The question is who.
+    because: Under overload, some requests are not served. The queue discipline decides which.
   - lesson: overload/deadline-propagation
-    because: A queue should at least not hold those who have already left.
+    because: At the least, a server should skip requests whose callers have timed out.
   - lesson: overload/noisy-neighbor
-    because: Among those who wait, one customer can take all the room.
+    because: In a shared queue, one tenant can take all the capacity.
   - lesson: overload/fixed-window-burst
-    because: A limit for each customer helps, if it is counted well.
+    because: A per-tenant rate limit helps, if it counts requests accurately.
   - lesson: overload/health-check-cascade
-    because: A balancer protects clients from ill servers, and can take out the healthy ones.
+    because: Health checks protect clients from failing servers, but they can also eject healthy ones.
   - lesson: overload/outlier-ejection
-    because: Even when the servers are back, somebody must notice.
+    because: When servers recover, the load balancer still has to notice.
   - lesson: overload/load-shedding
-    because: "At last the simplest protection: a queue that does not keep everybody."
+    because: "Finally, the simplest protection: a queue that sheds excess requests."

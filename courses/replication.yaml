@@ -4,30 +4,30 @@ says: Copies of the data, and what survives a crash
 steps:
   - lesson: replication/single-point-of-failure
   - lesson: replication/synchronous-replication
-    because: One copy is away when its server is. With more copies somebody must decide when a write is done.
+    because: A single copy is unavailable when its server is down. With more copies, the system must decide when to acknowledge a write.
   - lesson: replication/async-failover
-    because: A write that waits for nobody is fast. This is its risk.
+    because: A write that waits for no replica is fast, but it can be lost.
   - lesson: replication/stale-primary
-    because: That primary was dead. This one only stood still, and comes back.
+    because: That primary crashed. This one only pauses, and then resumes.
   - lesson: replication/sentinel-discovery
-    because: The same mistake in a store that many people run, with three managers beside it.
+    because: The same problem in a widely used store, Redis, monitored by three Sentinels.
   - lesson: replication/split-brain
-    because: "Here nobody stands still: the network is cut, and both sides have a primary."
+    because: "Here no node pauses: the network is partitioned, and each side has a primary."
   - lesson: replication/fencing
-    because: The old primary cannot know that it was replaced. So the others must stop listening to it.
+    because: The old primary cannot know that it was replaced, so the other nodes must reject its writes.
   - lesson: replication/chain-reads
-    because: A primary sends each write to all backups. The copies can also pass it on, one to the next.
+    because: A primary sends each write to all backups. Replicas can instead forward it along a chain.
   - lesson: replication/chain-tail-fails
-    because: In a chain the last server answers the reads. What if it crashes?
+    because: In a chain, the tail serves the reads. What if it crashes?
   - lesson: replication/quorum-overlap
-    because: Primary and chain need somebody who reorders them after a crash. Quorums need nobody.
+    because: Primary-backup and chain replication need reconfiguration after a crash. Quorums do not.
   - lesson: replication/quorum-too-small
-    because: Two of three always meet. Smaller quorums are faster, and may miss each other.
+    because: Quorums of two out of three always overlap. Smaller quorums are faster, but may not overlap.
   - lesson: replication/sloppy-quorum
-    because: When too few of the right nodes are up, others can stand in for them. That saves the write only if they live.
+    because: When too few of a key's replicas are up, fallback replicas can take the write. It survives only if they do.
   - lesson: replication/tombstone-resurrection
-    because: Copies that were missed are handed over later. That goes wrong for something that is no longer there.
+    because: Missed writes are handed off later. That goes wrong for a key that has since been deleted.
   - lesson: replication/stale-redelivery
-    because: Replicas compare what they hold. A search index or a cache only hears of changes, and not always in order.
+    because: Replicas compare their data. A search index or a cache only receives changes, and not always in order.
   - lesson: replication/text-merge
-    because: So far one of two writes had to lose. Texts can keep both.
+    because: So far, one of two concurrent writes had to lose. A text CRDT keeps both.

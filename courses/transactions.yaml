@@ -1,15 +1,15 @@
 lightcone-path: 1
 title: Transactions
-says: Several reads and writes as one step, and the anomalies when they are not
+says: Several reads and writes as one atomic step, and the anomalies of weak isolation
 steps:
   - lesson: transactions/lost-update
   - lesson: transactions/write-skew
-    because: There both wrote to the same place, which a database can notice. Here they write to two.
+    because: Those transactions wrote the same key, which a database can detect. These write different keys.
   - lesson: transactions/write-skew-serializable
     because: The same two doctors, in a database that locks what they read.
   - lesson: transactions/without-commit-wait
-    because: Locks make readers wait. Timestamps need not, on any number of servers, but they come from clocks.
+    because: Locks block readers. Timestamps need not, on any number of servers, but they depend on clocks.
   - lesson: transactions/commit-wait
-    because: Clocks are wrong by a known amount. So one can wait until it does not matter.
+    because: If clock error has a known bound, a commit can wait it out.
   - lesson: transactions/two-phase-commit-blocking
-    because: One database can undo what it has not committed. Several have to agree on whether to.
+    because: One database can roll back on its own. Several must agree on whether to commit.

@@ -1,8 +1,8 @@
 lightcone: 2
-title: A flushed cache, and a dead database
+title: Cold cache
 concept: caches
-summary: The cache is flushed once. The database gets more than twenty times its usual load, and neither of them recovers.
-keywords: [cold cache, cache avalanche, thundering herd, metastable failure, cache restart]
+summary: The cache is purged once. The database receives more than twenty times its normal load, and the system does not recover.
+keywords: [cache avalanche, cold cache, thundering herd, metastable failure, cache restart]
 services:
   cache: { program: cache, calls: database }
   database: { concurrency: 4, serviceTime: 10ms, maxInFlight: 1000 }
@@ -17,13 +17,13 @@ params:
   singleFlight: { path: services.cache.singleFlight, choices: [false, true], label: single flight }
 metrics: [hit-ratio from 20s to 25s, goodput from 20s to 25s, hit-ratio from 50s, goodput from 50s, latency p99 from 50s, recovered]
 claims:
-  - { description: "The cache answers 95% of all requests.", expect: "metric(hit-ratio, from=20s, to=25s) > 0.95" }
+  - { description: "Before the purge, the hit ratio is above 95%.", expect: "metric(hit-ratio, from=20s, to=25s) > 0.95" }
   - { description: "Half a minute after the purge, most requests still fail.", expect: "metric(goodput, from=50s) < 400/s" }
-  - { description: "The site does not come back.", expect: "metric(recovered) == 0" }
+  - { description: "The site does not recover.", expect: "metric(recovered) == 0" }
   - { description: "After the purge, the cache sends nearly 60,000 reads to the database.", expect: "metric(cache-fetches, from=25s) > 55000 and metric(cache-fetches, from=25s) < 60000" }
   - { description: "With single flight, the site recovers.", with: { singleFlight: true }, expect: "metric(recovered) == 1" }
-  - { description: "Then the cache is as good as before.", with: { singleFlight: true }, expect: "metric(hit-ratio, from=50s) > 0.95" }
-  - { description: "It sends about 2,600 reads after the purge.", with: { singleFlight: true }, expect: "metric(cache-fetches, from=25s) > 2500 and metric(cache-fetches, from=25s) < 2700" }
+  - { description: "With single flight, the hit ratio returns to more than 95%.", with: { singleFlight: true }, expect: "metric(hit-ratio, from=50s) > 0.95" }
+  - { description: "With single flight, the cache sends about 2,600 reads after the purge.", with: { singleFlight: true }, expect: "metric(cache-fetches, from=25s) > 2500 and metric(cache-fetches, from=25s) < 2700" }
   - { description: "No request fails, and the latency is back to normal after about 14 s.", with: { singleFlight: true }, expect: "metric(operations-fail) == 0 and metric(recovery-time) > 13s and metric(recovery-time) < 15s" }
 lesson: ./cold-cache.md
 next: caches/synchronized-expiry

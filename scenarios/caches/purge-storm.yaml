@@ -1,7 +1,7 @@
 lightcone: 2
-title: Everything is purged, in three regions
+title: Purge storm
 concept: caches
-summary: A wrong price is purged from all edges at once, and with it everything else. Between them and the shop stands one more cache.
+summary: To remove one wrong price, an operator purges all edge caches. An origin shield absorbs the misses until it is purged too.
 keywords: [cdn, edge cache, origin shield, purge, content delivery network]
 services:
   edge: { program: cache, replicas: 3, calls: shield, singleFlight: true }
@@ -22,10 +22,10 @@ faults:
 run: { until: 30s }
 metrics: [latency p50 from 12s to 15s, latency p99 from 15s to 17s, latency p99 from 22s to 24s, cache-fetches of edge from 15s to 17s, cache-fetches of shield from 15s to 22s, cache-fetches of shield from 22s to 24s]
 claims:
-  - { description: "People wait for 10 ms, the way to their own edge and back.", expect: "metric(latency p50, from=12s, to=15s) <= 10ms" }
-  - { description: "The edges fetch everything anew.", expect: "metric(cache-fetches of edge, from=15s, to=17s) > 500" }
-  - { description: "The shield answers nearly all of that.", expect: "metric(cache-fetches of shield, from=15s, to=22s) < 50" }
-  - { description: "Without the shield's entries the shop is asked for hundreds of pages within two seconds.", expect: "metric(cache-fetches of shield, from=22s, to=24s) > 400" }
-  - { description: "Then some people wait for more than 0.2 s.", expect: "metric(latency p99, from=22s, to=24s) > 200ms" }
+  - { description: "The median latency is 10 ms, one round trip to the nearest edge.", expect: "metric(latency p50, from=12s, to=15s) <= 10ms" }
+  - { description: "After the first purge, the edges refetch more than 500 pages within two seconds.", expect: "metric(cache-fetches of edge, from=15s, to=17s) > 500" }
+  - { description: "The shield serves nearly all of those fetches.", expect: "metric(cache-fetches of shield, from=15s, to=22s) < 50" }
+  - { description: "After the shield is also purged, the origin receives hundreds of requests within two seconds.", expect: "metric(cache-fetches of shield, from=22s, to=24s) > 400" }
+  - { description: "The p99 latency then exceeds 0.2 s.", expect: "metric(latency p99, from=22s, to=24s) > 200ms" }
 lesson: ./purge-storm.md
 next: caches/scan-resistance

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A report reads everything once
+title: Scan resistance
 concept: caches
-summary: A nightly report reads a thousand keys a second that nobody asks for again. What happens to everybody else depends on who has to go.
+summary: A nightly report scans 1,000 keys per second that are never read again. The effect on other clients depends on the eviction policy.
 keywords: [cache pollution, scan resistance, lru, sieve, eviction policy, s3-fifo]
 services:
   cache: { program: cache, calls: database, capacity: 200 }
@@ -12,11 +12,11 @@ clients:
 network: { latency: 500us }
 run: { until: 30s }
 params:
-  evicts: { path: services.cache.eviction, choices: [lru, sieve, s3-fifo, fifo], label: evicts by }
+  evicts: { path: services.cache.eviction, choices: [lru, sieve, s3-fifo, fifo], label: eviction policy }
 metrics: [latency mean of people from 5s to 10s, latency mean of people from 11s to 20s, latency mean of people from 22s]
 claims:
   - { description: "The report raises the mean latency above 12 ms.", expect: "metric(latency mean of people, from=11s, to=20s) > 12ms" }
-  - { description: "Before it, a request took less than 9 ms on average.", expect: "metric(latency mean of people, from=5s, to=10s) < 9ms" }
+  - { description: "Before the report, the mean latency is below 9 ms.", expect: "metric(latency mean of people, from=5s, to=10s) < 9ms" }
   - { description: "With SIEVE, the mean latency stays below 7.5 ms during the report.", with: { evicts: sieve }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
   - { description: "With S3-FIFO, it also stays below 7.5 ms.", with: { evicts: s3-fifo }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
   - { description: "FIFO is worse than LRU.", with: { evicts: fifo }, expect: "metric(latency mean of people, from=11s, to=20s) > 14ms" }

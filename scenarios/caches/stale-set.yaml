@@ -1,8 +1,8 @@
 lightcone: 2
-title: An old value comes back into the cache
+title: Stale set
 concept: caches
 summary: A read that overlaps a write puts the old value back into the cache, where it stays until the next write.
-keywords: [stale set, cache invalidation, memcache lease, cache aside, race condition]
+keywords: [cache invalidation, stale set, memcache lease, cache aside, race condition]
 services:
   cache: { program: cache, calls: database, writePolicy: invalidate }
   database: { program: single-node, nodes: 1 }
@@ -16,8 +16,8 @@ checks: [linearizable: invalid]
 metrics: [stale-reads, hit-ratio]
 claims:
   - { description: "Some reads return a value that was overwritten before they began.", expect: "metric(stale-reads) > 0" }
-  - { description: "So the history is not linearizable.", expect: "check(linearizable) == invalid" }
-  - { description: "With leases no read is stale.", with: { leases: true }, expect: "metric(stale-reads) == 0" }
-  - { description: "And the history is linearizable.", with: { leases: true }, expect: "check(linearizable) == valid" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "With leases, no read is stale.", with: { leases: true }, expect: "metric(stale-reads) == 0" }
+  - { description: "With leases, the history is linearizable.", with: { leases: true }, expect: "check(linearizable) == valid" }
 lesson: ./stale-set.md
 next: caches/write-behind

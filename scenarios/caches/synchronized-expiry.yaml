@@ -1,7 +1,7 @@
 lightcone: 2
-title: Everything ends at once
+title: Synchronized expiry
 concept: caches
-summary: The cache was filled within a few seconds, so all of its entries expire within a few seconds.
+summary: A cache fills within a few seconds, and all entries have the same TTL. They expire together and overload the database.
 keywords: [cache avalanche, ttl jitter, expiry, thundering herd]
 services:
   cache: { program: cache, calls: database, ttl: 20s, singleFlight: true }
@@ -12,12 +12,12 @@ clients:
 network: { latency: 500us }
 run: { until: 60s }
 params:
-  jitter: { path: services.cache.ttlJitter, choices: [0%, 50%], label: jitter }
+  jitter: { path: services.cache.ttlJitter, choices: [0%, 50%], label: TTL jitter }
 metrics: [latency p99 of checkout from 10s to 20s, latency p99 of checkout from 20s to 25s, latency p99 of checkout from 40s to 45s]
 claims:
-  - { description: "Usually a checkout takes less than 30 ms.", expect: "metric(latency p99 of checkout, from=10s, to=20s) < 30ms" }
-  - { description: "When the entries end, one in a hundred takes more than 200 ms.", expect: "metric(latency p99 of checkout, from=20s, to=25s) > 200ms" }
-  - { description: "In the next wave, one in a hundred still takes more than 60 ms.", expect: "metric(latency p99 of checkout, from=40s, to=45s) > 60ms" }
-  - { description: "With jitter there is no wave.", with: { jitter: 50% }, expect: "metric(latency p99 of checkout, from=20s, to=25s) < 40ms" }
+  - { description: "Normally, the p99 latency of checkout is below 30 ms.", expect: "metric(latency p99 of checkout, from=10s, to=20s) < 30ms" }
+  - { description: "When the entries expire, it exceeds 200 ms.", expect: "metric(latency p99 of checkout, from=20s, to=25s) > 200ms" }
+  - { description: "At the next expiration, it still exceeds 60 ms.", expect: "metric(latency p99 of checkout, from=40s, to=45s) > 60ms" }
+  - { description: "With TTL jitter, there is no latency spike.", with: { jitter: 50% }, expect: "metric(latency p99 of checkout, from=20s, to=25s) < 40ms" }
 lesson: ./synchronized-expiry.md
 next: caches/purge-storm

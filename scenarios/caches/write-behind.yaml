@@ -1,8 +1,8 @@
 lightcone: 2
-title: Saved, and gone
+title: Write-behind caching
 concept: caches
-summary: A cache answers writes at once and tells the database later. When it dies, what it had not told is gone.
-keywords: [write-behind, write-back, data loss, write through]
+summary: A cache acknowledges writes immediately and flushes them to the database later. When it crashes, the unflushed writes are lost.
+keywords: [write-back, write-behind, data loss, write through]
 services:
   cache: { program: cache, calls: database, writePolicy: write-behind, flushInterval: 1s }
   database: { program: single-node, nodes: 1 }
@@ -14,14 +14,14 @@ faults:
   - { at: 5s, crash: cache1, for: 500ms }
 run: { until: 10s }
 params:
-  writes: { path: services.cache.writePolicy, choices: [write-behind, write-through], label: writes go }
+  writes: { path: services.cache.writePolicy, choices: [write-behind, write-through], label: write policy }
 checks: [linearizable: invalid]
 metrics: [lost-updates, stale-reads, write-latency p50]
 claims:
-  - { description: "More than 20 acknowledged writes are gone.", expect: "metric(lost-updates) > 20" }
-  - { description: "People read values that had been overwritten.", expect: "metric(stale-reads) > 0" }
-  - { description: "A write takes 10 ms, the way to the cache and back.", expect: "metric(write-latency p50) <= 10ms" }
-  - { description: "Written through, none is lost.", with: { writes: write-through }, expect: "metric(lost-updates) == 0" }
-  - { description: "Then a write takes twice as long.", with: { writes: write-through }, expect: "metric(write-latency p50) >= 20ms" }
+  - { description: "More than 20 acknowledged writes are lost.", expect: "metric(lost-updates) > 20" }
+  - { description: "Clients read values that had been overwritten.", expect: "metric(stale-reads) > 0" }
+  - { description: "A write takes 10 ms, one round trip to the cache.", expect: "metric(write-latency p50) <= 10ms" }
+  - { description: "With write-through, no write is lost.", with: { writes: write-through }, expect: "metric(lost-updates) == 0" }
+  - { description: "With write-through, a write takes twice as long.", with: { writes: write-through }, expect: "metric(write-latency p50) >= 20ms" }
 lesson: ./write-behind.md
 next: messages/unbounded-queue

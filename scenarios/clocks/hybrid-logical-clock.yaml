@@ -1,7 +1,7 @@
 lightcone: 2
-title: A clock that tells the time and orders causes
+title: Hybrid logical clocks
 concept: clocks
-summary: A hybrid logical clock follows the fastest physical clock that it has heard of, and counts events in between.
+summary: A hybrid logical clock follows the fastest physical clock that it has seen, and counts events in between.
 keywords: [hybrid logical clock, HLC, clock step]
 cluster:
   nodes: 3
@@ -15,14 +15,14 @@ run: { until: 3s }
 seed: 1
 params:
   clock: { path: cluster.options.clock, choices: [physical, lamport, vector, hybrid] }
-  step: { path: "faults[0].by", choices: ["0", -300ms, 300ms], label: n1's clock is set by }
+  step: { path: "faults[0].by", choices: ["0", -300ms, 300ms], label: clock step on n1 }
 checks: [clocks/*]
 predict:
-  question: "At 1.5 s somebody sets n1's physical clock back by 300 ms. What does its hybrid clock show after that?"
+  question: "At 1.5 s, n1's physical clock is set back by 300 ms. What does its hybrid clock show after that?"
   at: 1500ms
-  choices: [300 ms less, "No earlier time than before, and a counter that rises", No useful time]
+  choices: [300 ms less, "No earlier time than before, with an increasing counter", No useful time]
   answer: 2
-  explanation: The greatest time that it has heard of stays. The counter distinguishes events until a message brings a later time or its own clock catches up.
+  explanation: The clock keeps the highest physical time that it has seen. The counter distinguishes events until a message brings a later time or its own clock catches up.
 claims:
   - { description: "A cause has a smaller timestamp than its effect, although the clocks are 60 ms apart and one is set back.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
   - { description: "No hybrid clock is behind its own physical clock, or ahead of all of them.", expect: "check(clocks/hybrid-bound) == valid" }

@@ -1,7 +1,7 @@
 lightcone: 2
-title: What a Lamport clock cannot tell
+title: Lamport clocks and vector clocks
 concept: clocks
-summary: A counter puts causes before effects. Only a vector of counters tells whether two events are related at all.
+summary: A Lamport clock orders causes before effects. Only a vector clock shows whether two events are causally related.
 keywords: [Lamport clock, vector clock, concurrent events]
 cluster:
   nodes: 3
@@ -17,13 +17,13 @@ params:
 checks: [clocks/*]
 predict:
   question: "One event has the timestamp 7, another event at another node has 9. Did the first happen before the second?"
-  choices: [Yes, No, "Perhaps, or they are unrelated"]
+  choices: [Yes, No, "Perhaps, or they are concurrent"]
   answer: 3
-  explanation: A cause always has the smaller timestamp. But a smaller timestamp need not belong to a cause, because unrelated events get numbers, too.
+  explanation: A cause always has the smaller timestamp. But a smaller timestamp does not imply causality, because concurrent events also get different timestamps.
 claims:
   - { description: "Whatever the physical clocks show, a cause has a smaller timestamp than its effect.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
-  - { description: "Nodes hear of events that are concurrent with their own.", expect: "count(ordered) > 0" }
-  - { description: "The timestamps show none of these pairs as concurrent. They put each in an order.", expect: "count(concurrent) == 0" }
+  - { description: "Nodes learn of events that are concurrent with their own.", expect: "count(ordered) > 0" }
+  - { description: "The timestamps show none of these pairs as concurrent. They order every pair.", expect: "count(concurrent) == 0" }
 lesson: ./lamport-and-vector.md
 next: clocks/hybrid-logical-clock
 view: { selected: n1 }

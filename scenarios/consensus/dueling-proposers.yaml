@@ -1,7 +1,7 @@
 lightcone: 2
-title: Two proposers outbid each other for ever
+title: Dueling proposers
 concept: consensus
-summary: No node crashes, no message is lost, and yet no value is ever chosen.
+summary: Two Paxos proposers keep preempting each other. No node crashes and no message is lost, yet no value is ever chosen.
 keywords: [Paxos livelock, dueling proposers, FLP impossibility, backoff]
 cluster:
   nodes: 5
@@ -27,17 +27,17 @@ predict:
   question: Two nodes propose at nearly the same time. When is a value chosen?
   at: 100ms
   choices:
-    - At once, since a majority votes for the first
+    - Immediately, because a majority votes for the first
     - After a few rounds, when the higher ballot has won
-    - Never, as long as each tries again at once
+    - Never, as long as both retry immediately
   answer: 3
   revealAt: 400ms
-  explanation: Each completes its phase 1 just before the other's phase 2 arrives. The acceptors keep their promises, so neither phase 2 succeeds.
+  explanation: Each proposer completes phase 1 just before the other's phase 2 messages arrive. The acceptors keep their promises, so phase 2 always fails.
 claims:
-  - { description: "In three seconds neither write is answered.", expect: "metric(operations-ok) == 0" }
+  - { description: "Neither write completes in three seconds.", expect: "metric(operations-ok) == 0" }
   - { description: "More than 60 ballots have been prepared.", expect: "count(prepare) > 60 and metric(elections) > 60" }
-  - { description: "The proposers have passed phase 1 more than 60 times.", expect: "count(elected) > 60" }
-  - { description: "No slot was chosen.", expect: "count(commit) == 0" }
+  - { description: "The proposers complete phase 1 more than 60 times.", expect: "count(elected) > 60" }
+  - { description: "No value is chosen for any slot.", expect: "count(commit) == 0" }
   - { description: "Safety holds: no slot has two values.", expect: "check(multi-paxos/agreement) == valid" }
 lesson: ./dueling-proposers.md
 next: consensus/random-nemesis

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A first election
+title: First election
 concept: consensus
-summary: Five equal nodes wait for random times. The first to stop waiting asks for votes and leads.
+summary: Five followers start randomized election timeouts. The first to time out requests votes and becomes the leader.
 keywords: [leader election, majority vote, Raft, etcd]
 cluster:
   nodes: 5
@@ -19,13 +19,13 @@ predict:
   question: How many votes does the winner need?
   choices: ["2", "3, including its own", "3 besides its own", "5"]
   answer: 2
-  explanation: A majority of five is three, and a candidate votes for itself. Any two majorities share a node, and a node votes once in a term.
+  explanation: A majority of five is three, and a candidate votes for itself. Any two majorities share a node, and a node votes only once per term.
 claims:
-  - { description: "Exactly one node leads at the end.", expect: "leaders() == 1" }
+  - { description: "There is exactly one leader at the end.", expect: "leaders() == 1" }
   - { description: "It took one election, in term 1.", expect: "metric(elections) == 1 and metric(max-term) == 1" }
   - { description: "A leader is elected within 350 ms of the start.", expect: "metric(time-to-leader) < 350ms" }
-  - { description: "Nobody is elected before the shortest timeout has passed.", expect: "metric(time-to-leader) >= 150ms" }
-  - { description: "The other nodes hear of it one message later.", expect: "metric(time-to-leader-known) > metric(time-to-leader)" }
+  - { description: "No leader is elected before the minimum election timeout.", expect: "metric(time-to-leader) >= 150ms" }
+  - { description: "The other nodes learn of the leader one message delay later.", expect: "metric(time-to-leader-known) > metric(time-to-leader)" }
   - { description: "With a latency of about 40 ms, three nodes become candidates, and one wins term 1.", with: { latency: "lognormal(40ms, 0.3)" }, expect: "candidates(1) == 3 and leaders() == 1 and metric(max-term) == 1" }
 lesson: ./first-election.md
 next: consensus/split-vote

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A one-way link flaps, with PreVote and CheckQuorum
+title: Flapping link with PreVote
 concept: consensus
-summary: The same link fails, and the first leader leads to the end.
+summary: With PreVote and CheckQuorum, the same flapping link no longer deposes the leader.
 keywords: [PreVote, CheckQuorum, asymmetric partition]
 cluster:
   nodes: 5
@@ -19,9 +19,9 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, max-term, leaders, leaderless, latency p99, operations-info]
 claims:
-  - { description: "n5 asks, no node agrees, and the term stays the same.", expect: "metric(max-term) == 1" }
-  - { description: "The first leader leads to the end.", expect: "leader() == n1 and metric(elections) == 0" }
-  - { description: "Every answer is linearizable.", expect: "check(linearizable) == valid" }
+  - { description: "n5's pre-votes fail, so the term does not change.", expect: "metric(max-term) == 1" }
+  - { description: "The first leader remains leader for the whole run.", expect: "leader() == n1 and metric(elections) == 0" }
+  - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
   - { description: "The p99 latency is about 20 ms.", expect: "metric(latency p99) > 18ms and metric(latency p99) < 22ms" }
   - { description: "Without PreVote, n5 forces nearly 30 elections.", with: { preVote: false }, expect: "metric(elections) > 25 and metric(elections) < 30" }
 lesson: ./flapping-link-with-prevote.md

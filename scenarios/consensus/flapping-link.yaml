@@ -1,7 +1,7 @@
 lightcone: 2
-title: A one-way link flaps
+title: Flapping link
 concept: consensus
-summary: A node that cannot hear the leader deposes it again and again.
+summary: A node that can send but not receive messages repeatedly deposes healthy leaders.
 keywords: [asymmetric partition, disruptive server, leader churn]
 cluster:
   nodes: 5
@@ -21,7 +21,7 @@ metrics: [elections, max-term, leaders, leaderless, latency p99, operations-info
 claims:
   - { description: "n5's elections force the term above 7.", expect: "metric(max-term) > 7" }
   - { description: "Healthy leaders are deposed: there are at least five elections.", expect: "metric(elections) >= 5" }
-  - { description: "Safety does not suffer.", expect: "check(linearizable) == valid" }
+  - { description: "The history is still linearizable.", expect: "check(linearizable) == valid" }
   - { description: "There are 20 elections between 1 s and 8 s, and the p99 latency is about 300 ms.", expect: "metric(elections, from=1s, to=8s) == 20 and metric(latency p99) > 280ms and metric(latency p99) < 320ms" }
   - { description: "The cluster recovers after the last cut.", expect: "metric(recovered) == 1" }
 lesson: ./flapping-link.md

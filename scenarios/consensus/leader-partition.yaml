@@ -1,7 +1,7 @@
 lightcone: 2
-title: A leader is cut off from its followers
+title: Leader partition
 concept: consensus
-summary: A partition leaves two leaders for four seconds. Only one of them can commit.
+summary: A network partition leaves two leaders for four seconds. Only one of them can commit.
 keywords: [network partition, split brain, stale leader, etcd, MongoDB]
 cluster:
   nodes: 5
@@ -33,21 +33,21 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, max-term, operations-ok, operations-info, latency p99]
 predict:
-  question: n1 and n4 both say that they lead. Which of the two can you trust?
+  question: n1 and n4 both claim to be the leader. Which one can you trust?
   at: 2.145s
   choices: ["n1, the old leader", "n4, the new leader", Both, Neither]
   answer: 2
   revealAt: 4.04s
-  explanation: n1 reaches two of five nodes, so its writes are never committed. n4 reaches three, a majority. c2's write of 9 is acknowledged there, while c1's write of 7 gets no answer.
+  explanation: n1 reaches only two of five nodes, so its writes are never committed. n4 reaches three, a majority. It acknowledges c2's write of 9, while c1's write of 7 gets no response.
 claims:
-  - { description: "For four seconds two nodes believe that they lead.", expect: "leaders(at=5s) == 2" }
-  - { description: "n1 is one of them and does not know of the other.", expect: "role(n1, at=5s) == leader and leader(at=5s) != n1" }
-  - { description: "The side with three of five elects a leader within a second of the split.", expect: "count(elected, from=2s, to=3s) >= 1 and count(elected, from=3s) == 0" }
-  - { description: "c1 never learns whether its write of 7 happened.", expect: "outcome(c1, 2) == info" }
-  - { description: "c2 writes 9 on the other side and reads it there.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 9" }
-  - { description: "After the heal there is one leader, and n1 follows it.", expect: "leaders(at=7s) == 1 and role(n1, at=7s) == follower" }
-  - { description: "c1 reads the 9. Its own 7 was discarded.", expect: "result(c1, 3) == 9" }
-  - { description: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
+  - { description: "For four seconds, two nodes act as leader.", expect: "leaders(at=5s) == 2" }
+  - { description: "n1 is one of them and is unaware of the other.", expect: "role(n1, at=5s) == leader and leader(at=5s) != n1" }
+  - { description: "The majority side elects a leader within a second of the partition.", expect: "count(elected, from=2s, to=3s) >= 1 and count(elected, from=3s) == 0" }
+  - { description: "c1 never learns whether its write of 7 took effect.", expect: "outcome(c1, 2) == info" }
+  - { description: "c2 writes 9 on the majority side and reads it back.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 9" }
+  - { description: "After the partition heals, there is one leader, and n1 is a follower.", expect: "leaders(at=7s) == 1 and role(n1, at=7s) == follower" }
+  - { description: "c1 reads 9. Its own write of 7 was discarded.", expect: "result(c1, 3) == 9" }
+  - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
 lesson: ./leader-partition.md
 next: consensus/first-election
-view: { opening: Five servers keep one value. See what happens when the network splits., from: 1.97s, speed: 0.04, selected: n4 }
+view: { opening: Five servers replicate one value. See what happens when the network splits., from: 1.97s, speed: 0.04, selected: n4 }

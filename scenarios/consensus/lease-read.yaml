@@ -1,7 +1,7 @@
 lightcone: 2
-title: A lease read under clock drift
+title: Lease read
 concept: consensus
-summary: A leader answers reads alone while its lease lasts. On a slow clock the lease lasts too long, and a read is stale.
+summary: A leader serves reads locally while it holds a lease. With a slow clock, the lease lasts too long and a read is stale.
 keywords: [leader lease, stale read, clock drift]
 cluster:
   nodes: 5
@@ -30,11 +30,11 @@ params:
 checks: [linearizable: invalid, raft/*]
 metrics: [stale-reads, elections, read-latency mean]
 predict:
-  question: "n1 is cut off at 1 s, while its clock runs at a tenth of the true rate. c1 asks it at 1.55 s. What is the answer?"
-  choices: ["1, the old value", "2, the new value", None until the network heals]
+  question: "n1 is partitioned at 1 s while its clock runs at one tenth of the true rate. c1 reads from it at 1.55 s. What does the read return?"
+  choices: ["1, the old value", "2, the new value", Nothing until the partition heals]
   answer: 1
   revealAt: 1560ms
-  explanation: n1's lease has ended by true time, but not by n1's own clock, the only one that n1 can read.
+  explanation: n1's lease has expired in real time, but not according to its own clock, which is the only one that n1 can read.
 claims:
   - { description: "c2's write of 2 is acknowledged before c1 reads.", expect: "outcome(c2, 2) == ok" }
   - { description: "c1 still reads 1.", expect: "result(c1, 2) == 1" }

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A minority of two keeps a stale leader
+title: Minority partition
 concept: consensus
-summary: Clients of the old leader get no answer, because any answer might be wrong.
+summary: A stale leader on the minority side cannot serve its clients, because any response might be wrong.
 keywords: [stale leader, CAP, ReadIndex, minority partition]
 cluster:
   nodes: 5
@@ -27,12 +27,12 @@ params:
 checks: [linearizable, raft/*]
 metrics: [operations-ok, operations-fail, operations-info, stale-reads, elections, leaderless]
 claims:
-  - { description: "The old leader goes on leading its side.", expect: "role(n1, at=5s) == leader" }
-  - { description: "n2 follows it and does not hear of a later term.", expect: "term(n2, at=5s) == 1 and role(n2, at=5s) == follower" }
+  - { description: "The old leader remains leader on the minority side.", expect: "role(n1, at=5s) == leader" }
+  - { description: "n2 follows it and never sees a higher term.", expect: "term(n2, at=5s) == 1 and role(n2, at=5s) == follower" }
   - { description: "No read is stale.", expect: "metric(stale-reads) == 0" }
-  - { description: "Every answer is linearizable.", expect: "check(linearizable) == valid" }
-  - { description: "Some operations got no answer. This is the price.", expect: "metric(operations-info) + metric(operations-fail) > 0" }
-  - { description: "The majority's side goes on answering: more than 30 operations succeed in three seconds.", expect: "metric(operations-ok, from=3s, to=6s) > 30" }
-  - { description: "With local reads, every read is answered, and some are stale.", with: { reads: local }, expect: "metric(reads-ok) == metric(reads) and metric(stale-reads) > 0" }
+  - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
+  - { description: "The cost is availability: some operations fail or time out.", expect: "metric(operations-info) + metric(operations-fail) > 0" }
+  - { description: "The majority side stays available: more than 30 operations succeed in three seconds.", expect: "metric(operations-ok, from=3s, to=6s) > 30" }
+  - { description: "With local reads, every read succeeds, and some are stale.", with: { reads: local }, expect: "metric(reads-ok) == metric(reads) and metric(stale-reads) > 0" }
 lesson: ./minority-partition.md
 next: consensus/flapping-link

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A minute of random faults
+title: Random nemesis
 concept: consensus
-summary: Crashes, partitions, pauses, slow and lossy links for 43 seconds. The history stays linearizable.
+summary: A nemesis injects crashes, partitions, pauses, slow links and packet loss for 43 seconds. The history stays linearizable.
 keywords: [chaos testing, fault injection, Jepsen, linearizable]
 cluster:
   nodes: 5
@@ -25,10 +25,10 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, max-term, operations-ok, operations-fail, operations-info, latency p50, latency p99, stale-reads]
 claims:
-  - { description: "Under all these faults the history is linearizable.", expect: "check(linearizable) == valid" }
+  - { description: "The history is linearizable despite all these faults.", expect: "check(linearizable) == valid" }
   - { description: "No term has two leaders.", expect: "check(raft/election-safety) == valid" }
   - { description: "No committed entry is ever lost.", expect: "check(raft/leader-completeness) == valid" }
-  - { description: "After the faults there is one leader, and it stays.", expect: "leaders() == 1 and count(elected, from=50s) == 0" }
-  - { description: "Without faults every operation is answered.", expect: "metric(operations-info, from=50s) == 0" }
+  - { description: "After the faults end, there is one stable leader.", expect: "leaders() == 1 and count(elected, from=50s) == 0" }
+  - { description: "After the faults end, every operation gets a response.", expect: "metric(operations-info, from=50s) == 0" }
 lesson: ./random-nemesis.md
 next: replication/single-point-of-failure

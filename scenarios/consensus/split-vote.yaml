@@ -1,7 +1,7 @@
 lightcone: 2
-title: A five-way split vote
+title: Split vote
 concept: consensus
-summary: All nodes time out at nearly the same moment, and every one votes for itself.
+summary: All five nodes time out at nearly the same time, and each votes for itself.
 keywords: [split vote, randomized timeouts, livelock]
 cluster:
   nodes: 5
@@ -17,11 +17,11 @@ checks: [raft/*]
 metrics: [time-to-leader, elections, max-term, leaderless]
 predict:
   question: Every node times out within 2 ms of the others, and a message takes 10 ms. How does the first election end?
-  choices: ["n1 wins, being first", "Every node votes for itself, nobody wins", "The two fastest share the votes", "It never ends"]
+  choices: [n1 wins because it is first, "Every node votes for itself, and none wins", The two fastest split the votes, It never ends]
   answer: 2
-  explanation: When the first request arrives, each node has already voted for itself. A node votes once in a term.
+  explanation: By the time the first vote request arrives, every node has already voted for itself. A node votes only once per term.
 claims:
-  - { description: "Nobody is elected in the first 450 ms, and n1 has reached term 3 by 480 ms.", expect: "count(elected, to=450ms) == 0 and term(n1, at=480ms) >= 3" }
+  - { description: "No leader is elected in the first 450 ms, and n1 reaches term 3 by 480 ms.", expect: "count(elected, to=450ms) == 0 and term(n1, at=480ms) >= 3" }
   - { description: "No term ever has two leaders.", expect: "check(raft/election-safety) == valid" }
 lesson: ./split-vote.md
 next: consensus/unsynced-entries

@@ -1,7 +1,7 @@
 lightcone: 2
-title: The leader crashes with unsynced entries
+title: Unsynced entries
 concept: consensus
-summary: An entry that no sync had completed is lost. No client had been told that it was written.
+summary: The leader crashes before fsync completes and loses a log entry. The write was never acknowledged.
 keywords: [fsync, durability, crash recovery]
 cluster:
   nodes: 5
@@ -25,20 +25,20 @@ faults:
 run: { until: 4s }
 seed: 5
 params:
-  sync: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms, 60ms], label: sync }
+  sync: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms, 60ms], label: fsync latency }
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, operations-ok, operations-info]
 predict:
-  question: "c1's write of 2 reached n1 7 ms before it crashed; a sync takes 20 ms. What does c2 read at 3 s?"
+  question: "c1's write of 2 reaches n1 7 ms before it crashes, and an fsync takes 20 ms. What does c2 read at 3 s?"
   choices: ["1", "2", "Either, by chance", Nothing]
   answer: 1
   revealAt: 3020ms
-  explanation: The entry was only in n1's memory. n1 had not acknowledged it, so no promise is broken.
+  explanation: The entry was only in n1's memory. n1 had not acknowledged it, so no guarantee is violated.
 claims:
-  - { description: "The first write was acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { description: "The second was not: its client does not know the outcome.", expect: "outcome(c1, 2) == info" }
-  - { description: "Both reads find the first.", expect: "result(c2, 1) == 1 and result(c2, 2) == 1" }
-  - { description: "n1 comes back as a follower.", expect: "role(n1, at=3s) == follower" }
+  - { description: "The first write is acknowledged.", expect: "outcome(c1, 1) == ok" }
+  - { description: "The second write is not acknowledged: its outcome is unknown to the client.", expect: "outcome(c1, 2) == info" }
+  - { description: "Both reads return the first write.", expect: "result(c2, 1) == 1 and result(c2, 2) == 1" }
+  - { description: "n1 restarts as a follower.", expect: "role(n1, at=3s) == follower" }
   - { description: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
 lesson: ./unsynced-entries.md
 next: consensus/minority-partition

@@ -1,7 +1,7 @@
 lightcone: 2
-title: "One partition, two stores: the one that answers"
+title: "AP under partition"
 concept: consistency
-summary: Both sides of a partition answer every request. Afterwards they hold different values, and one write is lost.
+summary: Both sides of a partition stay available. Their values diverge, and one write is lost.
 keywords: [CAP, AP, eventual consistency, Dynamo, conflict]
 # Everything below `cluster` up to `seed` is the same as in cp-partition.yaml.
 cluster:
@@ -29,23 +29,23 @@ faults:
 run: { until: 10s }
 seed: 1
 params:
-  conflicts: { path: cluster.options.conflicts, choices: [lww, siblings], label: two concurrent writes }
-  w: { path: cluster.options.w, choices: [1, 2, 3], label: a write waits for }
-  r: { path: cluster.options.r, choices: [1, 2, 3], label: a read waits for }
+  conflicts: { path: cluster.options.conflicts, choices: [lww, siblings], label: conflict resolution }
+  w: { path: cluster.options.w, choices: [1, 2, 3], label: write quorum (w) }
+  r: { path: cluster.options.r, choices: [1, 2, 3], label: read quorum (r) }
 checks: [linearizable: invalid, convergence, quorum/*]
 metrics: [availability, operations-ok, operations-info, operations-fail, stale-reads, latency p99]
 predict:
-  question: "During the partition c1 writes 2 on the side of n1 and is told that it is done; half a second later c2 writes 3 on the other side and is told the same. What does c1 read after the partition, at 7 s?"
+  question: "During the partition, c1 writes 2 on n1's side. Half a second later, c2 writes 3 on the other side. Both writes are acknowledged. What does c1 read at 7 s, after the partition heals?"
   at: 5s
   choices: ["2, its own write", "3", Both]
   answer: 2
   revealAt: 7.02s
-  explanation: Neither write knew of the other. The later timestamp wins, which is that of the 3. The 2 is dropped, and no client is told.
+  explanation: The writes are concurrent. The 3 has the later timestamp, so it wins, and the 2 is silently discarded.
 claims:
   - { description: "Before the partition c2 reads what c1 wrote.", expect: "result(c2, 1) == 1" }
-  - { description: "Every operation is answered, on both sides.", expect: "metric(availability) == 100%" }
+  - { description: "Every operation succeeds, on both sides.", expect: "metric(availability) == 100%" }
   - { description: "During the partition c1 reads 2 and c2 reads 3.", expect: "result(c1, 3) == 2 and result(c2, 3) == 3" }
-  - { description: "After the partition the replicas find the conflict and converge.", expect: "count(conflict, from=6s) > 0 and check(convergence) == valid" }
+  - { description: "After the partition heals, the replicas detect the conflict and converge.", expect: "count(conflict, from=6s) > 0 and check(convergence) == valid" }
   - { description: "Both clients read 3. c1's write of 2 is lost, although it was acknowledged and read.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./ap-partition.md

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A store that answers under every fault
+title: Causal consistency and availability
 concept: consistency
-summary: Crashes, partitions and lossy links for 16 seconds. Every request is answered, and causality holds.
+summary: Through 16 seconds of crashes, partitions and packet loss, every request succeeds and causal consistency holds.
 keywords: [high availability, causal consistency, chaos testing]
 cluster:
   nodes: 5
@@ -27,15 +27,15 @@ run: { until: 23s }
 seed: 1
 params:
   dependencies: { path: cluster.options.dependencies, choices: [true, false], label: wait for dependencies }
-  conflicts: { path: cluster.options.conflicts, choices: [lww, arrival], label: of concurrent writes stays }
-  session: { path: workload.session, choices: [token, none], label: what a session carries }
+  conflicts: { path: cluster.options.conflicts, choices: [lww, arrival], label: conflict resolution }
+  session: { path: workload.session, choices: [token, none], label: session state }
 checks: [linearizable: invalid, causal-convergence, convergence, causal/*]
 metrics: [operations-ok, operations-fail, operations-info, latency p50, latency p99, stale-reads]
 claims:
-  - { description: "Every request is answered under all these faults.", expect: "metric(operations-fail) == 0 and metric(operations-info) == 0" }
-  - { description: "Half of them take one round trip.", expect: "metric(latency p50) < 15ms" }
+  - { description: "Every request succeeds despite all these faults.", expect: "metric(operations-fail) == 0 and metric(operations-info) == 0" }
+  - { description: "Half of the requests take one round trip.", expect: "metric(latency p50) < 15ms" }
   - { description: "The history is causally convergent.", expect: "check(causal-convergence) == valid" }
-  - { description: "It is not linearizable.", expect: "check(linearizable) == invalid" }
-  - { description: "After the faults all replicas are equal.", expect: "check(convergence) == valid" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "After the faults end, all replicas converge.", expect: "check(convergence) == valid" }
 lesson: ./causal-availability.md
 next: clocks/clock-skew

@@ -1,7 +1,7 @@
 lightcone: 2
-title: Two replicas disagree for ever
+title: Causal divergence
 concept: consistency
-summary: Two concurrent writes reach two replicas in different orders. Causality holds, and the replicas never agree.
+summary: Two concurrent writes reach two replicas in different orders. Causal consistency holds, but the replicas never converge.
 keywords: [diverging replicas, causal memory, convergence]
 cluster:
   nodes: 3
@@ -23,23 +23,23 @@ workload:
 run: { until: 2s }
 seed: 1
 params:
-  conflicts: { path: cluster.options.conflicts, choices: [arrival, lww], label: of concurrent writes stays }
-  bob: { path: "workload.script[1].at", choices: [110ms, 130ms, 150ms], label: bob writes at }
+  conflicts: { path: cluster.options.conflicts, choices: [arrival, lww], label: conflict resolution }
+  bob: { path: "workload.script[1].at", choices: [110ms, 130ms, 150ms], label: time of bob's write }
 checks: [causal-memory, causal, causal-convergence: invalid, convergence: invalid, causal/*]
 metrics: [operations-ok, read-latency mean]
 predict:
-  question: "ann writes lake to n1, and 10 ms later bob writes hill to n2. What does each of them read a little later from the same replica?"
+  question: "ann writes lake to n1, and 10 ms later bob writes hill to n2. A little later, each reads from the replica they wrote to. What do they read?"
   at: 200ms
   choices: ["Both lake, the first", "Both hill, the last", "Ann reads hill, Bob reads lake", "Ann reads lake, Bob reads hill"]
   answer: 3
   revealAt: 355ms
-  explanation: Each replica keeps the write that arrived last. At n1 this is bob's, at n2 it is ann's.
+  explanation: Each replica keeps the write that arrived last. At n1 that is bob's write, and at n2 it is ann's.
 claims:
-  - { description: "Each reads what the other wrote.", expect: 'result(ann, 2) == "hill" and result(bob, 2) == "lake"' }
-  - { description: "This does not change: all writes have arrived everywhere.", expect: 'result(ann, 3) == "hill" and result(bob, 3) == "lake"' }
-  - { description: "Causality holds, and each client sees one order of all writes.", expect: "check(causal) == valid and check(causal-memory) == valid" }
-  - { description: "But these orders differ.", expect: "check(causal-convergence) == invalid" }
-  - { description: "The replicas hold different values in the end.", expect: "check(convergence) == invalid" }
+  - { description: "Each client reads the other's write.", expect: 'result(ann, 2) == "hill" and result(bob, 2) == "lake"' }
+  - { description: "The results stay the same after all writes have reached all replicas.", expect: 'result(ann, 3) == "hill" and result(bob, 3) == "lake"' }
+  - { description: "Causal consistency holds, and each client sees a single order of all writes.", expect: "check(causal) == valid and check(causal-memory) == valid" }
+  - { description: "The two clients see different orders.", expect: "check(causal-convergence) == invalid" }
+  - { description: "The replicas end with different values.", expect: "check(convergence) == invalid" }
   - { description: "If bob writes at 150 ms, all replicas keep his value.", with: { bob: 150ms }, expect: 'result(ann, 3) == "hill" and result(bob, 3) == "hill" and check(convergence) == valid' }
 lesson: ./causal-divergence.md
 next: consistency/lww-clock-skew

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A reply that waits for its question
+title: Causal order
 concept: consistency
-summary: Each write says what its author had seen. A replica shows it only when it has all of that.
+summary: Each write carries its causal dependencies. A replica makes the write visible only after it has applied all of them.
 keywords: [causal consistency, dependency tracking, causal+]
 cluster:
   nodes: 3
@@ -26,22 +26,22 @@ run: { until: 1s }
 seed: 1
 params:
   dependencies: { path: cluster.options.dependencies, choices: [true, false], label: wait for dependencies }
-  distance: { path: "network.links[0].latency", choices: [5ms, 100ms, 300ms], label: from n1 to n3 }
+  distance: { path: "network.links[0].latency", choices: [5ms, 100ms, 300ms], label: latency from n1 to n3 }
 checks: [causal-convergence, causal, writes-follow-reads, causal/*]
 metrics: [operations-ok, read-latency mean]
 predict:
-  question: "The reply is at n3 at 212 ms, the question at 406 ms. What does eve find at 250 ms, when she looks for the reply?"
+  question: "The reply reaches n3 at 212 ms, and the question at 406 ms. What does eve get when she reads the reply at 250 ms?"
   at: 240ms
-  choices: [The reply, Nothing, "Nothing until 406 ms: the read waits"]
+  choices: [The reply, Nothing, "Nothing until 406 ms: the read blocks"]
   answer: 2
   revealAt: 270ms
-  explanation: n3 has the reply but does not show it yet. The read is answered at once, from what is visible.
+  explanation: n3 has the reply but has not made it visible yet. It serves the read immediately from the visible writes.
 claims:
-  - { description: "n3 holds the reply back.", expect: "count(held) == 1" }
-  - { description: "eve sees neither reply nor question.", expect: "result(eve, 1) == none and result(eve, 2) == none" }
+  - { description: "n3 buffers the reply.", expect: "count(held) == 1" }
+  - { description: "eve sees neither the reply nor the question.", expect: "result(eve, 1) == none and result(eve, 2) == none" }
   - { description: "Later she sees both.", expect: 'result(eve, 3) == "here" and result(eve, 4) == "where?"' }
-  - { description: "No client waits: a read takes one round trip.", expect: "metric(read-latency mean) < 15ms" }
-  - { description: "Causality holds, and replicas that have seen the same writes agree.", expect: "check(causal) == valid and check(causal-convergence) == valid" }
+  - { description: "Reads do not block: each takes one round trip.", expect: "metric(read-latency mean) < 15ms" }
+  - { description: "Causal consistency holds, and replicas that have seen the same writes agree.", expect: "check(causal) == valid and check(causal-convergence) == valid" }
 lesson: ./causal-order.md
 next: consistency/causal-divergence
 view: { selected: n3 }

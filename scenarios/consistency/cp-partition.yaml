@@ -1,7 +1,7 @@
 lightcone: 2
-title: "One partition, two stores: the one that refuses"
+title: "CP under partition"
 concept: consistency
-summary: The smaller side of a partition gets no answers. In return, every answer is correct.
+summary: The minority side of a partition is unavailable. In return, the history is linearizable.
 keywords: [CAP, CP, consistency over availability, linearizable]
 # Everything below `cluster` up to `seed` is the same as in ap-partition.yaml.
 cluster:
@@ -29,23 +29,23 @@ faults:
 run: { until: 10s }
 seed: 1
 params:
-  length: { path: "faults[0].for", choices: [100ms, 1s, 4s], label: the partition lasts }
+  length: { path: "faults[0].for", choices: [100ms, 1s, 4s], label: partition duration }
 checks: [linearizable, convergence, raft/*]
 metrics: [availability, operations-ok, operations-info, operations-fail, stale-reads, latency p99]
 predict:
-  question: "n1 leads, and is cut off with n2. c1 is on their side and wants to write 2. What will c1 be told?"
+  question: "The leader n1 is partitioned together with n2. c1 is on their side and writes 2. What response does c1 get?"
   at: 2.9s
-  choices: [That it is done, That it failed, Nothing]
+  choices: [Success, Failure, No response]
   answer: 3
   revealAt: 4.21s
-  explanation: n1 appends the entry and finds no majority to commit it. It cannot say yes. It cannot say no either, because the entry may still be committed after the partition.
+  explanation: n1 appends the entry but cannot reach a majority to commit it, so it cannot report success. It cannot report failure either, because the entry may still be committed after the partition heals.
 claims:
   - { description: "Before the partition c2 reads what c1 wrote.", expect: "result(c2, 1) == 1" }
-  - { description: "The side of two is unavailable: c1's write gets no answer, its read fails.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
-  - { description: "The side of three elects a leader and continues.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 3" }
+  - { description: "The minority side is unavailable: c1's write gets no response, and its read fails.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
+  - { description: "The majority side elects a leader and stays available.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 3" }
   - { description: "After the partition both clients read 3.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
-  - { description: "Six of eight operations were answered.", expect: "metric(availability) == 75%" }
-  - { description: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
+  - { description: "Six of eight operations succeed.", expect: "metric(availability) == 75%" }
+  - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
 lesson: ./cp-partition.md
 next: consistency/ap-partition
 view: { selected: n1 }

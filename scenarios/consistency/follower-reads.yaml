@@ -1,7 +1,7 @@
 lightcone: 2
-title: A follower answers with an older value
+title: Follower reads
 concept: consistency
-summary: Writes go through the leader, reads are answered by any replica. Every client sees one order of events, but some see it late.
+summary: Writes go through the leader, but any replica serves reads. All clients see the same order of writes, but some see it late.
 keywords: [sequential consistency, follower read, stale read, ZooKeeper]
 cluster:
   nodes: 3
@@ -24,7 +24,7 @@ run: { until: 1500ms }
 seed: 1
 params:
   reads: { path: cluster.options.reads, choices: [local, read-index], label: reads }
-  distance: { path: "network.links[0].latency", choices: [5ms, 100ms, 250ms], label: from n1 to n3 }
+  distance: { path: "network.links[0].latency", choices: [5ms, 100ms, 250ms], label: latency from n1 to n3 }
 checks: [linearizable: invalid, sequential, raft/*]
 metrics: [stale-reads, read-latency mean, operations-ok]
 predict:
@@ -33,7 +33,7 @@ predict:
   choices: ["1", "2", Nothing until n3 has the 2]
   answer: 1
   revealAt: 915ms
-  explanation: n3 answers from its own state. The 2 is committed on n1 and n2, and still on its way to n3.
+  explanation: n3 serves the read from its local state. The 2 is committed on n1 and n2 but is still in flight to n3.
 claims:
   - { description: "ann's write of 2 is acknowledged within 60 ms, before bob reads.", expect: "outcome(ann, 2) == ok and metric(write-latency max) < 60ms" }
   - { description: "bob still reads 1.", expect: "result(bob, 2) == 1" }

@@ -1,7 +1,7 @@
 lightcone: 2
-title: The last write wins, by whose clock?
+title: Last write wins with clock skew
 concept: consistency
-summary: One replica's clock is two seconds fast. Acknowledged writes at the other replicas are lost, and no client is told.
+summary: One replica's clock is two seconds fast. Acknowledged writes at the other replicas are silently lost.
 keywords: [last write wins, clock skew, lost write]
 cluster:
   nodes: 3
@@ -27,22 +27,22 @@ faults:
 run: { until: 5s }
 seed: 1
 params:
-  skew: { path: "faults[0].by", choices: ["0", 50ms, 2s, -2s], label: n1 is ahead by }
+  skew: { path: "faults[0].by", choices: ["0", 50ms, 2s, -2s], label: clock skew of n1 }
   clock: { path: cluster.options.clock, choices: [physical, lamport, hybrid] }
-  maxSkew: { path: cluster.options.maxSkew, choices: [500ms, 10s], label: a clock may be ahead by }
+  maxSkew: { path: cluster.options.maxSkew, choices: [500ms, 10s], label: maximum clock skew }
 checks: [convergence]
 metrics: [lost-updates, operations-ok]
 predict:
-  question: "At 1.6 s c2, which has just read \"milk\" at n2, writes \"milk, bread\" there, and is told ok. At 1.8 s it reads at n2 again. What does it get?"
-  choices: ["Milk and bread", Milk, Nothing until n1's clock is set right]
+  question: "c2 has just read \"milk\" from n2. At 1.6 s it writes \"milk, bread\" there, and the write is acknowledged. At 1.8 s it reads from n2 again. What does it get?"
+  choices: [Milk and bread, Milk, Nothing until n1's clock is corrected]
   answer: 2
   revealAt: 1820ms
-  explanation: n1 stamped "milk" with a time two seconds ahead. By the timestamps c2's write is older, so it is dropped at once.
+  explanation: n1 gave "milk" a timestamp two seconds in the future. c2's write has an earlier timestamp, so it is discarded immediately.
 claims:
-  - { description: "c2 sees the milk, writes milk and bread, and is told ok.", expect: 'result(c2, 1) == "milk" and outcome(c2, 2) == ok' }
-  - { description: "When it reads again from the same replica, the bread is missing.", expect: 'result(c2, 3) == "milk"' }
-  - { description: "It reads a value that it had itself replaced, so causal consistency is violated.", expect: "violated(causal)" }
-  - { description: "In the end the tea is missing, too, although no later write replaced it.", expect: "metric(lost-updates) == 1" }
+  - { description: "c2 reads milk, and its write of milk and bread is acknowledged.", expect: 'result(c2, 1) == "milk" and outcome(c2, 2) == ok' }
+  - { description: "When c2 reads again from the same replica, the bread is missing.", expect: 'result(c2, 3) == "milk"' }
+  - { description: "c2 reads a value that it has already overwritten, so causal consistency is violated.", expect: "violated(causal)" }
+  - { description: "The tea is also lost, although no later write overwrote it.", expect: "metric(lost-updates) == 1" }
   - { description: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and result(c3, 1) == "milk, eggs"' }
 lesson: ./lww-clock-skew.md
 next: consistency/or-set

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A reader sees new data, then old data
+title: Monotonic reads
 concept: consistency
-summary: A client's replica crashes. The next one has older data, and the client reads a value that it has already seen replaced.
+summary: A client's replica crashes, and the client fails over to one that lags. It reads an older value than it has already seen.
 keywords: [monotonic reads, sticky sessions, failover]
 cluster:
   nodes: 3
@@ -28,17 +28,17 @@ faults:
 run: { until: 1500ms }
 seed: 1
 params:
-  session: { path: workload.session, choices: [none, token], label: what a session carries }
-  target: { path: workload.target, choices: [sticky, n3], label: whom eve asks }
+  session: { path: workload.session, choices: [none, token], label: session state }
+  target: { path: workload.target, choices: [sticky, n3], label: eve's replica }
 checks: [monotonic-reads: invalid, read-your-writes, causal/*]
 metrics: [read-latency mean, operations-ok, operations-fail]
 predict:
-  question: "eve has read the evening news from n1. Then n1 crashes. At 400 ms she reads again, and her client turns to n2. What does she read?"
+  question: "eve has read the evening news from n1. Then n1 crashes. At 400 ms she reads again, and her client fails over to n2. What does she read?"
   at: 390ms
   choices: [The evening news, The morning news, Nothing]
   answer: 2
   revealAt: 515ms
-  explanation: n2 is far from n1. The morning news has arrived there, the evening news is still on its way, and n2 does not know what eve has seen.
+  explanation: n2 is far from n1. It has the morning news, but the evening news is still in flight, and n2 does not know what eve has seen.
 claims:
   - { description: "First eve sees the evening news.", expect: 'result(eve, 1) == "evening"' }
   - { description: "Then she sees the morning news.", expect: 'result(eve, 2) == "morning"' }

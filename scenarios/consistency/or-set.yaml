@@ -1,7 +1,7 @@
 lightcone: 2
-title: A cart that merges
+title: OR-set
 concept: consistency
-summary: Clocks and partition are the same, but the cart is a conflict-free set. No update is lost.
+summary: With the same clock skew and partition, a shopping cart stored as a CRDT loses no updates.
 keywords: [CRDT, shopping cart, OR-set]
 cluster:
   nodes: 3
@@ -30,20 +30,20 @@ faults:
 run: { until: 5s }
 seed: 1
 params:
-  skew: { path: "faults[0].by", choices: ["0", 50ms, 2s, -2s], label: n1 is ahead by }
+  skew: { path: "faults[0].by", choices: ["0", 50ms, 2s, -2s], label: clock skew of n1 }
   replication: { path: cluster.options.replication, choices: [operation, state] }
 checks: [convergence]
 metrics: [lost-updates, operations-ok]
 predict:
-  question: "During the partition c1 removes the milk at n1. 0.1 s later c2 adds milk at n2. Is there milk in the cart after the partition?"
+  question: "During the partition, c1 removes the milk at n1. 0.1 s later, c2 adds milk at n2. Is there milk in the cart after the partition heals?"
   choices: ["Yes", "No", "It differs from replica to replica"]
   answer: 1
-  explanation: c1's removal affects only the additions that n1 had seen. c2's is not one of them.
+  explanation: c1's removal affects only the additions that n1 had observed. c2's addition is not one of them.
 claims:
-  - { description: "The bread is in the cart as soon as it was added, whatever n1's clock says.", expect: "result(c2, 3) == '[\"bread\",\"milk\"]'" }
-  - { description: "In the end everything is there that was added on either side.", expect: "result(c3, 1) == '[\"bread\",\"eggs\",\"milk\",\"tea\"]'" }
+  - { description: "The bread is in the cart as soon as it is added, regardless of n1's clock.", expect: "result(c2, 3) == '[\"bread\",\"milk\"]'" }
+  - { description: "The final cart contains everything that was added on either side.", expect: "result(c3, 1) == '[\"bread\",\"eggs\",\"milk\",\"tea\"]'" }
   - { description: "The clock step has no effect: an OR-set never reads the clock.", expect: "metric(skipped-faults) == 1" }
   - { description: "No acknowledged update is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
-  - { description: "Every operation was answered at once, also during the partition.", expect: "metric(operations-ok) == 9 and metric(latency max) < 15ms" }
+  - { description: "Every operation succeeds immediately, even during the partition.", expect: "metric(operations-ok) == 9 and metric(latency max) < 15ms" }
 lesson: ./or-set.md
 next: consistency/causal-availability

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A photo that is not there
+title: Read your writes
 concept: consistency
-summary: A client writes to one replica, reads from another, and does not find its own write.
+summary: A client writes to one replica, reads from another, and does not see its own write.
 keywords: [read your writes, stale read, replication lag]
 cluster:
   nodes: 3
@@ -25,25 +25,25 @@ workload:
 run: { until: 1s }
 seed: 1
 params:
-  session: { path: workload.session, choices: [none, token], label: what a session carries }
-  reads: { path: workload.readTarget, choices: [n1, n2, n3], label: where c1 reads }
+  session: { path: workload.session, choices: [none, token], label: session state }
+  reads: { path: workload.readTarget, choices: [n1, n2, n3], label: c1's read replica }
 checks: [read-your-writes: invalid, monotonic-reads, causal: invalid, causal/*]
 metrics: [read-latency mean, write-latency mean, operations-ok]
 predict:
-  question: "c1 writes its photo to n1 at 200 ms and is told that it is kept. At 300 ms it reads it, from n2. What does it see?"
+  question: "c1 writes a photo to n1 at 200 ms, and the write is acknowledged. At 300 ms it reads the photo from n2. What does it see?"
   at: 250ms
   choices: [The photo, Nothing, "The photo, but only after a while"]
   answer: 2
   revealAt: 315ms
-  explanation: n2 answers from its own data. The write is still on its way from n1, and nothing in the read says that the same client made it.
+  explanation: n2 serves the read from its local state. The write is still in flight from n1, and nothing in the request links the read to that write.
 claims:
   - { description: "The write is acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { description: "Its author does not see it.", expect: "result(c1, 2) == none" }
-  - { description: "Another client sees it at another replica.", expect: 'result(c2, 1) == "beach"' }
-  - { description: "Later its author sees it, too.", expect: 'result(c1, 3) == "beach"' }
+  - { description: "The client does not see its own write.", expect: "result(c1, 2) == none" }
+  - { description: "Another client sees the write at another replica.", expect: 'result(c2, 1) == "beach"' }
+  - { description: "Later the writer sees it too.", expect: 'result(c1, 3) == "beach"' }
   - { description: "Read your writes is violated.", expect: "check(read-your-writes) == invalid" }
-  - { description: "So is causal consistency, which includes it.", expect: "check(causal) == invalid" }
-  - { description: "The store kept its own guarantee, causal order.", expect: "check(causal/causal-order) == valid" }
+  - { description: "Causal consistency, which implies read your writes, is also violated.", expect: "check(causal) == invalid" }
+  - { description: "The store's own guarantee, causal order, holds.", expect: "check(causal/causal-order) == valid" }
 lesson: ./read-your-writes.md
 next: consistency/session-token
 view: { selected: n2 }

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A token brings the photo back
+title: Session token
 concept: consistency
-summary: "The client carries a token that says what it has seen. A replica that has seen less waits before it answers."
+summary: "The client sends a token that records the writes it has seen. A replica that lags waits to catch up before it responds."
 keywords: [session token, causal token, read your writes]
 cluster:
   nodes: 3
@@ -25,24 +25,24 @@ workload:
 run: { until: 1s }
 seed: 1
 params:
-  session: { path: workload.session, choices: [token, none], label: what a session carries }
-  reads: { path: workload.readTarget, choices: [n1, n2, n3], label: where c1 reads }
+  session: { path: workload.session, choices: [token, none], label: session state }
+  reads: { path: workload.readTarget, choices: [n1, n2, n3], label: c1's read replica }
 checks: [read-your-writes, monotonic-reads, causal, causal/*]
 metrics: [read-latency mean, write-latency mean, operations-ok]
 predict:
-  question: "As before, c1 writes to n1 at 200 ms and reads from n2 at 300 ms. This time it sends the token that n1 gave it. What happens?"
+  question: "As before, c1 writes to n1 at 200 ms and reads from n2 at 300 ms. This time it sends the token that n1 returned. What happens?"
   at: 290ms
-  choices: ["n2 answers at once: nothing", "n2 waits for the write, then answers", "n2 refuses"]
+  choices: [n2 immediately returns nothing, "n2 waits for the write, then responds", n2 rejects the read]
   answer: 2
   revealAt: 475ms
-  explanation: The token says that the session has seen write 1 of n1. n2 does not have this write, so it lets the read wait until the write arrives at 466 ms.
+  explanation: The token shows that the session has seen write 1 of n1. n2 does not have this write, so it delays the read until the write arrives at 466 ms.
 claims:
   - { description: "The write is acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { description: "Its author sees it.", expect: 'result(c1, 2) == "beach"' }
-  - { description: "n2 let the read wait for the write, for more than 150 ms.", expect: "count(session-waits) == 1 and metric(read-latency mean, from=290ms, to=320ms) > 150ms" }
+  - { description: "The client sees its own write.", expect: 'result(c1, 2) == "beach"' }
+  - { description: "n2 delays the read for more than 150 ms, until the write arrives.", expect: "count(session-waits) == 1 and metric(read-latency mean, from=290ms, to=320ms) > 150ms" }
   - { description: "A session that has seen nothing does not wait.", expect: "metric(read-latency mean, from=340ms) < 15ms" }
   - { description: "Read your writes holds, and so does causal consistency.", expect: "check(read-your-writes) == valid and check(causal) == valid" }
-  - description: If n1 crashes after it has passed the write on, c1 still reads its photo.
+  - description: If n1 crashes after sending the write to the other replicas, c1 still reads its photo.
     with: { faults: [{ at: 250ms, crash: n1 }] }
     expect: 'result(c1, 2) == "beach" and check(read-your-writes) == valid'
 lesson: ./session-token.md

@@ -1,7 +1,7 @@
 lightcone: 2
-title: "Known bad: a copy that is acknowledged before it is on the disk"
+title: "Known bad: a replica acknowledges before fsync"
 concept: consistency
-summary: A replica loses power for a moment. After that a majority no longer has the acknowledged value.
+summary: A replica briefly loses power. Afterward, a majority no longer has the acknowledged value.
 keywords: [lost write, fsync, power failure]
 cluster:
   nodes: 3

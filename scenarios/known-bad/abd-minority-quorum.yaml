@@ -1,7 +1,7 @@
 lightcone: 2
-title: "Known bad: a minority taken for a quorum"
+title: "Known bad: a minority counts as a quorum"
 concept: consistency
-summary: Reads and writes use one node of three, so they need not meet.
+summary: Reads and writes use one node of three, so their quorums need not overlap.
 keywords: [quorum overlap, lost write]
 cluster: { nodes: 3, program: abd, options: { bug: minority-quorum } }
 network: { latency: 5ms }
@@ -17,6 +17,6 @@ params:
   bug: { path: cluster.options.bug, choices: [none, minority-quorum] }
 checks: [linearizable: invalid, abd/*]
 claims:
-  - { description: "Cut off from both others, n1 acknowledges the write.", expect: "outcome(c1, 1) == ok" }
+  - { description: "Partitioned from the other two nodes, n1 acknowledges the write.", expect: "outcome(c1, 1) == ok" }
   - { description: "The other nodes do not have it.", expect: "result(c2, 1) == none" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

@@ -1,5 +1,5 @@
 lightcone: 2
-title: "Known bad: acknowledged before it is on the disk"
+title: "Known bad: an entry is acknowledged before fsync"
 concept: consensus
 summary: All nodes lose power, and an acknowledged write is lost.
 keywords: [lost write, fsync, power failure]
@@ -16,7 +16,7 @@ workload:
     - { at: 200ms, client: c1, write: [x, 1] }
     - { at: 1.5s, client: c2, read: x }
 faults:
-  - { at: 230ms, crash: all, for: 100ms } # the client knows, the disks do not
+  - { at: 230ms, crash: all, for: 100ms } # after the acknowledgment, before fsync completes
 run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, ack-before-sync] }

@@ -1,7 +1,7 @@
 lightcone: 2
-title: "Known bad: visible on arrival"
+title: "Known bad: writes are visible before their dependencies"
 concept: consistency
-summary: A store shows each write on arrival, without the writes that it depends on. A reply appears before its question.
+summary: A replica exposes each write on arrival, without waiting for its dependencies. A reply appears before its question.
 keywords: [causality violation]
 cluster:
   nodes: 3
@@ -27,5 +27,5 @@ checks: [causal: invalid, causal/*, causal/causal-order: invalid]
 claims:
   - { description: "c3 reads the reply.", expect: 'result(c3, 1) == "reply"' }
   - { description: "It does not find the question.", expect: "result(c3, 2) == none" }
-  - { description: "A write is visible without what it depends on.", expect: "violated(causal/causal-order)" }
+  - { description: "A write is visible without its dependencies.", expect: "violated(causal/causal-order)" }
   - { description: "The history is not causally consistent.", expect: "check(causal) == invalid" }

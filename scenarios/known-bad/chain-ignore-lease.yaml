@@ -1,7 +1,7 @@
 lightcone: 2
-title: "Known bad: a removed tail goes on answering"
+title: "Known bad: a removed tail keeps serving reads"
 concept: replication
-summary: The tail is only cut off. It answers reads although its lease has ended.
+summary: The tail is partitioned but still running. It serves reads after its lease has expired.
 keywords: [stale read, lease]
 cluster:
   nodes: 4
@@ -26,5 +26,5 @@ params:
 checks: [linearizable: invalid, chain/*]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { description: "The other servers continue without it and acknowledge the 2.", expect: "outcome(c1, 2) == ok and role(n3, at=1.2s) == tail" }
-  - { description: "The old tail still answers, with the 1.", expect: "result(c2, 1) == 1 and check(linearizable) == invalid" }
+  - { description: "The other servers continue without it and acknowledge x = 2.", expect: "outcome(c1, 2) == ok and role(n3, at=1.2s) == tail" }
+  - { description: "The old tail still serves reads and returns 1.", expect: "result(c2, 1) == 1 and check(linearizable) == invalid" }

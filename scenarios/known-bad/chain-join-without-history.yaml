@@ -1,5 +1,5 @@
 lightcone: 2
-title: "Known bad: a server joins and answers before it has caught up"
+title: "Known bad: a new tail serves reads before it has caught up"
 concept: replication
 summary: The new tail lacks updates that the old one had acknowledged.
 keywords: [stale read, recovery]
@@ -27,7 +27,7 @@ params:
 checks: [linearizable: invalid, chain/*, chain/durability: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { description: "The 2 was acknowledged while n4 was away.", expect: "outcome(c1, 2) == ok" }
-  - { description: "n4 is the tail again and answers 1.", expect: "role(n4, at=1.5s) == tail and result(c2, 1) == 1" }
+  - { description: "The write of x = 2 was acknowledged while n4 was down.", expect: "outcome(c1, 2) == ok" }
+  - { description: "n4 is the tail again and returns 1.", expect: "role(n4, at=1.5s) == tail and result(c2, 1) == 1" }
   - { description: "It lacks an update that was acknowledged.", expect: "violated(chain/durability)" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

@@ -1,7 +1,7 @@
 lightcone: 2
-title: "Known bad: the head answers before the tail has the update"
+title: "Known bad: the head responds before the tail has the update"
 concept: replication
-summary: Only one server has the update when the client is told that it is safe.
+summary: Only one server has the update when it is acknowledged to the client.
 keywords: [chain replication, lost write]
 cluster:
   nodes: 4

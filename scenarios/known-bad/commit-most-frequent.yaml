@@ -1,9 +1,9 @@
 lightcone: 2
-title: "Known bad: the most frequent log length counts as committed"
+title: "Known bad: the most frequent match index counts as committed"
 concept: consensus
-summary: A leader sorts how far its followers' logs match its own, and takes the most frequent place instead of the middle one. It commits an entry that two of five nodes have.
+summary: The leader commits up to the most frequent match index instead of the median. It commits an entry that only two of five nodes have.
 keywords: [lost write, Raft matchIndex, median]
-# n1 and n2 have the write, n3, n4 and n5 are each somewhere else: two is the highest number of nodes at one place.
+# n1 and n2 have the write. n3, n4 and n5 each have a different match index, so the index of n1 and n2 is the most frequent.
 cluster:
   nodes: 5
   program: raft

@@ -1,9 +1,9 @@
 lightcone: 2
-title: "Known bad: a late message cuts off newer entries"
+title: "Known bad: a delayed AppendEntries truncates newer entries"
 concept: consensus
-summary: A follower makes its log end where the entries of a message end. An older and shorter message that comes late takes away an entry that counts as committed.
+summary: A follower truncates its log after the last entry of each message. An older, shorter message arrives late and removes a committed entry.
 keywords: [lost write, reordering, AppendEntries]
-# The message with the write of y to n2 takes 40 ms longer. By then n2 has the write of x = 2, too, and loses it.
+# The message that carries the write of y to n2 is delayed by 40 ms. By then n2 also has the write of x = 2, and truncates it.
 cluster:
   nodes: 3
   program: raft

@@ -1,9 +1,9 @@
 lightcone: 2
 title: "Known bad: a leader overestimates a follower's log"
 concept: consensus
-summary: The leader takes answers to a heartbeat for acknowledgements of later entries. It commits an entry that no majority has.
+summary: The leader treats heartbeat responses as acknowledgments of later entries. It commits an entry that no majority has.
 keywords: [lost write, Raft matchIndex]
-# n1 takes the answers to a heartbeat for acknowledgements of a write sent since, which reached only n2.
+# n1 treats heartbeat responses as acknowledgments of a later write, which reached only n2.
 cluster:
   nodes: 5
   program: raft

@@ -1,7 +1,7 @@
 lightcone: 2
-title: "Known bad: a counter merged by adding"
+title: "Known bad: counters are merged by addition"
 concept: consistency
-summary: A replica adds a peer's count each time that it receives it. The same increment is counted again and again.
+summary: A replica adds a peer's count every time it receives it, so the same increment is counted repeatedly.
 keywords: [CRDT, counter, idempotent merge]
 cluster:
   nodes: 3
@@ -24,5 +24,5 @@ checks: [convergence: invalid]
 metrics: [lost-updates]
 claims:
   - { description: "Two increments are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { description: "A replica has another count.", expect: "result(c1, 2) != 2" }
-  - { description: "The replicas do not agree.", expect: "violated(convergence)" }
+  - { description: "A replica returns the wrong count.", expect: "result(c1, 2) != 2" }
+  - { description: "The replicas do not converge.", expect: "violated(convergence)" }

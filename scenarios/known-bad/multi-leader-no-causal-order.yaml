@@ -1,7 +1,7 @@
 lightcone: 2
 title: "Known bad: a removal overtakes its addition"
 concept: consistency
-summary: A replica applies updates in the order of arrival. It removes an element that it does not have yet, and then adds it for good.
+summary: A replica applies updates in arrival order. It removes an element that it does not have yet, and then adds it permanently.
 keywords: [CRDT, causal delivery]
 cluster:
   nodes: 3
@@ -24,4 +24,4 @@ params:
 checks: [convergence: invalid]
 claims:
   - { description: "n2 has seen the addition before it removes the element.", expect: "outcome(c2, 1) == ok" }
-  - { description: "The replicas never agree.", expect: "violated(convergence)" }
+  - { description: "The replicas never converge.", expect: "violated(convergence)" }

@@ -15,7 +15,7 @@ workload:
   overrides: { c1: { target: n1 }, c2: { target: n2 } }
   script:
     - { at: 100ms, client: c1, add: [x, milk] }
-    # n1 takes milk away while n2, which has it too, adds it once more.
+    # n1 removes milk while n2, which also has it, concurrently adds it again.
     - { at: 500ms, client: c1, remove: [x, milk] }
     - { at: 500ms, client: c2, add: [x, milk] }
     - { at: 1.9s, client: c1, read: x }
@@ -27,4 +27,4 @@ checks: [convergence: invalid]
 claims:
   - { description: "n1, which saw the removal first, has the element.", expect: "result(c1, 3) == '[\"milk\"]'" }
   - { description: "n2, which saw it last, does not.", expect: "result(c2, 2) == '[]'" }
-  - { description: "The replicas never agree.", expect: "violated(convergence)" }
+  - { description: "The replicas never converge.", expect: "violated(convergence)" }

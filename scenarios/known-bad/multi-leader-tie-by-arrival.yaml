@@ -1,7 +1,7 @@
 lightcone: 2
-title: "Known bad: equal timestamps, and the last arrival wins"
+title: "Known bad: timestamp ties are broken by arrival order"
 concept: consistency
-summary: Two writes have equal timestamps, and no other rule decides. Each replica keeps the other one's write.
+summary: Two writes have equal timestamps, and there is no deterministic tiebreaker. Each replica keeps the other's write.
 keywords: [last write wins, equal timestamps]
 cluster:
   nodes: 3
@@ -23,4 +23,4 @@ params:
 checks: [convergence: invalid]
 claims:
   - { description: "n1 holds what n2 wrote, and n2 what n1 wrote.", expect: "result(c1, 2) == 2 and result(c2, 2) == 1" }
-  - { description: "They never agree.", expect: "violated(convergence)" }
+  - { description: "The replicas never converge.", expect: "violated(convergence)" }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: "Known bad: acknowledged before a backup has it"
 concept: replication
-summary: The primary counts a write as copied as soon as it has sent it.
+summary: The primary counts a write as replicated as soon as it has sent it.
 keywords: [lost write, synchronous replication]
 cluster:
   nodes: 3

@@ -1,5 +1,5 @@
 lightcone: 2
-title: "Known bad: a backup obeys the old primary after its promise"
+title: "Known bad: a backup accepts writes from an old epoch"
 concept: replication
 summary: The backup does not check the fencing token, so both primaries can write.
 keywords: [fencing token, split brain]

@@ -16,7 +16,7 @@ workload:
     - { at: 420ms, client: c1, write: [x, 1] }
     - { at: 1.6s, client: c2, read: x }
 faults:
-  - { at: 410ms, cut: [n1, n2] } # n3 alone has the write on disk, too
+  - { at: 410ms, cut: [n1, n2] } # n3 is the only backup that gets the write
   - { at: 450ms, crash: n1, for: 800ms }
 run: { until: 2s }
 params:

@@ -1,5 +1,5 @@
 lightcone: 2
-title: "Known bad: a replica acknowledges before its disk has the write"
+title: "Known bad: a replica acknowledges before the write is on disk"
 concept: replication
 summary: All nodes lose power. A write that w replicas had acknowledged is on no disk.
 keywords: [lost write, fsync, power failure]
@@ -16,7 +16,7 @@ workload:
     - { at: 100ms, client: c1, write: [x, 1] }
     - { at: 1s, client: c2, read: x }
 faults:
-  - { at: 125ms, crash: all, for: 100ms } # the client knows, the disks do not
+  - { at: 125ms, crash: all, for: 100ms } # after the acknowledgment, before fsync completes
 run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, ack-before-write] }

@@ -1,9 +1,9 @@
 lightcone: 2
-title: "Known bad: votes for a candidate whose log is behind"
+title: "Known bad: nodes vote for a candidate whose log is behind"
 concept: consensus
 summary: A node that missed a write has the highest term and is elected. The write is lost.
 keywords: [lost write, Raft election restriction]
-# n5 missed a write, and is elected when it is back, its term being the highest.
+# n5 misses a write. When it rejoins, it has the highest term and is elected.
 cluster:
   nodes: 5
   program: raft

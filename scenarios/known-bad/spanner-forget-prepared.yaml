@@ -1,5 +1,5 @@
 lightcone: 2
-title: "Known bad: a shard forgets what it had prepared"
+title: "Known bad: a shard forgets a prepared transaction"
 concept: transactions
 summary: A shard crashes between the two phases of a commit and forgets the transaction. Half of it is lost.
 keywords: [two-phase commit, lost write, 2PC]
@@ -25,5 +25,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, forget-prepared] }
 checks: [read-committed, serializable: invalid, spanner/*]
 claims:
-  - { description: "c1 was told that both were written.", expect: "outcome(c1, 1) == ok" }
-  - { description: "One of them is lost.", expect: "check(serializable) == invalid" }
+  - { description: "The transaction that writes both keys was acknowledged.", expect: "outcome(c1, 1) == ok" }
+  - { description: "One of its writes is lost.", expect: "check(serializable) == invalid" }

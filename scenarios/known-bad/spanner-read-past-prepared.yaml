@@ -1,7 +1,7 @@
 lightcone: 2
 title: "Known bad: a read does not wait for a prepared transaction"
 concept: transactions
-summary: A read is answered while a transaction with an earlier timestamp is still committing.
+summary: A shard serves a read while a transaction with an earlier timestamp is still committing.
 keywords: [two-phase commit, read skew, 2PC]
 cluster:
   nodes: 2

@@ -24,5 +24,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, ack-before-sync] }
 checks: [serializable, strict-serializable: invalid, transactional/*]
 claims:
-  - { description: "c1 was told that x is 1.", expect: "outcome(c1, 1) == ok" }
-  - { description: "c2 reads nothing.", expect: "check(strict-serializable) == invalid and check(serializable) == valid" }
+  - { description: "The write of x = 1 was acknowledged.", expect: "outcome(c1, 1) == ok" }
+  - { description: "c2 does not see it.", expect: "check(strict-serializable) == invalid and check(serializable) == valid" }

@@ -22,5 +22,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, dirty-read] }
 checks: [read-uncommitted, read-committed: invalid, transactional/*]
 claims:
-  - { description: "c2 reads the 2 that c1 writes over at once.", expect: 'result(c2, 1) == ''[["r","x",2]]''' }
+  - { description: "c2 reads the value 2, which c1 immediately overwrites.", expect: 'result(c2, 1) == ''[["r","x",2]]''' }
   - { description: "This is an intermediate read.", expect: "check(read-committed) == invalid and check(read-uncommitted) == valid" }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: "Known bad: a snapshot that moves"
 concept: transactions
-summary: A transaction reads the newest versions instead of those from its beginning. It sees half of another one's writes.
+summary: A transaction reads the latest versions instead of its snapshot. It sees half of another transaction's writes.
 keywords: [read skew, non-repeatable read]
 cluster:
   nodes: 1

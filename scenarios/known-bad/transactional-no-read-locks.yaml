@@ -1,7 +1,7 @@
 lightcone: 2
 title: "Known bad: reads without locks"
 concept: transactions
-summary: Values that a transaction has read change before it commits. Two doctors go off duty at once.
+summary: Values that a transaction has read change before it commits. The result is write skew.
 keywords: [write skew, two-phase locking]
 cluster:
   nodes: 1

@@ -1,9 +1,9 @@
 lightcone: 2
-title: "Known bad: a decision is told before it is durable"
+title: "Known bad: a decision is sent before it is durable"
 concept: transactions
-summary: The coordinator says commit, crashes before its disk has written that, and aborts when it is back.
+summary: The coordinator sends Commit, crashes before the decision is on disk, and aborts after it restarts.
 keywords: [lost decision, two-phase commit]
-# Votes are there at 45 ms, Commit arrives at 51 ms, and the decision would be durable at 66 ms.
+# The votes arrive by 45 ms, Commit arrives at 51 ms, and the decision would be durable at 66 ms.
 cluster:
   nodes: 3
   program: two-phase-commit

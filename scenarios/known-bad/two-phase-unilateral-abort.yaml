@@ -1,9 +1,9 @@
 lightcone: 2
-title: "Known bad: a prepared database loses patience"
+title: "Known bad: a prepared participant aborts unilaterally"
 concept: transactions
-summary: It has voted, does not hear the outcome, and aborts by itself. The others have committed.
+summary: A participant votes, times out waiting for the decision, and aborts on its own. The others have committed.
 keywords: [heuristic abort, two-phase commit]
-# n1 decides at 27 ms. Its message to n3 is lost, and n3 gives up at 100 ms.
+# n1 decides at 27 ms. Its message to n3 is lost, and n3 times out at 100 ms.
 cluster:
   nodes: 3
   program: two-phase-commit
@@ -17,4 +17,4 @@ params:
   bug: { path: cluster.options.bug, choices: [none, unilateral-abort] }
 checks: [two-phase-commit/consistency: invalid]
 claims:
-  - { description: "One part is committed and the other is not.", expect: "role(n2) == committed and role(n3) == aborted" }
+  - { description: "One participant commits and the other aborts.", expect: "role(n2) == committed and role(n3) == aborted" }

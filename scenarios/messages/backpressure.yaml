@@ -1,8 +1,8 @@
 lightcone: 2
-title: The brake that reaches the beginning
+title: Backpressure
 concept: messages
-summary: The last of three stages becomes slow. Its queue is full and does not answer, so the stage before it stands still, and the one before that.
-keywords: [backpressure, flow control, credits, bounded buffer, pipeline]
+summary: The last of three pipeline stages slows down. Its queue fills and blocks the previous stage, which in turn blocks the producers.
+keywords: [flow control, backpressure, credits, bounded buffer, pipeline]
 services:
   incoming: { program: queue, consumer: readers, maxLength: 50, overflow: block }
   readers: { replicas: 2, concurrency: 1, serviceTime: constant(10ms), calls: parsed }
@@ -19,14 +19,14 @@ run: { until: 32s }
 checks: [at-least-once]
 metrics: [goodput from 4s to 8s, goodput from 10s to 14s, queue-length max of parsed, queue-length max of incoming, updates-undelivered]
 claims:
-  - { description: "No queue is longer than 50.", expect: "metric(queue-length max) <= 50" }
-  - { description: "While the last stage is slow, ten measurements a second come in instead of about 100.", expect: "metric(goodput, from=10s, to=14s) <= 10/s" }
+  - { description: "No queue holds more than 50 messages.", expect: "metric(queue-length max) <= 50" }
+  - { description: "While the last stage is slow, ten measurements per second are accepted instead of about 100.", expect: "metric(goodput, from=10s, to=14s) <= 10/s" }
   - { description: "Before the slowdown, about 100 measurements per second arrive.", expect: "metric(goodput, from=4s, to=8s) > 95/s" }
   - { description: "Before the slowdown, neither queue is half full.", expect: "metric(queue-length max, from=0s, to=8s) < 25" }
   - { description: "The second queue fills within a second.", expect: "metric(queue-length max, node=parsed, from=8s, to=9s) == 50" }
   - { description: "The first queue fills within two seconds.", expect: "metric(queue-length max, node=incoming, from=8s, to=10s) == 50" }
   - { description: "A second after the slowdown ends, throughput is back to normal.", expect: "metric(goodput, from=15s, to=16s) > 90/s" }
-  - { description: "Nothing is lost.", expect: "metric(updates-undelivered) == 0" }
+  - { description: "No message is lost.", expect: "metric(updates-undelivered) == 0" }
   - { description: "The queues have drained 2.6 s after the slowdown ends.", expect: "metric(recovery-time) == 2.6s" }
 lesson: ./backpressure.md
 next: messages/poison-message

@@ -1,8 +1,8 @@
 lightcone: 2
-title: Too slow to stay in the group
+title: Consumer lag
 concept: messages
-summary: A database stands still for ten seconds. After that everything works, and the consumers fall further and further behind.
-keywords: [consumer lag, rebalance storm, max.poll.interval.ms, max.poll.records, kafka, consumer group]
+summary: A database pauses for ten seconds. After it resumes, repeated rebalances make the consumers fall further and further behind.
+keywords: [rebalance storm, consumer lag, max.poll.interval.ms, max.poll.records, kafka, consumer group]
 services:
   orders: { program: stream, partitions: 6, consumerGroups: { billing: { consumer: workers, maxPollRecords: 50, maxPollInterval: 2s } } }
   workers: { replicas: 3, serviceTime: 20ms, calls: bank }
@@ -14,31 +14,31 @@ faults:
   - { at: 20s, pause: bank, for: 10s }
 run: { until: 120s }
 params:
-  maxPoll: { path: services.orders.consumerGroups.billing.maxPollInterval, choices: [2s, 30s], label: time that a worker may take }
-  inFlight: { path: services.orders.consumerGroups.billing.maxPollRecords, choices: [10, 50], label: orders of a partition at once }
+  maxPoll: { path: services.orders.consumerGroups.billing.maxPollInterval, choices: [2s, 30s], label: max poll interval }
+  inFlight: { path: services.orders.consumerGroups.billing.maxPollRecords, choices: [10, 50], label: max poll records }
 metrics: [consumer-lag max, rebalances, messages-processed, messages-redelivered]
 predict:
-  question: "The database is back at 30 s, and a thousand orders wait. 90 a second come, and the workers can do 135. When have they caught up?"
+  question: "The database resumes at 30 s, with a lag of 1,000 orders. 90 arrive per second, and the workers can process 135. When do they catch up?"
   at: 30s
   choices: [After about twenty seconds, After about a minute, Never]
   answer: 3
   revealAt: 75s
-  explanation: Each worker now takes so many orders at once that it is held to be stuck. Others do its work again, and take even longer.
+  explanation: Each worker now polls so many orders that it exceeds the max poll interval and is removed from the group. The others reprocess its orders and take even longer.
 claims:
-  - description: Before the database stands still, hardly any order waits.
+  - description: Before the database pauses, the consumer lag is below 20 orders.
     expect: metric(consumer-lag max, to=20s) < 20
-  - description: When it is back, about a thousand do.
+  - description: When the database resumes, the lag is about 1,000 orders.
     expect: metric(consumer-lag max, from=30s, to=31s) > 900 and metric(consumer-lag max, from=30s, to=31s) < 1100
-  - description: A minute and a half later it is about six thousand.
+  - description: Ninety seconds later, the lag is about 6,000 orders.
     expect: metric(consumer-lag max, from=118s, to=120s) > 5500 and metric(consumer-lag max, from=118s, to=120s) < 6500
-  - description: In the last minute the workers process more than 6,000 orders, but the group's position advances by only about 2,000 (new orders minus the growth of the lag).
+  - description: In the last minute, the workers process more than 6,000 orders, but the group's offsets advance by only about 2,000 (new orders minus the growth of the lag).
     expect: metric(requests-served of workers, from=60s) > 6000 and metric(operations-ok, from=60s) - metric(consumer-lag max, from=119.9s) + metric(consumer-lag max, from=59.9s, to=60s) > 1800 and metric(operations-ok, from=60s) - metric(consumer-lag max, from=119.9s) + metric(consumer-lag max, from=59.9s, to=60s) < 2200
-  - description: Orders are billed again more than 2,000 times.
+  - description: There are more than 2,000 duplicate charges.
     expect: metric(updates-duplicated) > 2000
-  - description: With thirty seconds in place of two no worker leaves. They do some 135 orders a second, and are done within half a minute.
+  - description: With a max poll interval of 30 s, there is no rebalance. The workers process about 135 orders per second and catch up within 30 s.
     with: { maxPoll: 30s }
     expect: metric(rebalances) == 0 and metric(messages-processed, from=31s, to=41s) > 1300 and metric(consumer-lag max, from=60s) < 20
-  - description: With ten orders of a partition at once, workers leave during the outage only, and catch up.
+  - description: With at most ten orders per partition and poll, rebalances occur only during the outage, and the workers catch up.
     with: { inFlight: 10 }
     expect: metric(rebalances, from=35s) == 0 and metric(consumer-lag max, from=70s) < 20
 lesson: ./consumer-lag.md

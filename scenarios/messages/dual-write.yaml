@@ -1,7 +1,7 @@
 lightcone: 2
-title: Written, and never published
+title: Dual write
 concept: messages
-summary: A shop writes an order and then tells the warehouse. It dies in between, and the warehouse never hears of it.
+summary: A shop writes an order to its database and then publishes an event. It crashes between the two steps, and the warehouse never receives the order.
 keywords: [transactional outbox, dual write, change data capture, cdc, event]
 services:
   shop: { replicas: 2, concurrency: 20, serviceTime: 1ms, calls: [database, events] }
@@ -18,7 +18,7 @@ checks: [at-least-once: invalid]
 metrics: [updates-undelivered of warehouse, updates-undelivered of database]
 claims:
   - { description: "Six orders are in the database and never reach the warehouse.", expect: "metric(updates-undelivered of warehouse) == 6" }
-  - { description: "The database has lost nothing.", expect: "metric(updates-undelivered of database) == 0" }
+  - { description: "The database loses no orders.", expect: "metric(updates-undelivered of database) == 0" }
   - { description: "The queue keeps up, and the shop recovers: only the six orders are missing.", expect: "metric(queue-length max) < 10 and metric(recovered) == 1" }
   - { description: "With the two calls swapped, six orders reach the warehouse and are not in the database.", with: { services.shop.calls: [events, database] }, expect: "metric(updates-undelivered of database) == 6 and metric(updates-undelivered of warehouse) == 0" }
 lesson: ./dual-write.md

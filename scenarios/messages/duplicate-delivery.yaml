@@ -1,7 +1,7 @@
 lightcone: 2
-title: Paid twice
+title: Duplicate delivery
 concept: messages
-summary: A worker pauses while it holds a payment. The queue redelivers it, as promised, and a customer pays twice.
+summary: A worker pauses while processing a payment. The visibility timeout expires, the queue redelivers the message, and a customer pays twice.
 keywords: [idempotency key, at least once, exactly once, duplicate message, visibility timeout]
 services:
   payments: { program: queue, consumer: workers, visibilityTimeout: 2s }
@@ -14,14 +14,14 @@ faults:
   - { at: 4s, pause: workers1, for: 3s }
 run: { until: 14s }
 params:
-  remembers: { path: services.bank.options.idempotency, choices: [1ms, 500ms, 1min], label: the bank remembers a payment for }
+  remembers: { path: services.bank.options.idempotency, choices: [1ms, 500ms, 1min], label: idempotency key retention }
 checks: [at-least-once, at-most-once: invalid]
 metrics: [updates-undelivered, updates-duplicated]
 claims:
   - { description: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }
   - { description: "One customer pays twice.", expect: "metric(updates-duplicated) == 1" }
   - { description: "The workers catch up within a second after the pause.", expect: "metric(recovery-time) < 1s" }
-  - { description: "If the bank remembers payments for a minute, nobody does.", with: { remembers: 1min }, expect: "metric(updates-duplicated) == 0" }
-  - { description: "Half a second is not enough.", with: { remembers: 500ms }, expect: "metric(updates-duplicated) == 1" }
+  - { description: "If the bank stores idempotency keys for a minute, no customer pays twice.", with: { remembers: 1min }, expect: "metric(updates-duplicated) == 0" }
+  - { description: "Storing them for 500 ms is not enough.", with: { remembers: 500ms }, expect: "metric(updates-duplicated) == 1" }
 lesson: ./duplicate-delivery.md
 next: messages/consumer-lag

@@ -1,8 +1,8 @@
 lightcone: 2
-title: One message that nobody can digest
+title: Poison message
 concept: messages
-summary: One order can never be processed. It fails, returns to the front of the queue, and fails again, while 150 others pile up behind it.
-keywords: [poison message, poison pill, dead letter queue, dlq, delivery limit, head-of-line blocking]
+summary: One order can never be processed. It fails, returns to the head of the queue, and fails again, while 150 others pile up behind it.
+keywords: [dead letter queue, poison message, poison pill, dlq, delivery limit, head-of-line blocking]
 services:
   orders: { program: queue, consumer: worker, requeue: head, maxDeliveries: 1000000 }
   worker: { serviceTime: 5ms, calls: store }
@@ -12,15 +12,15 @@ clients:
 network: { latency: 2ms }
 run: { until: 15s }
 params:
-  deliveries: { path: services.orders.maxDeliveries, choices: [1000000, 5], label: deliveries at most }
-  back: { path: services.orders.requeue, choices: [head, tail], label: goes back to the }
+  deliveries: { path: services.orders.maxDeliveries, choices: [1000000, 5], label: max deliveries }
+  back: { path: services.orders.requeue, choices: [head, tail], label: requeue position }
 checks: [at-least-once]
 metrics: [queue-length max, updates-undelivered, queue-age max]
 claims:
-  - { description: "From then on nothing is done: 150 messages wait in the end.", expect: "metric(queue-length max) > 140" }
-  - { description: "After five deliveries the message is put aside.", with: { deliveries: 5 }, expect: "metric(queue-length max) < 10" }
-  - { description: "Then no other message waits longer than a tenth of a second.", with: { deliveries: 5 }, expect: "metric(queue-age max) < 100ms" }
-  - { description: "At the end of the queue the bad message does less harm.", with: { back: tail }, expect: "metric(queue-length max) < 10" }
+  - { description: "The poison message blocks the queue: about 150 messages are waiting at the end.", expect: "metric(queue-length max) > 140" }
+  - { description: "With a limit of five deliveries, the message is dead-lettered and the queue stays short.", with: { deliveries: 5 }, expect: "metric(queue-length max) < 10" }
+  - { description: "With that limit, no other message waits longer than 100 ms.", with: { deliveries: 5 }, expect: "metric(queue-age max) < 100ms" }
+  - { description: "If the poison message is requeued at the tail, the queue stays short.", with: { back: tail }, expect: "metric(queue-length max) < 10" }
   - { description: "But it is still in the queue at the end, 12 s after it arrived.", with: { back: tail }, expect: "metric(queue-age max) > 11.9s" }
 lesson: ./poison-message.md
 next: messages/retry-reordering

@@ -1,7 +1,7 @@
 lightcone: 2
-title: I have just written that
+title: Projection lag
 concept: messages
-summary: Writes go to a log, and reads go to a view that follows it. A client that reads right after its write often gets the old value.
+summary: Writes go to a log, and reads go to a view that is updated asynchronously. A client that reads right after its own write often gets the old value.
 keywords: [cqrs, event sourcing, projection, read model, read your writes, materialized view]
 services:
   shop: { replicas: 2, concurrency: 20, serviceTime: 1ms, calls: [{ to: orders, only: writes }, { to: view, only: reads }] }
@@ -12,12 +12,12 @@ clients:
 network: { latency: 2ms }
 run: { until: 12s }
 params:
-  every: { path: services.orders.options.cdc.pollInterval, choices: [200ms, 1ms], label: the view is told every }
+  every: { path: services.orders.options.cdc.pollInterval, choices: [200ms, 1ms], label: poll interval }
 checks: [read-your-writes: invalid, monotonic-reads, at-least-once]
 metrics: [stale-reads, updates-undelivered of view]
 claims:
-  - { description: "After their own write, people read the value from before it.", expect: "check(read-your-writes) == invalid" }
+  - { description: "After writing a value, clients can still read the previous one.", expect: "check(read-your-writes) == invalid" }
   - { description: "No write is lost on the way to the view.", expect: "metric(updates-undelivered of view) == 0" }
-  - { description: "What somebody has seen does not disappear again.", expect: "check(monotonic-reads) == valid" }
-  - { description: "A view that is told every millisecond is quick enough here.", with: { every: 1ms }, expect: "check(read-your-writes) == valid" }
+  - { description: "Reads are monotonic: a client never sees an older value after a newer one.", expect: "check(monotonic-reads) == valid" }
+  - { description: "With a 1 ms poll interval, read-your-writes holds in this run.", with: { every: 1ms }, expect: "check(read-your-writes) == valid" }
 lesson: ./projection-lag.md

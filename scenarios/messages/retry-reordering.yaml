@@ -1,7 +1,7 @@
 lightcone: 2
-title: Paid before it was opened
+title: Retry reordering
 concept: messages
-summary: The first of two messages fails once and goes to the end of the queue. The second one overtakes it.
+summary: The first of two messages fails once and is requeued at the tail. The second one overtakes it.
 keywords: [message ordering, fifo queue, message groups, requeue, partition key]
 services:
   events: { program: queue, consumer: workers, requeue: tail }
@@ -14,14 +14,14 @@ faults:
   - { at: 4s, crash: accounts1, for: 400ms }
 run: { until: 14s }
 params:
-  perKey: { path: services.events.orderByKey, choices: [false, true], label: one by one for each key }
-  back: { path: services.events.requeue, choices: [tail, original], label: goes back to }
+  perKey: { path: services.events.orderByKey, choices: [false, true], label: order by key }
+  back: { path: services.events.requeue, choices: [tail, original], label: requeue position }
 checks: [at-least-once, ordered-delivery: invalid]
 metrics: [updates-reordered, updates-undelivered, updates-duplicated]
 claims:
-  - { description: "Four payments are booked after later ones of the same account.", expect: "metric(updates-reordered) == 4" }
-  - { description: "None is lost.", expect: "metric(updates-undelivered) == 0" }
-  - { description: "At its old place, a message is not overtaken.", with: { back: original }, expect: "metric(updates-reordered) == 0" }
+  - { description: "Four payments are applied after later payments to the same account.", expect: "metric(updates-reordered) == 4" }
+  - { description: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }
+  - { description: "If failed messages return to their original position, no payment is reordered.", with: { back: original }, expect: "metric(updates-reordered) == 0" }
   - { description: "With one message at a time per account, no payment is reordered.", with: { perKey: true }, expect: "metric(updates-reordered) == 0" }
 lesson: ./retry-reordering.md
 next: messages/duplicate-delivery

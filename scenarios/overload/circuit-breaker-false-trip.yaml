@@ -1,8 +1,8 @@
 lightcone: 2
-title: A breaker opens on a healthy service
+title: Circuit breaker false trip
 concept: overload
-summary: A burst of requests finds the caller's own limit full. Its circuit breaker counts that as failures, and shuts out a service that was never ill.
-keywords: [circuit breaker, bulkhead, opossum, false positive]
+summary: A burst of requests fills the client's own bulkhead. Its circuit breaker counts the rejections as failures and cuts off a healthy service.
+keywords: [bulkhead, circuit breaker, opossum, false positive]
 services:
   shop: { concurrency: 50, serviceTime: 100ms }
 clients:
@@ -15,13 +15,13 @@ clients:
 network: { latency: 500us }
 run: { until: 50s }
 params:
-  room: { path: clients.page.policy.bulkhead, choices: [10, "{ maxConcurrent: 10, queueSize: 500 }"], label: requests at a time }
+  room: { path: clients.page.policy.bulkhead, choices: [10, "{ maxConcurrent: 10, queueSize: 500 }"], label: bulkhead }
 metrics: [operations-ok, operations-fail, operations-fail from 11s to 40s]
 claims:
-  - { description: "For half a minute after the burst nobody reaches the shop, though it has nothing to do.", expect: "metric(operations-ok, from=11s, to=40s) == 0 and metric(operations, from=11s, to=40s) > 0" }
-  - { description: "If the burst waits instead of failing, nobody is refused.", with: { room: { maxConcurrent: 10, queueSize: 500 } }, expect: "metric(operations-fail) == 0" }
-  - { description: "Another library's breaker gives the shop up for ten seconds, not thirty.", with: { clients.page.policy: { preset: cockatiel-sampling, bulkhead: 10 } }, expect: "metric(operations-ok, from=21s, to=40s) > 60" }
-  - { description: "A minimum of 200 calls is too low: the window also holds the calls before the burst.", with: { clients.page.policy.circuitBreaker.minCalls: 200 }, expect: "metric(operations-ok, from=11s, to=39s) == 0" }
+  - { description: "For 30 s after the burst, no request reaches the shop, although it is idle.", expect: "metric(operations-ok, from=11s, to=40s) == 0 and metric(operations, from=11s, to=40s) > 0" }
+  - { description: "If the bulkhead queues the burst instead of rejecting it, no request fails.", with: { room: { maxConcurrent: 10, queueSize: 500 } }, expect: "metric(operations-fail) == 0" }
+  - { description: "With cockatiel's circuit breaker, the outage lasts 10 s instead of 30 s.", with: { clients.page.policy: { preset: cockatiel-sampling, bulkhead: 10 } }, expect: "metric(operations-ok, from=21s, to=40s) > 60" }
+  - { description: "A minimum of 200 calls is too low: the window also includes the calls before the burst.", with: { clients.page.policy.circuitBreaker.minCalls: 200 }, expect: "metric(operations-ok, from=11s, to=39s) == 0" }
   - { description: "With a minimum of 250 calls, the breaker stays closed.", with: { clients.page.policy.circuitBreaker.minCalls: 250 }, expect: "metric(operations-fail, from=11s) == 0" }
 lesson: ./circuit-breaker-false-trip.md
 next: overload/circuit-breaker-with-retries

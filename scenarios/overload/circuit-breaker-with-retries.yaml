@@ -1,8 +1,8 @@
 lightcone: 2
-title: A breaker that retries have blinded
+title: Circuit breaker with retries
 concept: overload
-summary: After a first outage, the breaker's window is full of rejected retries. In the second outage, it lets 700 requests through before it opens.
-keywords: [circuit breaker, retries, opossum, sliding window]
+summary: After one outage, the circuit breaker's window is full of short-circuited retries. In a second outage, it lets 700 requests through before it opens.
+keywords: [sliding window, circuit breaker, retries, opossum]
 services:
   shop: { concurrency: 50, serviceTime: 20ms }
 clients:
@@ -18,14 +18,14 @@ faults:
   - { at: 44s, pause: shop, for: 10s }
 run: { until: 100s }
 params:
-  counts: { path: clients.page.policy.circuitBreaker.compat.countShortCircuited, choices: [true, false], label: the breaker counts what it refused }
-  on: { path: clients.page.policy.retry.retryOn, choices: ["[timeout, error, circuit-open]", "[timeout, error]"], label: asked again after }
+  counts: { path: clients.page.policy.circuitBreaker.compat.countShortCircuited, choices: [true, false], label: count short-circuited calls }
+  on: { path: clients.page.policy.retry.retryOn, choices: ["[timeout, error, circuit-open]", "[timeout, error]"], label: retry on }
 metrics: [attempts from 10s to 16s, attempts from 44s to 54s]
 claims:
-  - { description: "In the second outage some 700 requests are sent to a shop that does not answer.", expect: "metric(attempts, from=44s, to=54s) > 600" }
+  - { description: "In the second outage, about 700 requests are sent to the unresponsive shop.", expect: "metric(attempts, from=44s, to=54s) > 600" }
   - { description: "The breaker stays closed for six seconds of that outage.", expect: "metric(attempts, from=49s, to=50s) > 0 and metric(attempts, from=50s, to=54s) == 0" }
   - { description: "The page recovers when the breaker closes again.", expect: "metric(recovered) == 1" }
-  - { description: "A breaker that counts only what it let through lets fewer than 50 out.", with: { counts: false }, expect: "metric(attempts, from=44s, to=54s) < 50" }
+  - { description: "If the breaker does not count short-circuited calls, fewer than 50 requests are sent.", with: { counts: false }, expect: "metric(attempts, from=44s, to=54s) < 50" }
   - { description: "If the page does not retry calls that the breaker rejected, fewer than 300 are sent.", with: { on: [timeout, error] }, expect: "metric(attempts, from=44s, to=54s) < 300" }
 lesson: ./circuit-breaker-with-retries.md
 next: overload/lifo-under-overload

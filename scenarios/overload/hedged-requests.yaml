@@ -1,8 +1,8 @@
 lightcone: 2
-title: A second request for the slowest
+title: Hedged requests
 concept: overload
-summary: Two of a hundred lookups take half a second. A second request after 50 ms answers them, for three percent more load. In the busy hour, hedging overloads the index.
-keywords: [hedged requests, tail latency, tail at scale, speculative retry]
+summary: "2% of lookups take 500 ms. Sending a second request after 50 ms cuts this tail for 3% more load. At peak load, hedging overloads the index."
+keywords: [tail latency, hedged requests, tail at scale, speculative retry]
 services:
   index: { replicas: 5, concurrency: 10, serviceTime: "mix(98% exponential(10ms), 2% 500ms)" }
 clients:
@@ -10,15 +10,15 @@ clients:
 network: { latency: 500us }
 run: { until: 15s, record: metrics }
 params:
-  hedge: { path: clients.people.policy.hedging, choices: ["{ delay: 50ms }", "{ delay: 5ms }"], label: a second request }
-  load: { path: clients.people.rate, choices: [300/s, 2000/s], label: lookups }
+  hedge: { path: clients.people.policy.hedging, choices: ["{ delay: 50ms }", "{ delay: 5ms }"], label: hedging }
+  load: { path: clients.people.rate, choices: [300/s, 2000/s], label: request rate }
 metrics: [latency p50, latency p99, attempts, operations, utilization]
 claims:
   - { description: "The p99 latency is half a second.", expect: "metric(latency p99) > 490ms" }
   - { description: "With a hedge after 50 ms, the p99 latency is below 80 ms, for less than five percent more requests.", with: { hedge: { delay: 50ms } }, expect: "metric(latency p99) < 80ms and metric(attempts) < metric(operations) * 1.05" }
-  - { description: "In the busy hour, the median latency without hedging is below 30 ms, and the p90 is above 50 ms.", with: { load: 2000/s }, expect: "metric(latency p50) < 30ms and metric(latency p90) > 50ms" }
-  - { description: "With a second request after 5 ms the busy hour is an outage.", with: { load: 2000/s, hedge: { delay: 5ms } }, expect: "metric(latency p50) > 1s" }
-  - { description: "A hedge after 50 ms also causes an outage in the busy hour.", with: { load: 2000/s, hedge: { delay: 50ms } }, expect: "metric(latency p50) > 1s" }
-  - { description: "So does a hedge after 140 ms, the busy hour's 95th percentile.", with: { load: 2000/s, hedge: { delay: 140ms } }, expect: "metric(latency p50, from=10s, to=11s) > 1s" }
+  - { description: "At peak load, the median latency without hedging is below 30 ms, and the p90 is above 50 ms.", with: { load: 2000/s }, expect: "metric(latency p50) < 30ms and metric(latency p90) > 50ms" }
+  - { description: "At peak load, a hedge after 5 ms causes an outage.", with: { load: 2000/s, hedge: { delay: 5ms } }, expect: "metric(latency p50) > 1s" }
+  - { description: "A hedge after 50 ms also causes an outage at peak load.", with: { load: 2000/s, hedge: { delay: 50ms } }, expect: "metric(latency p50) > 1s" }
+  - { description: "So does a hedge after 140 ms, the 95th percentile at peak load.", with: { load: 2000/s, hedge: { delay: 140ms } }, expect: "metric(latency p50, from=10s, to=11s) > 1s" }
 lesson: ./hedged-requests.md
 next: overload/power-of-two-choices

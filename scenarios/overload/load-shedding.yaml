@@ -1,8 +1,8 @@
 lightcone: 2
-title: Half as much again
+title: Load shedding
 concept: overload
-summary: A service gets 50% more requests than it can serve. Its queue decides whether nearly all of them time out or two in three succeed.
-keywords: [load shedding, CoDel, adaptive LIFO, controlled delay, rate limit, adaptive concurrency, goodput]
+summary: A service receives 50% more requests than it can serve. Its queueing policy determines whether nearly all of them time out or two in three succeed.
+keywords: [CoDel, load shedding, adaptive LIFO, controlled delay, rate limit, adaptive concurrency, goodput]
 services:
   shop: { concurrency: 4, serviceTime: exponential(10ms) }
 clients:
@@ -10,20 +10,20 @@ clients:
 network: { latency: 1ms }
 run: { until: 20s }
 params:
-  shed: { path: services.shop.loadShedding, choices: [codel, timeout], label: shedding }
-  room: { path: services.shop.maxInFlight, choices: [20, aimd, gradient], label: requests inside }
+  shed: { path: services.shop.loadShedding, choices: [codel, timeout], label: load shedding }
+  room: { path: services.shop.maxInFlight, choices: [20, aimd, gradient], label: max requests in flight }
   limit: { path: services.shop.rateLimit, choices: [300/s, 400/s], label: rate limit }
 metrics: [goodput from 5s, latency p99 from 5s, utilization]
 claims:
   - description: With an unbounded queue, no request is served in time after the first half second.
     expect: metric(operations-ok, from=500ms, to=19s) == 0
-  - { description: "1. A time-out in the queue, shorter while the queue is never empty: two of three are served.", with: { shed: timeout }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
-  - { description: "2. CoDel with its usual interval refuses too few for a long time.", with: { shed: codel }, expect: "metric(goodput, from=5s, to=19s) < 300/s" }
-  - { description: "3. CoDel with a shorter interval does as well as the time-out.", with: { shed: { algorithm: codel, interval: 20ms } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
-  - { description: "4. Room for 20 requests: the same.", with: { room: 20 }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { description: "1. With a queue timeout that shortens while the queue stays nonempty, two in three requests succeed.", with: { shed: timeout }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { description: "2. CoDel with its default interval rejects too few requests for a long time.", with: { shed: codel }, expect: "metric(goodput, from=5s, to=19s) < 300/s" }
+  - { description: "3. CoDel with a shorter interval does as well as the queue timeout.", with: { shed: { algorithm: codel, interval: 20ms } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { description: "4. A limit of 20 requests in flight does equally well.", with: { room: 20 }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
   - { description: "5. An adaptive limit that starts at 10 serves nearly as many.", with: { room: { algorithm: gradient, initialLimit: 10, minLimit: 4 } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
-  - { description: "6. AIMD with its default timeout of 5 s admits too many, so none is served in time.", with: { room: aimd }, expect: "metric(goodput, from=5s, to=19s) < 1/s" }
-  - { description: "7. AIMD with a timeout of 100 ms serves two of three.", with: { room: { algorithm: aimd, latencyThreshold: 100ms } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { description: "6. AIMD with its default latency threshold of 5 s admits too many requests, so none is served in time.", with: { room: aimd }, expect: "metric(goodput, from=5s, to=19s) < 1/s" }
+  - { description: "7. AIMD with a latency threshold of 100 ms serves two in three.", with: { room: { algorithm: aimd, latencyThreshold: 100ms } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
   - { description: "8. A rate limit below the capacity leaves the remaining capacity unused.", with: { limit: 300/s }, expect: "metric(goodput, from=5s, to=19s) < 305/s" }
   - { description: "9. A rate limit equal to the capacity does not help: the first burst fills the queue, which does not drain.", with: { limit: 400/s }, expect: "metric(goodput, from=5s, to=19s) < 1/s" }
 lesson: ./load-shedding.md

@@ -1,7 +1,7 @@
 lightcone: 2
-title: Healthy servers, and nobody asks them
+title: Outlier ejection
 concept: overload
-summary: Two servers are gone for less than a second. Their load balancer answers with errors for eleven.
+summary: Two servers are down for less than a second. Their load balancer ejects both and returns errors for eleven seconds.
 keywords: [passive health check, nginx, max_fails, fail_timeout, outlier detection, ejection, bad gateway]
 services:
   front: { program: load-balancer, calls: shop, preset: nginx@1.22 }
@@ -14,24 +14,24 @@ faults:
 run: { until: 20s }
 params:
   servers: { path: services.shop.replicas, choices: [1, 2], label: servers }
-  ejects: { path: services.front.passiveHealthCheck.ejectionDuration, choices: [1s, 11s], label: a failed server gets no requests for }
+  ejects: { path: services.front.passiveHealthCheck.ejectionDuration, choices: [1s, 11s], label: ejection duration }
 metrics: [recovery-time, operations-fail]
 predict:
-  question: "Both servers crash at 5 s, and are back 0.8 s later. When are requests answered again?"
+  question: "Both servers crash at 5 s and restart 0.8 s later. When do requests succeed again?"
   at: 5.8s
-  choices: [At once, After about one second, After about ten seconds]
+  choices: [Immediately, After about one second, After about ten seconds]
   answer: 3
   revealAt: 16s
-  explanation: The balancer has noticed that both servers failed. It ejects each of them for eleven seconds, which leaves no server to call.
+  explanation: The load balancer saw a request fail at each server. It ejects both for eleven seconds, which leaves no server to call.
 claims:
-  - description: For ten seconds after the servers are back every request fails.
+  - description: Every request fails for ten seconds after the servers restart.
     expect: metric(operations-ok, from=6s, to=15.9s) == 0 and metric(operations-fail, from=6s, to=15.9s) > 0
-  - description: Then all are answered again.
+  - description: After that, all requests succeed again.
     expect: metric(operations-fail, from=16.2s, to=19s) == 0
-  - description: A single server is asked again at once, for the balancer never takes out the only one.
+  - description: With a single server, requests succeed right after the restart, because the balancer never ejects its only server.
     with: { servers: 1 }
     expect: metric(operations-fail, from=6s, to=19s) == 0
-  - description: With a rest of one second it is over after one second.
+  - description: With an ejection duration of 1 s, the outage lasts about one second.
     with: { ejects: 1s }
     expect: metric(operations-fail, from=6.2s, to=19s) == 0
 lesson: ./outlier-ejection.md

@@ -1,8 +1,8 @@
 lightcone: 2
-title: Two choices instead of one
+title: Power of two choices
 concept: overload
-summary: A balancer that sends each request to any server makes people wait. If it looks at two servers and takes the less busy one, the mean latency falls to a third.
-keywords: [power of two choices, load balancing, round robin, least connections]
+summary: Random load balancing builds long queues. Sampling two servers and picking the less busy one cuts the mean latency to a third.
+keywords: [load balancing, power of two choices, round robin, least connections]
 services:
   gateway: { program: load-balancer, calls: shop, algorithm: random }
   shop: { replicas: 10, serviceTime: exponential(50ms) }
@@ -11,14 +11,14 @@ clients:
 network: { latency: 500us }
 run: { until: 150s, record: metrics }
 params:
-  rule: { path: services.gateway.algorithm, choices: [random, round-robin, power-of-two-choices, least-connections], label: the balancer chooses }
+  rule: { path: services.gateway.algorithm, choices: [random, round-robin, power-of-two-choices, least-connections], label: load-balancing algorithm }
 metrics: [latency mean from 30s to 145s, latency p99 from 30s to 145s]
 claims:
-  - { description: "Any server: nine times the work itself, on average.", expect: "metric(latency mean, from=30s, to=145s) > 400ms" }
-  - { description: "Each in turn: better, but still five times.", with: { rule: round-robin }, expect: "metric(latency mean, from=30s, to=145s) > 220ms and metric(latency mean, from=30s, to=145s) < 320ms" }
-  - { description: "The less busy of two: three times.", with: { rule: power-of-two-choices }, expect: "metric(latency mean, from=30s, to=145s) < 170ms" }
-  - { description: "The least busy of all: twice.", with: { rule: least-connections }, expect: "metric(latency mean, from=30s, to=145s) < 110ms" }
-  - { description: "With ten balancers, two choices take about 200 ms.", with: { rule: power-of-two-choices, services.gateway.replicas: 10, clients.people.target: random }, expect: "metric(latency mean, from=30s, to=145s) > 180ms and metric(latency mean, from=30s, to=145s) < 220ms" }
-  - { description: "With ten balancers, the least busy of all also takes about 200 ms.", with: { rule: least-connections, services.gateway.replicas: 10, clients.people.target: random }, expect: "metric(latency mean, from=30s, to=145s) > 180ms and metric(latency mean, from=30s, to=145s) < 220ms" }
+  - { description: "With random selection, the mean latency is nine times the service time.", expect: "metric(latency mean, from=30s, to=145s) > 400ms" }
+  - { description: "With round robin, it is five times the service time.", with: { rule: round-robin }, expect: "metric(latency mean, from=30s, to=145s) > 220ms and metric(latency mean, from=30s, to=145s) < 320ms" }
+  - { description: "With two choices, it is three times the service time.", with: { rule: power-of-two-choices }, expect: "metric(latency mean, from=30s, to=145s) < 170ms" }
+  - { description: "With least connections, it is twice the service time.", with: { rule: least-connections }, expect: "metric(latency mean, from=30s, to=145s) < 110ms" }
+  - { description: "With ten balancers and two choices, the mean latency is about 200 ms.", with: { rule: power-of-two-choices, services.gateway.replicas: 10, clients.people.target: random }, expect: "metric(latency mean, from=30s, to=145s) > 180ms and metric(latency mean, from=30s, to=145s) < 220ms" }
+  - { description: "With ten balancers and least connections, it is also about 200 ms.", with: { rule: least-connections, services.gateway.replicas: 10, clients.people.target: random }, expect: "metric(latency mean, from=30s, to=145s) > 180ms and metric(latency mean, from=30s, to=145s) < 220ms" }
 lesson: ./power-of-two-choices.md
 next: overload/black-hole-server

@@ -1,7 +1,7 @@
 lightcone: 2
-title: One slow call empties the site
+title: Thread pool exhaustion
 concept: overload
-summary: One page in twenty shows reviews. The reviews stand still, and within two seconds no page is served at all.
+summary: One page in twenty calls a reviews service. That service hangs, and within two seconds the site serves no pages at all.
 keywords: [bulkhead, thread pool exhaustion, cascading failure, connection pool]
 services:
   site: { concurrency: 20, serviceTime: 20ms, calls: [{ to: reviews, probability: 5%, policy: { timeout: 30s } }] }
@@ -13,14 +13,14 @@ faults:
   - { at: 5s, pause: reviews, for: 15s }
 run: { until: 30s }
 params:
-  wait: { path: "services.site.calls[0].policy.timeout", choices: [200ms, 30s], label: the site waits for reviews }
-  room: { path: "services.site.calls[0].policy.bulkhead", choices: [5], label: pages that may wait for them }
+  wait: { path: "services.site.calls[0].policy.timeout", choices: [200ms, 30s], label: timeout for reviews }
+  room: { path: "services.site.calls[0].policy.bulkhead", choices: [5], label: bulkhead for reviews }
 metrics: [operations-ok from 8s to 18s, operations from 8s to 18s]
 claims:
-  - { description: "While the reviews stand still, nobody gets any page.", expect: "metric(operations-ok, from=8s, to=18s) == 0" }
-  - { description: "If the site waits for 200 ms, 19 of 20 pages are served.", with: { wait: 200ms }, expect: "metric(operations-ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
-  - { description: "The same if at most five pages may wait for reviews.", with: { room: 5 }, expect: "metric(operations-ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
-  - { description: "The same if a page that waits needs no thread.", with: { services.site.blocking: false }, expect: "metric(operations-ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
-  - { description: "No page is served from 1.5 s after the reviews stop until they resume.", expect: "metric(goodput, from=6.5s, to=20s) == 0/s" }
+  - { description: "While the reviews service is paused, no page is served.", expect: "metric(operations-ok, from=8s, to=18s) == 0" }
+  - { description: "With a 200 ms timeout for reviews, 19 of 20 pages are served.", with: { wait: 200ms }, expect: "metric(operations-ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
+  - { description: "A bulkhead of five concurrent calls to reviews has the same effect.", with: { room: 5 }, expect: "metric(operations-ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
+  - { description: "Non-blocking calls, which hold no thread, have the same effect.", with: { services.site.blocking: false }, expect: "metric(operations-ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
+  - { description: "No page is served from 1.5 s after the reviews service pauses until it resumes.", expect: "metric(goodput, from=6.5s, to=20s) == 0/s" }
 lesson: ./thread-pool-exhaustion.md
 next: overload/circuit-breaker-false-trip

@@ -1,5 +1,5 @@
 lightcone: 2
-title: The last ten percent cost the most
+title: Utilization and latency
 concept: overload
 summary: At 50% utilization, the mean latency is twice the service time. At 95%, it is about ten times higher still.
 keywords: [hockey stick, queueing theory, utilization, latency under load, M/M/1]
@@ -10,13 +10,13 @@ clients:
 network: { latency: 0 }
 run: { until: 200s, record: metrics }
 params:
-  load: { path: clients.customers.rate, range: [10/s, 120/s], label: customers }
+  load: { path: clients.customers.rate, range: [10/s, 120/s], label: arrival rate }
 metrics: [latency mean, utilization, queue-time, service-time, latency p99]
 claims:
-  - { description: "At half of what it can do, the mean time is twice the work itself.", expect: "metric(latency mean) > 18ms and metric(latency mean) < 22ms" }
-  - { description: "At 80 percent it is five times the work.", with: { load: 80/s }, expect: "metric(latency mean) > 42ms and metric(latency mean) < 58ms" }
-  - { description: "The work is the same then: four fifths of the time are spent waiting.", with: { load: 80/s }, expect: "metric(service-time) < 11ms and metric(queue-time) > metric(service-time) * 3" }
+  - { description: "At 50% utilization, the mean latency is twice the service time.", expect: "metric(latency mean) > 18ms and metric(latency mean) < 22ms" }
+  - { description: "At 80% utilization, it is five times the service time.", with: { load: 80/s }, expect: "metric(latency mean) > 42ms and metric(latency mean) < 58ms" }
+  - { description: "The service time is unchanged at 80%: four fifths of the latency is queueing delay.", with: { load: 80/s }, expect: "metric(service-time) < 11ms and metric(queue-time) > metric(service-time) * 3" }
   - { description: "At 95% utilization, it is more than 14 times the service time in this run (20 times in steady state).", with: { load: 95/s }, expect: "metric(latency mean) > 140ms" }
-  - { description: "Above 100 percent the queue grows for as long as one looks.", with: { load: 110/s }, expect: "metric(latency mean, from=100s, to=120s) > metric(latency mean, from=40s, to=60s) * 1.5" }
+  - { description: "When the load exceeds the capacity, the queue grows without bound.", with: { load: 110/s }, expect: "metric(latency mean, from=100s, to=120s) > metric(latency mean, from=40s, to=60s) * 1.5" }
 lesson: ./utilization-and-latency.md
 next: overload/retry-storm

@@ -1,7 +1,7 @@
 lightcone: 2
-title: Asynchronous failover loses an acknowledged write
+title: Asynchronous failover
 concept: replication
-summary: The primary acknowledges a write before any backup has it, and then it crashes.
+summary: The primary acknowledges a write before any backup has it, and then crashes. The write is lost in the failover.
 keywords: [data loss at failover, asynchronous replication, lost write, MongoDB rollback, Redis]
 cluster:
   nodes: 3
@@ -29,22 +29,22 @@ seed: 1
 params:
   mode: { path: cluster.options.mode, choices: [async, semi-sync, sync], label: replication }
   failover: { path: cluster.options.failover, choices: [automatic, manual] }
-  cut: { path: "faults[0].at", choices: [1s, 1110ms], label: n1 is cut off }
+  cut: { path: "faults[0].at", choices: [1s, 1110ms], label: time of the link failure }
 checks: [linearizable: invalid, primary-backup/*]
 metrics: [operations-ok, operations-info, discarded-writes, stale-reads, write-latency mean]
 predict:
   question: "n1 has acknowledged x = 2 and crashes 40 ms later; n2 takes over. What does c2 read at 2 s?"
   at: 1.2s
-  choices: ["1", "2", Nothing until n1 is back]
+  choices: ["1", "2", Nothing until n1 restarts]
   answer: 1
   revealAt: 2.32s
-  explanation: n1 sent the write into a broken link and answered without waiting. n2 has never received the 2.
+  explanation: n1 sent the write over a failed link and acknowledged it without waiting. n2 never received the 2.
 claims:
-  - { description: "c1 is told that x = 2 is written.", expect: "outcome(c1, 2) == ok" }
+  - { description: "c1's write of 2 is acknowledged.", expect: "outcome(c1, 2) == ok" }
   - { description: "n2 takes over within half a second of the crash.", expect: "count(failover, from=1.15s, to=1.65s) == 1 and leader(at=2s) == n2" }
   - { description: "On n2, x is 1.", expect: "result(c2, 2) == 1" }
-  - { description: "After its restart n1 follows n2 and takes over n2's log.", expect: "role(n1, at=4s) == backup and count(truncate, from=2.5s) == 1" }
-  - { description: "The 2 never comes back.", expect: "result(c2, 4) == 3" }
+  - { description: "After restarting, n1 becomes a backup and adopts n2's log.", expect: "role(n1, at=4s) == backup and count(truncate, from=2.5s) == 1" }
+  - { description: "The write of 2 is permanently lost.", expect: "result(c2, 4) == 3" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./async-failover.md
 next: replication/stale-primary

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A chain reads fast and writes slowly
+title: Chain replication reads
 concept: replication
-summary: A read asks one server. A write passes through all of them, one after the other.
+summary: A read goes to one server. A write passes through every server in the chain, in sequence.
 keywords: [chain replication, read latency, write latency]
 cluster:
   nodes: 5
@@ -18,24 +18,24 @@ workload:
 run: { until: 4s }
 seed: 2
 params:
-  servers: { path: cluster.nodes, choices: [5, 6, 7, 9], label: servers and the master }
-  reads: { path: cluster.options.reads, choices: [tail, any], label: who answers reads }
-  asked: { path: workload.readTarget, choices: [leader-hint, random], label: whom readers ask }
+  servers: { path: cluster.nodes, choices: [5, 6, 7, 9], label: nodes including the master }
+  reads: { path: cluster.options.reads, choices: [tail, any], label: reads served by }
+  asked: { path: workload.readTarget, choices: [leader-hint, random], label: read target }
   latency: { path: network.latency, choices: [1ms, 5ms, 20ms] }
 checks: [linearizable, chain/*]
 metrics: [read-latency p50, write-latency p50, read-latency min, write-latency min, operations-ok]
 predict:
-  question: "Four servers, 5 ms from node to node, 2 ms for a sync. A read takes 10 ms. How long does a write take?"
+  question: "The chain has four servers, each hop takes 5 ms, and an fsync takes 2 ms. A read takes 10 ms. How long does a write take?"
   at: 100ms
-  choices: [22 ms, About 33 ms, "More than 60 ms, since each server answers the one before it"]
+  choices: [22 ms, About 33 ms, "More than 60 ms, because each server responds to its predecessor"]
   answer: 2
-  explanation: "5 ms to the head, then four disks and three links: 2 + 5 + 2 + 5 + 2 + 5 + 2, and 5 ms from the tail to the client. Nobody waits for the acknowledgements between servers."
+  explanation: "5 ms to the head, then four disks and three links (2 + 5 + 2 + 5 + 2 + 5 + 2), and 5 ms from the tail to the client. The write does not wait for acknowledgments between servers."
 claims:
   - { description: "A read takes 10 ms: one round trip to one server.", expect: "metric(read-latency p50) == 10ms" }
-  - { description: "The fastest write takes 33 ms: it has to pass every link and every disk of the chain.", expect: "metric(write-latency min) == 33ms" }
-  - { description: "So most writes take more than three times as long as most reads.", expect: "metric(write-latency p50) > 3 * metric(read-latency p50)" }
-  - { description: "The server that answers always has the latest value.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
-  - { description: "A server never has an update that one before it lacks.", expect: "check(chain/update-propagation) == valid" }
+  - { description: "The fastest write takes 33 ms: it passes through every link and every disk in the chain.", expect: "metric(write-latency min) == 33ms" }
+  - { description: "The median write takes more than three times as long as the median read.", expect: "metric(write-latency p50) > 3 * metric(read-latency p50)" }
+  - { description: "Every read returns the latest value.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
+  - { description: "A server never has an update that its predecessors lack.", expect: "check(chain/update-propagation) == valid" }
 lesson: ./chain-reads.md
 next: replication/chain-tail-fails
 view:

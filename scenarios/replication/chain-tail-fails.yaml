@@ -1,7 +1,7 @@
 lightcone: 2
-title: The tail of a chain fails
+title: Chain tail failure
 concept: replication
-summary: The server before the tail has all its data and takes its place. No acknowledged write is lost.
+summary: When the tail crashes, its predecessor already has all its data and replaces it. No acknowledged write is lost.
 keywords: [chain replication, failover, recovery]
 cluster:
   nodes: 4
@@ -26,23 +26,23 @@ faults:
 run: { until: 3.5s }
 seed: 1
 params:
-  who: { path: "faults[0].crash", choices: [n2, n3, n4, n1], label: who crashes }
+  who: { path: "faults[0].crash", choices: [n2, n3, n4, n1], label: node to crash }
   timeout: { path: cluster.options.failureTimeout, choices: [150ms, 300ms, 600ms], label: failure timeout }
 checks: [linearizable, chain/*]
 metrics: [operations-ok, operations-info, write-latency max, read-latency max]
 predict:
-  question: "c1's write of 2 has passed n2 and n3 when the tail n4 crashes. What becomes of the write?"
+  question: "c1's write of 2 has passed n2 and n3 when the tail, n4, crashes. What happens to the write?"
   at: 1014ms
-  choices: [It is lost and c1 has to write again, "n3 answers it, once it knows that it is the tail", n4 answers it when it is back]
+  choices: ["It is lost, and c1 must retry", n3 acknowledges it after becoming the tail, n4 acknowledges it after restarting]
   answer: 2
   revealAt: 1.32s
-  explanation: n3 remembers which updates it sent and n4 did not acknowledge. As the new tail it answers them.
+  explanation: n3 tracks the updates that it has forwarded and n4 has not acknowledged. As the new tail, it acknowledges them to the clients.
 claims:
   - { description: "By 1.5 s the master has removed n4, and n3 is the tail.", expect: "role(n3, at=1.5s) == tail and count(failover, from=1s, to=1.5s) == 1" }
-  - { description: "c1's write is answered, but after more than 250 ms.", expect: "outcome(c1, 2) == ok and metric(write-latency max) > 250ms" }
-  - { description: "A read from the new tail finds this write.", expect: "result(c2, 2) == 2" }
-  - { description: "n4 returns as the tail, with all updates that it had missed.", expect: "role(n4, at=3s) == tail and role(n3, at=3s) == middle and result(c2, 3) == 3" }
-  - { description: "At no time did a server have an update that one before it lacked.", expect: "check(chain/update-propagation) == valid and check(linearizable) == valid" }
+  - { description: "c1's write succeeds, but takes more than 250 ms.", expect: "outcome(c1, 2) == ok and metric(write-latency max) > 250ms" }
+  - { description: "A read from the new tail returns this write.", expect: "result(c2, 2) == 2" }
+  - { description: "n4 catches up on the updates that it missed and rejoins as the tail.", expect: "role(n4, at=3s) == tail and role(n3, at=3s) == middle and result(c2, 3) == 3" }
+  - { description: "A server never has an update that its predecessors lack.", expect: "check(chain/update-propagation) == valid and check(linearizable) == valid" }
 lesson: ./chain-tail-fails.md
 next: replication/quorum-overlap
 view:

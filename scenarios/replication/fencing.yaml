@@ -1,7 +1,7 @@
 lightcone: 2
-title: Fencing stops the old primary
+title: Fencing
 concept: replication
-summary: A majority promises to ignore the old primary, so only the new one can acknowledge writes.
+summary: A majority promises to reject the old primary's epoch, so only the new primary can acknowledge writes.
 keywords: [fencing token, epoch, split brain]
 cluster:
   nodes: 3
@@ -33,18 +33,18 @@ params:
 checks: [linearizable, primary-backup/*]
 metrics: [operations-ok, operations-info, stale-reads]
 predict:
-  question: "n1 and n2 cannot hear each other, n3 hears both. n2 has taken over at 1.3 s. What does n1 do when c1 writes 3 at 1.9 s?"
+  question: "n1 and n2 cannot reach each other, but both can reach n3. n2 took over at 1.3 s. What does n1 do when c1 writes 3 at 1.9 s?"
   at: 1.8s
-  choices: ["It acknowledges the 3, because n3 still hears it", It does not acknowledge it, It crashes]
+  choices: ["It acknowledges the 3, because it can still reach n3", It does not acknowledge it, It crashes]
   answer: 2
   revealAt: 1.92s
-  explanation: n3 promised n2 to obey no earlier epoch. It has refused what n1 sent, and n1 has stepped down.
+  explanation: n3 promised n2 to reject earlier epochs. It has rejected n1's messages, and n1 has stepped down.
 claims:
   - { description: "n2 takes over with n3's promise.", expect: "leader(at=2s) == n2 and count(failover) == 1" }
-  - { description: "n3 refuses n1, which steps down. One primary is left.", expect: "count(fenced) >= 1 and leaders(at=1.5s) == 1 and role(n1, at=1.5s) == backup" }
+  - { description: "n3 rejects n1's messages, and n1 steps down. One primary remains.", expect: "count(fenced) >= 1 and leaders(at=1.5s) == 1 and role(n1, at=1.5s) == backup" }
   - { description: "c1's write and read at n1 do not succeed.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
-  - { description: "c2's write is acknowledged, and it stays.", expect: "outcome(c2, 1) == ok and result(c2, 2) == 2 and result(c2, 3) == 2" }
-  - { description: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
+  - { description: "c2's write is acknowledged and is not lost.", expect: "outcome(c2, 1) == ok and result(c2, 2) == 2 and result(c2, 3) == 2" }
+  - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
 lesson: ./fencing.md
 next: replication/chain-reads
 view: { selected: n3 }

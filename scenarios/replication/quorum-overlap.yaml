@@ -1,7 +1,7 @@
 lightcone: 2
-title: Read and write quorums overlap
+title: Quorum overlap
 concept: replication
-summary: A write waits for two of three replicas, a read asks two of three. At least one of them has the latest write.
+summary: Writes and reads each wait for two of three replicas, so every read reaches at least one replica with the latest write.
 keywords: [quorum overlap, R + W > N, read repair, Dynamo]
 cluster:
   nodes: 3
@@ -26,18 +26,18 @@ faults:
 run: { until: 7s }
 seed: 1
 params:
-  r: { path: cluster.options.r, choices: [1, 2, 3], label: a read waits for }
-  w: { path: cluster.options.w, choices: [1, 2, 3], label: a write waits for }
+  r: { path: cluster.options.r, choices: [1, 2, 3], label: read quorum (r) }
+  w: { path: cluster.options.w, choices: [1, 2, 3], label: write quorum (w) }
   readRepair: { path: cluster.options.readRepair, choices: [true, false], label: read repair }
 checks: [linearizable, quorum/*]
 metrics: [stale-reads, operations-ok, read-latency mean, write-latency mean]
 predict:
-  question: "The 2 was written while n3 was cut off, so only n1 and n2 have it. n2 crashes at 3 s. Then c2 asks n3, which knows nothing of the 2. What does c2 read?"
+  question: "The 2 was written while n3 was isolated, so only n1 and n2 have it. n2 crashes at 3 s. Then c2 reads from n3, which never received the 2. What does c2 read?"
   at: 3.2s
-  choices: ["1, because n3 has only that", "2", "Nothing, since one of the two with the 2 is down"]
+  choices: ["1, because that is all n3 has", "2", "Nothing, because one of the two replicas with the 2 is down"]
   answer: 2
   revealAt: 3.53s
-  explanation: n3 waits for two replies. One is its own 1. The other can only come from n1, and it is the 2, the later version.
+  explanation: n3 waits for two responses. One is its own value, 1. The other can only come from n1, which has the newer version, 2.
 claims:
   - { description: "The write of 2 is acknowledged without n3.", expect: "outcome(c1, 2) == ok" }
   - { description: "c2 reads the 2 from n3.", expect: "result(c2, 1) == 2" }

@@ -1,9 +1,9 @@
 lightcone: 2
-title: The manager beside the store
+title: Sentinel discovery
 concept: replication
-summary: Three Sentinels replace a Redis primary that stands still. Clients that listen to them lose two seconds, a job with a fixed address loses ten seconds of writes.
+summary: Three Sentinels replace a paused Redis primary. Clients that use them for discovery are unavailable for two seconds; a job with a fixed address loses ten seconds of writes.
 keywords: [Redis Sentinel, failover manager, service discovery, split brain]
-# Redis 7.0.15 with three Sentinels and down-after-milliseconds 1000 behaves so: see validation/sentinel-failover.
+# Matches Redis 7.0.15 with three Sentinels and down-after-milliseconds 1000: see validation/sentinel-failover.
 services:
   store: { program: redis, nodes: 3 }
   sentinel: { program: sentinel, nodes: 3, options: { monitor: store, downAfter: 1s } }
@@ -16,26 +16,26 @@ faults:
 run: { until: 22s }
 seed: 1
 params:
-  downAfter: { path: services.sentinel.options.downAfter, choices: [500ms, 1s, 3s, 6s], label: silence that counts as down }
-  minReplicas: { path: services.store.options.minReplicas, choices: [0, 1], label: replicas that a write needs }
+  downAfter: { path: services.sentinel.options.downAfter, choices: [500ms, 1s, 3s, 6s], label: failure detection timeout }
+  minReplicas: { path: services.store.options.minReplicas, choices: [0, 1], label: minimum replicas to write }
 checks: [linearizable: invalid]
 metrics: [time-to-leader, time-to-leader-known, split-brain, discarded-writes of shop, discarded-writes of job]
 predict:
-  question: "store1 stood still for 5 s, and store2 or store3 has replaced it. Now it runs again. How long does it go on taking writes?"
+  question: "store1 was paused for 5 s, and store2 or store3 has replaced it. Now it resumes. How long does it keep accepting writes?"
   at: 8900ms
   choices: [Not at all, "Until its first heartbeat, within a second", About ten seconds]
   answer: 3
   revealAt: 19.5s
-  explanation: Nobody tells it at once. The Sentinels ask each node for its role every ten seconds, and wait for eight before they correct it.
+  explanation: store1 is not notified immediately. The Sentinels poll each node's role every ten seconds, and wait eight seconds before they correct it.
 claims:
-  - { description: "A replica leads after 1.3 to 2.5 s.", expect: "metric(time-to-leader) > 1.3s and metric(time-to-leader) < 2.5s" }
-  - { description: "The Sentinels name it after 2 to 3.5 s.", expect: "metric(time-to-leader-known) > 2s and metric(time-to-leader-known) < 3.5s" }
-  - { description: "The old primary takes writes for ten seconds more.", expect: "metric(split-brain) > 9.5s and metric(split-brain) < 10.5s" }
-  - { description: "Two nodes lead at 12 s, one at 21 s.", expect: "leaders(at=12s) == 2 and leaders(at=21s) == 1" }
+  - { description: "A replica is promoted after 1.3 to 2.5 s.", expect: "metric(time-to-leader) > 1.3s and metric(time-to-leader) < 2.5s" }
+  - { description: "The Sentinels announce the new primary after 2 to 3.5 s.", expect: "metric(time-to-leader-known) > 2s and metric(time-to-leader-known) < 3.5s" }
+  - { description: "The old primary accepts writes for ten more seconds.", expect: "metric(split-brain) > 9.5s and metric(split-brain) < 10.5s" }
+  - { description: "There are two primaries at 12 s and one at 21 s.", expect: "leaders(at=12s) == 2 and leaders(at=21s) == 1" }
   - { description: "The job loses between 200 and 300 acknowledged writes.", expect: "metric(discarded-writes of job) > 200 and metric(discarded-writes of job) < 300" }
-  - { description: "The shop, which listens to the Sentinels, loses none.", expect: "metric(discarded-writes of shop) == 0" }
-  # Redis 7.0.15 reports connected_slaves:0 after it resumes, and refuses new writes with NOREPLICAS.
-  - description: If a write needs one replica, the job loses fewer than 100 writes.
+  - { description: "The shop, which discovers the primary through the Sentinels, loses no writes.", expect: "metric(discarded-writes of shop) == 0" }
+  # Redis 7.0.15 reports connected_slaves:0 after it resumes, and rejects new writes with NOREPLICAS.
+  - description: If a write requires one replica, the job loses fewer than 100 writes.
     with: { minReplicas: 1 }
     expect: "metric(discarded-writes of job) > 0 and metric(discarded-writes of job) < 100"
 lesson: ./sentinel-discovery.md

@@ -1,7 +1,7 @@
 lightcone: 2
-title: One copy of the data
+title: Single point of failure
 concept: replication
-summary: A single copy is never wrong, only sometimes unavailable.
+summary: A single copy of the data is always consistent, but it is unavailable while its node is down.
 keywords: [single point of failure, write-ahead log, outage]
 cluster:
   nodes: 3
@@ -27,24 +27,24 @@ faults:
 run: { until: 4s }
 seed: 1
 params:
-  crash: { path: "faults[0].at", choices: [1s, 1010ms], label: the crash }
-  sync: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms], label: sync }
+  crash: { path: "faults[0].at", choices: [1s, 1010ms], label: time of the crash }
+  sync: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms], label: fsync latency }
 checks: [linearizable]
 metrics: [operations-ok, operations-info, operations-fail, read-latency mean, write-latency mean]
 predict:
-  question: "c1's write of 2 reaches n1 15 ms before the crash; a sync takes 20 ms. What does c2 read at 3.2 s, when n1 is back?"
+  question: "c1's write of 2 reaches n1 15 ms before the crash, and an fsync takes 20 ms. What does c2 read at 3.2 s, after n1 restarts?"
   at: 990ms
   choices: ["1", "2", "Nothing, since n1 has lost its memory"]
   answer: 1
   revealAt: 3.22s
-  explanation: n1 reads its disk when it restarts. The 1 is on it. The sync for the 2 had not completed, and n1 had not acknowledged it.
+  explanation: n1 recovers from its disk, which contains the 1. The fsync for the 2 had not completed, and n1 had not acknowledged that write.
 claims:
-  - { description: "The write of 1 is acknowledged, and read.", expect: "outcome(c1, 1) == ok and result(c2, 1) == 1" }
-  - { description: "c1 never learns what became of its 2.", expect: "outcome(c1, 2) == info" }
-  - { description: "While n1 is down no client is answered, although two other nodes are up.", expect: "outcome(c2, 2) == fail" }
-  - { description: "After its restart n1 has what was on its disk.", expect: "result(c2, 3) == 1" }
-  - { description: "Then it works as before.", expect: "outcome(c1, 3) == ok and result(c2, 4) == 3" }
-  - { description: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
+  - { description: "The write of 1 is acknowledged and then read.", expect: "outcome(c1, 1) == ok and result(c2, 1) == 1" }
+  - { description: "c1 never learns the outcome of its write of 2.", expect: "outcome(c1, 2) == info" }
+  - { description: "While n1 is down, the store is unavailable, although two other nodes are up.", expect: "outcome(c2, 2) == fail" }
+  - { description: "After restarting, n1 recovers the data on its disk.", expect: "result(c2, 3) == 1" }
+  - { description: "Later writes and reads succeed.", expect: "outcome(c1, 3) == ok and result(c2, 4) == 3" }
+  - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
 lesson: ./single-point-of-failure.md
 next: replication/synchronous-replication
 view: { selected: n1 }

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A sloppy quorum loses a committed write
+title: Sloppy quorum
 concept: replication
-summary: Two nodes acknowledge a write on behalf of the key's owners. Both crash before they hand it over.
+summary: Two fallback replicas acknowledge a write on behalf of the key's owners. Both crash before the hinted handoff, and the write is lost.
 keywords: [sloppy quorum, hinted handoff, lost write, Dynamo]
 cluster:
   nodes: 5
@@ -27,21 +27,21 @@ run: { until: 8s }
 seed: 1
 params:
   sloppy: { path: cluster.options.sloppy, choices: [true, false], label: sloppy }
-  crash: { path: "faults[1].at", choices: [5s, 6.8s], label: n4 and n5 crash }
+  crash: { path: "faults[1].at", choices: [5s, 6.8s], label: time when n4 and n5 crash }
 checks: [linearizable: invalid, quorum/*]
 metrics: [stale-reads, operations-ok, operations-info, operations-fail]
 predict:
-  question: "The key x belongs to n1, n2 and n3, which are never down. Two nodes have acknowledged c1's write of 2, as w = 2 demands, and c1 has read it back. What does c2 read at 7 s?"
+  question: "The key x is owned by n1, n2 and n3, which never crash. Two nodes have acknowledged c1's write of 2, as w = 2 requires, and c1 has read it back. What does c2 read at 7 s?"
   at: 4.5s
-  choices: ["2, two nodes have acknowledged it", "1", "Nothing: the read fails"]
+  choices: ["2, because two nodes acknowledged it", "1", "Nothing: the read fails"]
   answer: 2
   revealAt: 7.03s
-  explanation: n4 and n5 acknowledged the write on behalf of owners that they could not reach. They crashed before they could hand it over.
+  explanation: n4 and n5 acknowledged the write on behalf of unreachable owners. They crashed before they could hand it off.
 claims:
   - { description: "The write of 2 is acknowledged, and c1 reads it.", expect: "outcome(c1, 2) == ok and result(c1, 3) == 2" }
   - { description: "n4 and n5 store it with a hint.", expect: "count(hint, from=3s, to=4s) == 2" }
   - { description: "Meanwhile c2 reads 1 on the other side, although r + w > n.", expect: "result(c2, 1) == 1" }
-  - { description: "No write is handed over.", expect: "count(handoff) == 0" }
+  - { description: "No hinted handoff takes place.", expect: "count(handoff) == 0" }
   - { description: "With all three owners up and connected, c2 reads 1: the 2 is lost while n4 and n5 are down.", expect: "result(c2, 2) == 1" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./sloppy-quorum.md

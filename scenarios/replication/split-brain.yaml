@@ -1,7 +1,7 @@
 lightcone: 2
-title: Two primaries
+title: Split brain
 concept: replication
-summary: Without fencing both primaries acknowledge writes, and one of them loses its own.
+summary: Without fencing, two primaries acknowledge writes. The writes of one of them are later lost.
 keywords: [split brain, dual primary, lost write]
 cluster:
   nodes: 3
@@ -33,18 +33,18 @@ params:
 checks: [linearizable: invalid, primary-backup/*]
 metrics: [operations-ok, operations-info, stale-reads]
 predict:
-  question: "Since 1.3 s both n1 and n2 lead. c2's write of 2 and c1's of 3 were acknowledged. The cut heals at 3 s. What does c2 read at 4 s?"
+  question: "Since 1.3 s, both n1 and n2 act as primary. c2's write of 2 and c1's write of 3 were both acknowledged. The link recovers at 3 s. What does c2 read at 4 s?"
   at: 2.8s
-  choices: ["3, the later one", "2, and the 3 is lost though c1 was told that it succeeded", "Sometimes 2 and sometimes 3"]
+  choices: ["3, the later one", "2, and the acknowledged 3 is lost", Sometimes 2 and sometimes 3]
   answer: 2
   revealAt: 4.02s
-  explanation: When the two primaries hear each other the later epoch wins, and the other's log is cut back to match.
+  explanation: When the two primaries reconnect, the higher epoch wins, and the other primary truncates its log to match.
 claims:
-  - { description: "Two nodes lead while the link is broken.", expect: "leaders(at=1.5s) == 2 and leaders(at=2.9s) == 2" }
+  - { description: "There are two primaries while the link is down.", expect: "leaders(at=1.5s) == 2 and leaders(at=2.9s) == 2" }
   - { description: "Both acknowledge a write.", expect: "outcome(c2, 1) == ok and outcome(c1, 2) == ok" }
   - { description: "Each client reads its own value.", expect: "result(c2, 2) == 2 and result(c1, 3) == 3" }
-  - { description: "n3 cuts its log back more than ten times, for one primary and then for the other.", expect: "count(truncate, from=1.3s, to=3s) > 10" }
-  - { description: "After the heal n1 gives way.", expect: "leaders(at=4s) == 1 and leader(at=4s) == n2 and role(n1, at=4s) == backup" }
+  - { description: "n3 truncates its log more than ten times, alternating between the two primaries.", expect: "count(truncate, from=1.3s, to=3s) > 10" }
+  - { description: "After the link recovers, n1 steps down.", expect: "leaders(at=4s) == 1 and leader(at=4s) == n2 and role(n1, at=4s) == backup" }
   - { description: "The 3 is lost, although it was acknowledged.", expect: "result(c2, 3) == 2" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./split-brain.md

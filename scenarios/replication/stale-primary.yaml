@@ -1,11 +1,11 @@
 lightcone: 2
-title: The old primary wakes up
+title: Stale primary
 concept: replication
-summary: A primary stands still for four seconds and is replaced. Then it takes ten more seconds of writes, and all of them are lost.
+summary: A primary pauses for four seconds and is replaced. After resuming, it accepts writes for ten more seconds, and all of them are lost.
 keywords: [Redis Sentinel failover, split brain, lost write, GC pause]
-# Measured with redis 7.0.15 and three Sentinels (down-after 1 s): a replica led 1.4 to 2.4 s after the primary was stopped.
-# When the old primary ran again it took writes for 10.0 s more, about 500 a second, until the Sentinels made it a replica.
-# Of these 2,700 to 6,300 acknowledged writes in each run none was left. The isolation stands for the Sentinels' delay.
+# Measured with Redis 7.0.15 and three Sentinels (down-after 1 s): a replica was promoted 1.4 to 2.4 s after the primary paused.
+# After resuming, the old primary accepted about 500 writes per second for 10.0 s, until the Sentinels demoted it.
+# All of these acknowledged writes (2,700 to 6,300 per run) were lost. The isolation models the Sentinels' delay.
 cluster:
   nodes: 3
   program: primary-backup
@@ -37,22 +37,22 @@ seed: 1
 params:
   fencing: { path: cluster.options.fencing, choices: [false, true] }
   mode: { path: cluster.options.mode, choices: [async, semi-sync], label: replication }
-  isolated: { path: "faults[1].for", choices: [5s, 9s, 14s], label: n1 is not told for }
+  isolated: { path: "faults[1].for", choices: [5s, 9s, 14s], label: duration of n1's isolation }
 checks: [linearizable: invalid, primary-backup/*]
 metrics: [lost-updates, operations-ok, time-to-leader]
 predict:
-  question: "n1 stood still for 4 s, and n2 has replaced it. Now n1 runs again, and c1 sends it 500 writes a second. What becomes of them?"
+  question: "n1 was paused for 4 s, and n2 has replaced it. Now n1 resumes, and c1 sends it 500 writes per second. What happens to them?"
   at: 5900ms
-  choices: [n1 refuses them, "n1 acknowledges them, and all are lost", n1 passes them on to n2]
+  choices: [n1 rejects them, "n1 acknowledges them, and all are lost", n1 forwards them to n2]
   answer: 2
   revealAt: 16.1s
-  explanation: Nobody has told n1 of the failover. It still takes itself for the primary, and asynchronous replication waits for no backup.
+  explanation: n1 is unaware of the failover. It still acts as the primary, and asynchronous replication does not wait for a backup.
 claims:
   - { description: "n2 takes over after 1.4 to 2.4 s.", expect: "leader(at=5s) == n2 and metric(time-to-leader) > 1383ms and metric(time-to-leader) < 2407ms" }
   - { description: "There is one primary just before 6 s, and there are two at 7 s and still at 15 s.", expect: "leaders(at=5.9s) == 1 and leaders(at=7s) == 2 and leaders(at=15s) == 2" }
   - { description: "n1 acknowledges c2's write, and c2 reads it back.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 2" }
-  - { description: "At n2 the write is never seen.", expect: "result(c3, 2) == 1 and result(c3, 3) == 1" }
-  - { description: "When n1 hears of n2 it steps down and discards ten seconds of writes.", expect: "role(n1, at=17s) == backup and count(truncate, from=15s) == 1" }
+  - { description: "The write is never visible at n2.", expect: "result(c3, 2) == 1 and result(c3, 3) == 1" }
+  - { description: "When n1 learns of n2, it steps down and discards ten seconds of writes.", expect: "role(n1, at=17s) == backup and count(truncate, from=15s) == 1" }
   - { description: "Between 2,700 and 6,300 acknowledged writes are lost.", expect: "metric(lost-updates) > 2700 and metric(lost-updates) < 6300" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./stale-primary.md

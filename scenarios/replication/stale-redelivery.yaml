@@ -1,7 +1,7 @@
 lightcone: 2
-title: A deletion is overtaken
+title: Stale redelivery
 concept: replication
-summary: A search index hears of changes through a queue. The queue delivers an old row once more, after its deletion.
+summary: A search index receives changes through a queue. The queue redelivers an old write after the row has been deleted.
 keywords: [derived data, search index, change data capture, at-least-once delivery, redelivery, reordering]
 services:
   database: { program: single-node, nodes: 1, options: { cdc: changes } }
@@ -25,22 +25,22 @@ faults:
 run: { until: 5s }
 seed: 1
 params:
-  perKey: { path: services.changes.orderByKey, choices: [false, true], label: one message of a key at a time }
-  lease: { path: services.changes.visibilityTimeout, choices: [500ms, 2s], label: the queue waits for an answer }
+  perKey: { path: services.changes.orderByKey, choices: [false, true], label: order by key }
+  lease: { path: services.changes.visibilityTimeout, choices: [500ms, 2s], label: visibility timeout }
 checks: []
 metrics: [operations-ok]
 predict:
-  question: "The row was deleted at 2 s, the index has removed it, and nobody writes it again. The index's answer to the first write was lost. What does a search find at 4.5 s?"
+  question: "The row was deleted at 2 s, the index has removed it, and no client writes it again. The index's acknowledgment of the first write was lost. What does a search return at 4.5 s?"
   at: 2.7s
-  choices: ["Nothing, as at 2.5 s", "The deleted row", "Nothing: the index refuses an old message"]
+  choices: ["Nothing, as at 2.5 s", The deleted row, "Nothing: the index rejects an old message"]
   answer: 2
   revealAt: 4.51s
-  explanation: The queue had no answer to its first message, so it delivered the row again. The index cannot tell that it is old.
+  explanation: The queue received no acknowledgment for the first message, so it redelivered the write. The index cannot detect that it is stale.
 claims:
-  - { description: "The index carries out the deletion.", expect: "outcome(reader1, 1) == ok and result(reader1, 1) == none" }
-  - { description: "Two seconds later it has the row again, and the database has not.", expect: "result(reader1, 2) == 1 and outcome(editor1, 3) == ok and result(editor1, 3) == none" }
-  - { description: "If the queue waits for a message before it sends the next one of the same key, the deletion comes late, and last.", with: { perKey: true }, expect: "result(reader1, 1) == 1 and outcome(reader1, 2) == ok and result(reader1, 2) == none" }
-  - { description: "A row that is delivered again before its deletion does no harm.", with: { lease: 500ms }, expect: "outcome(reader1, 2) == ok and result(reader1, 2) == none" }
+  - { description: "The index applies the deletion.", expect: "outcome(reader1, 1) == ok and result(reader1, 1) == none" }
+  - { description: "Two seconds later, the row is back in the index but not in the database.", expect: "result(reader1, 2) == 1 and outcome(editor1, 3) == ok and result(editor1, 3) == none" }
+  - { description: "With per-key ordering, the deletion is delayed but is applied last.", with: { perKey: true }, expect: "result(reader1, 1) == 1 and outcome(reader1, 2) == ok and result(reader1, 2) == none" }
+  - { description: "A write that is redelivered before the deletion is harmless.", with: { lease: 500ms }, expect: "outcome(reader1, 2) == ok and result(reader1, 2) == none" }
 lesson: ./stale-redelivery.md
 next: replication/text-merge
 view: { selected: search1 }

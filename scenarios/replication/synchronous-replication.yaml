@@ -1,7 +1,7 @@
 lightcone: 2
-title: What a write waits for
+title: Synchronous replication
 concept: replication
-summary: A primary waits for no backup, for one, or for all. Each choice has its latency and its risk.
+summary: A primary can wait for no backups, one backup or all of them. Each choice trades latency against durability.
 keywords: [synchronous replication, semi-synchronous replication, replication lag, PostgreSQL, MySQL, Kafka]
 cluster:
   nodes: 3
@@ -26,19 +26,19 @@ seed: 2
 params:
   mode: { path: cluster.options.mode, choices: [async, semi-sync, sync], label: replication }
   acks: { path: cluster.options.acks, choices: [0, 1, 2], label: backups to wait for }
-  unreachable: { path: cluster.options.unreachable, choices: [block, skip], label: a silent backup }
+  unreachable: { path: cluster.options.unreachable, choices: [block, skip], label: unreachable backup }
 checks: [linearizable, primary-backup/*]
 metrics: [write-latency min, write-latency p50, write-latency max, operations-ok]
 predict:
-  question: "n1 waits for one backup's disk. n2 is 5 ms away, n3 40 ms. From 3.5 s on, n2 is silent for a second. What happens to writes?"
+  question: "n1 waits until one backup has each write on disk. n2 is 5 ms away, and n3 is 40 ms away. At 3.5 s, n2 pauses for a second. What happens to writes?"
   at: 3.4s
-  choices: [They wait until n2 is back, "They go on, at n3's pace", They go on as fast as before]
+  choices: [They block until n2 resumes, They continue at n3's latency, They continue as fast as before]
   answer: 2
-  explanation: One acknowledgement is enough, from either backup. n3's takes 40 ms each way and a sync.
+  explanation: One acknowledgment from either backup is enough. n3's takes 40 ms each way plus an fsync.
 claims:
-  - { description: "A write takes 22 ms: to n1, to the near backup and its disk, and back.", expect: "metric(write-latency min) == 22ms" }
-  - { description: "While the far backup is silent, writes still take less than 30 ms.", expect: "metric(write-latency max, from=2s, to=3s) < 30ms" }
-  - { description: "While the near one is silent, writes wait for the far one: the median is above 80 ms.", expect: "metric(write-latency p50, from=3.6s, to=4.4s) > 80ms" }
+  - { description: "A write takes 22 ms: a round trip to n1, a round trip to the near backup, and its fsync.", expect: "metric(write-latency min) == 22ms" }
+  - { description: "While the far backup is paused, writes still take less than 30 ms.", expect: "metric(write-latency max, from=2s, to=3s) < 30ms" }
+  - { description: "While the near backup is paused, writes wait for the far one: the median latency is above 80 ms.", expect: "metric(write-latency p50, from=3.6s, to=4.4s) > 80ms" }
   - { description: "No write takes 200 ms or more, and no acknowledged write is lost.", expect: "metric(write-latency max) < 200ms and check(primary-backup/durability) == valid" }
 lesson: ./synchronous-replication.md
 next: replication/async-failover

@@ -1,7 +1,7 @@
 lightcone: 2
-title: Two people type in the same place
+title: Text merge
 concept: replication
-summary: During a partition two people type into the middle of one sentence. The words merge, and none is torn apart.
+summary: During a partition, two users type at the same position in a sentence. A text CRDT merges their edits without interleaving them.
 keywords: [collaborative editing, CRDT, Fugue]
 cluster:
   nodes: 3
@@ -16,7 +16,7 @@ workload:
   overrides: { c1: { target: n1 }, c2: { target: n2 }, c3: { target: n3 } }
   script:
     - { at: 500ms, client: c1, insert: [note, 0, "Hello!"] }
-    # Both write behind "Hello", one piece after the other.
+    # Both clients insert after "Hello", one word at a time.
     - { at: 1.2s, client: c1, insert: [note, 5, " my"] }
     - { at: 1.3s, client: c2, insert: [note, 5, " old"] }
     - { at: 1.5s, client: c1, insert: [note, 8, " dear"] }
@@ -37,14 +37,14 @@ params:
 checks: [convergence]
 metrics: [lost-updates, operations-ok]
 predict:
-  question: "n1 has \"Hello my dear!\", n2 has \"Hello old friend!\". The network heals. What do both have then?"
+  question: "n1 has \"Hello my dear!\", and n2 has \"Hello old friend!\". What do both have after the partition heals?"
   choices: ["Hello my old dear friend!", "Hello my dear old friend!", Only the text that was typed last]
   answer: 2
-  explanation: Every character names the one after which it was typed. "dear" was typed after "my" and "friend" after "old", so each pair stays together.
+  explanation: Every character references the one after which it was typed. "dear" was typed after "my" and "friend" after "old", so each pair stays together.
 claims:
   - { description: "During the partition each client sees only its own words.", expect: 'result(c1, 4) == "Hello my dear!" and result(c2, 3) == "Hello old friend!"' }
   - { description: "After the partition both see all words, and each client's words stay together.", expect: 'result(c1, 5) == "Hello my dear old friend!" and result(c2, 4) == result(c1, 5)' }
-  - { description: "A deletion and an insertion in front of it 10 ms later both take effect.", expect: 'result(c3, 2) == "Ahoy,  my dear old friend!"' }
+  - { description: "A deletion and an insertion just before the deleted text, 10 ms later, both take effect.", expect: 'result(c3, 2) == "Ahoy,  my dear old friend!"' }
   - { description: "No character is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
   - { description: "The result is the same if the deletion and the insertion are concurrent.", with: { "workload.script[10].at": 3.2s }, expect: 'result(c3, 2) == "Ahoy,  my dear old friend!" and check(convergence) == valid' }
 lesson: ./text-merge.md

@@ -1,7 +1,7 @@
 lightcone: 2
-title: Two people book one seat
+title: Lost update
 concept: transactions
-summary: Both read that the seat is free, and both write their name. The second write replaces the first.
+summary: Two transactions read that a seat is free, and both book it. The second write overwrites the first.
 keywords: [lost update, double booking, read committed, PostgreSQL]
 cluster:
   nodes: 1
@@ -30,12 +30,12 @@ predict:
   choices: ["Ann, because she was first", "Ben, because his name remains", Both]
   answer: 3
   revealAt: 595ms
-  explanation: A write lock only keeps the two writes apart. The database does not check whether the seat is still free, as Ben had read.
+  explanation: A write lock only serializes the two writes. The database does not check whether the value that Ben read has changed.
 claims:
-  - { description: "Both are told that they have it.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == ok" }
+  - { description: "Both bookings are acknowledged.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == ok" }
   - { description: "In the end the seat is Ben's.", expect: 'result(eve, 2) == ''[["r","seat","ben"]]''' }
   - { description: "Read committed holds.", expect: "check(read-committed) == valid" }
-  - { description: "An update is lost, which snapshot isolation and serializable do not allow.", expect: "check(snapshot-isolation) == invalid and check(serializable) == invalid" }
+  - { description: "An update is lost, which snapshot isolation and serializability do not allow.", expect: "check(snapshot-isolation) == invalid and check(serializable) == invalid" }
 lesson: ./lost-update.md
 next: transactions/write-skew
 view: { selected: n1 }

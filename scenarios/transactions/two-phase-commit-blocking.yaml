@@ -1,7 +1,7 @@
 lightcone: 2
-title: The coordinator dies, and everyone waits
+title: Blocking in two-phase commit
 concept: transactions
-summary: Three databases have promised to commit. The node that decides crashes before it tells them, and none of them may go on alone.
+summary: Three participants are prepared. The coordinator crashes before it sends a decision, and none of them can proceed alone.
 keywords: [two-phase commit, 2PC, blocking, XA transaction]
 cluster:
   nodes: 4
@@ -14,19 +14,19 @@ faults:
 modelCheck: { maxCrashes: 1, eventually: [committed + aborted >= 2] }
 run: { until: 3500ms }
 params:
-  crash: { path: "faults[0].at", choices: [10ms, 35ms, 100ms], label: crash of the coordinator }
+  crash: { path: "faults[0].at", choices: [10ms, 35ms, 100ms], label: coordinator crashes at }
 checks: [two-phase-commit/*]
 predict:
   question: n2, n3 and n4 are prepared. At 35 ms the coordinator n1 crashes. What do the three do?
   at: 35ms
-  choices: ["They commit, since all are prepared", "They abort after a time-out", "They wait until n1 is back"]
+  choices: ["They commit, since all are prepared", "They abort after a timeout", "They wait until n1 recovers"]
   answer: 3
   revealAt: 3s
-  explanation: Each has promised to do what n1 decides, and none knows what that is. n1 may have told one of the others.
+  explanation: Each has promised to follow n1's decision, and none knows what it is. n1 may have sent it to one of the others.
 claims:
-  - description: Three seconds later all three still wait.
+  - description: Three seconds later, all three are still blocked.
     expect: role(n2, at=3s) == prepared and role(n3, at=3s) == prepared and role(n4, at=3s) == prepared
-  - description: The coordinator comes back, finds no decision on its disk, and aborts.
+  - description: The coordinator restarts, finds no decision on its disk, and aborts.
     expect: role(n2) == aborted and role(n3) == aborted and role(n4) == aborted
   - description: Had it crashed after the decision, all would have committed.
     with: { crash: 100ms }

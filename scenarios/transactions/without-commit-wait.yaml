@@ -1,7 +1,7 @@
 lightcone: 2
-title: An acknowledged post cannot be seen yet
+title: Timestamps without commit wait
 concept: transactions
-summary: Timestamps come from clocks that differ by 36 ms. A later read gets an earlier timestamp and misses the post.
+summary: Timestamps come from clocks that differ by 36 ms. A later read gets an earlier timestamp and misses an acknowledged post.
 keywords: [strict serializability, external consistency, clock uncertainty]
 cluster:
   nodes: 2
@@ -23,22 +23,22 @@ seed: 1
 params:
   wait: { path: cluster.options.commitWait, choices: [true, false], label: commit wait }
   uncertainty: { path: cluster.options.clockUncertainty, choices: [5ms, 20ms, 50ms] }
-  offset: { path: cluster.clocks.n2.offset, choices: ["0", -18ms, -40ms], label: clock of n2 }
+  offset: { path: cluster.clocks.n2.offset, choices: ["0", -18ms, -40ms], label: clock offset of n2 }
 checks: [serializable, strict-serializable: invalid, spanner/*]
 metrics: [latency max]
 predict:
-  question: "At 508 ms Ann is told that her post is committed. She phones Ben, who looks at 520 ms by way of n2, whose clock is slow. What does he see?"
+  question: "At 508 ms Ann is told that her post is committed. She phones Ben, who reads at 520 ms through n2, whose clock is slow. What does he see?"
   at: 508ms
   choices: [The post, Nothing, "Half of it: x and not y"]
   answer: 2
   revealAt: 530ms
-  explanation: Ann's timestamp comes from a fast clock, Ben's from a slow one. By the timestamps he looked before she wrote.
+  explanation: Ann's timestamp comes from a fast clock, Ben's from a slow one. In timestamp order, he read before she wrote.
 claims:
-  - { description: "Ann is told of her commit within 20 ms, before Ben looks.", expect: "outcome(ann, 1) == ok and metric(latency max) < 20ms" }
-  - { description: "Ben sees nothing of it at 520 ms.", expect: 'result(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
+  - { description: "Ann's commit is acknowledged within 20 ms, before Ben reads.", expect: "outcome(ann, 1) == ok and metric(latency max) < 20ms" }
+  - { description: "Ben does not see it at 520 ms.", expect: 'result(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
   - { description: "Later he sees both halves.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
-  - { description: "In the order of the timestamps all answers are correct.", expect: "check(serializable) == valid" }
-  - { description: "This is not the order in which things happened.", expect: "check(strict-serializable) == invalid" }
+  - { description: "In timestamp order, all results are correct.", expect: "check(serializable) == valid" }
+  - { description: "Timestamp order differs from real-time order.", expect: "check(strict-serializable) == invalid" }
 lesson: ./without-commit-wait.md
 next: transactions/commit-wait
 view: { selected: n2 }

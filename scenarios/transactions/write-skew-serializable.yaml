@@ -1,7 +1,7 @@
 lightcone: 2
-title: Locks keep one doctor on duty
+title: Two-phase locking
 concept: transactions
-summary: A transaction locks what it reads until it ends. One of the two doctors' transactions is aborted.
+summary: A transaction locks what it reads until it ends. One of the two doctors' transactions is aborted, which prevents write skew.
 keywords: [serializable, two-phase locking, deadlock, wound-wait]
 cluster:
   nodes: 1
@@ -26,17 +26,17 @@ params:
   later: { path: "workload.script[2].at", choices: [490ms, 510ms, 580ms], label: Ben begins }
 checks: [snapshot-isolation, serializable, strict-serializable, transactional/*]
 predict:
-  question: Both have read both entries, and their locks are shared. Now Ann wants to write hers. What happens?
+  question: Both have read both entries, and hold shared locks. Now Ann wants to write hers. What happens?
   at: 560ms
-  choices: ["Each waits for the other for ever", "Ben's transaction is aborted, because it is younger", "Ann's transaction is aborted, because it is in Ben's way"]
+  choices: ["Each waits for the other forever", "Ben's transaction is aborted, because it is younger", "Ann's transaction is aborted, because it conflicts with Ben's"]
   answer: 2
   revealAt: 575ms
-  explanation: An older transaction aborts a younger one that is in its way. Only younger ones wait, so there is no deadlock.
+  explanation: An older transaction aborts a younger one that holds a conflicting lock. Only younger ones wait, so there is no deadlock.
 claims:
-  - { description: "Ann goes off duty; Ben is told that his transaction did not happen.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == fail" }
+  - { description: "Ann goes off duty; Ben's transaction fails.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == fail" }
   - { description: "Ben is on duty.", expect: 'result(eve, 2) == ''[["r","ann","out"],["r","ben","in"]]''' }
   - { description: "One transaction was aborted.", expect: "count(abort) == 1" }
-  - { description: "The history is serializable, in the order in which things happened.", expect: "check(strict-serializable) == valid" }
+  - { description: "The history is strictly serializable.", expect: "check(strict-serializable) == valid" }
 lesson: ./write-skew-serializable.md
 next: transactions/without-commit-wait
 view: { selected: n1 }

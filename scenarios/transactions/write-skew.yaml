@@ -1,7 +1,7 @@
 lightcone: 2
-title: Two doctors go off duty at once
+title: Write skew
 concept: transactions
-summary: Each checks that the other is on duty, and both leave. Snapshot isolation allows this.
+summary: Two doctors each check that the other is on duty, and both leave. Snapshot isolation allows this.
 keywords: [write skew, snapshot isolation, on-call doctors]
 cluster:
   nodes: 1
@@ -23,15 +23,15 @@ seed: 1
 params:
   isolation:
     { path: cluster.options.isolation, choices: [read-committed, snapshot-isolation, serializable] }
-  step: { path: cluster.options.operationTime, choices: [1ms, 20ms], label: time of a step }
+  step: { path: cluster.options.operationTime, choices: [1ms, 20ms], label: time per operation }
 checks: [snapshot-isolation, serializable: invalid, transactional/*]
 predict:
-  question: Somebody must be on duty. Ann and Ben each read that the other is on duty, and both leave, 10 ms apart. Who is on duty at 1 s?
+  question: At least one doctor must be on duty. Ann and Ben each read that the other is on duty, and both leave, 10 ms apart. Who is on duty at 1 s?
   at: 500ms
   choices: ["Ben, because Ann left first", "Ann, because Ben left last", Nobody]
   answer: 3
   revealAt: 1055ms
-  explanation: They write different keys, so there is no conflict. Each reads the snapshot from its own beginning.
+  explanation: They write different keys, so there is no conflict. Each reads the snapshot taken when it began.
 claims:
   - description: "Each read that both are on duty, and each committed."
     expect: 'result(ann, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ann","out"]]'' and result(ben, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ben","out"]]'''

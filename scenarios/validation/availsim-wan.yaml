@@ -1,7 +1,7 @@
 lightcone: 2
 title: Electing a leader across a wide-area network
 concept: consensus
-summary: Time to a leader over links of 30 to 40 ms, compared with the simulator of Ongaro's thesis.
+summary: Time to elect a leader over links of 30 to 40 ms, compared with the simulator of Ongaro's thesis.
 keywords: [election time, WAN]
 # Ongaro's thesis, chapter 9 (AvailSim, WAN): five servers, the leader has failed, timers fresh. Mean 429.9, median 409.5,
 # p99 836 ms; with one more server down (down: 1) 468.6, 423.3, 1029.
@@ -20,5 +20,5 @@ params:
 checks: [raft/election-safety]
 metrics: [time-to-leader, elections, split-votes]
 claims:
-  - description: A leader is elected within the ten seconds.
+  - description: A leader is elected within ten seconds.
     expect: metric(leaders) >= 1

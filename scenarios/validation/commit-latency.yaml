@@ -4,8 +4,8 @@ concept: consensus
 summary: With exponential round trips, the mean commit latency is an order statistic of the majority.
 keywords: [commit latency, order statistics]
 # The leader's own disk counts, so of n servers the ((n-1)/2)-th fastest of n-1 followers decides: for n = 5 and round trips
-# of exponential(1) that is 1/4 + 1/3 = 0.583. The whole round trip is on the way out, the client sits beside the leader, and
-# the next write waits until the slowest follower has surely answered: so a write's latency is its commit latency.
+# of exponential(1) that is 1/4 + 1/3 = 0.583. The whole round trip is on the outbound link, the client is next to the leader, and
+# the next write waits until the slowest follower has almost certainly responded, so a write's latency is its commit latency.
 cluster:
   nodes: 5
   program: raft
@@ -22,7 +22,7 @@ params:
 checks: [linearizable, raft/*]
 metrics: [write-latency mean, write-latency p50, write-latency p99, writes-ok]
 claims:
-  - description: Every write is answered.
+  - description: Every write succeeds.
     expect: metric(operations-ok) >= metric(operations) - 1
   - description: The mean is near the order statistic of 583 ms.
     expect: metric(write-latency mean) > 540ms and metric(write-latency mean) < 630ms

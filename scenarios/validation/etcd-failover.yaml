@@ -1,13 +1,13 @@
 lightcone: 2
-title: etcd replaces a leader that was killed
+title: etcd leader failover
 concept: consensus
 summary: Time until five etcd servers with default settings have a new leader, compared with 180 measured failovers.
 keywords: [etcd failover time, etcd election timeout]
 # etcd counts its timeouts in ticks of one heartbeat, 100 ms, and each process ticks at its own phase. A follower waits for
-# 10 to 19 ticks. The first to have counted 10 asks for votes while others have counted 9 since the same heartbeat: for
-# them the dead leader's lease is not over, and they ignore the request (CheckQuorum). If no other candidate follows soon,
+# 10 to 19 ticks. The first to reach 10 requests votes while others have counted 9 since the same heartbeat: for
+# them the dead leader's lease has not expired, so they ignore the request (CheckQuorum). If no other candidate follows soon,
 # the election takes a second term, and about a second more. PreVote is the default from etcd 3.5 on.
-# The latency is that of a loopback interface, the disk's a few times less than a heartbeat: neither matters here.
+# The latency is that of a loopback interface, and fsync is much shorter than a heartbeat. Neither affects the result.
 cluster:
   nodes: 5
   program: raft

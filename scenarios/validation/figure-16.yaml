@@ -1,12 +1,12 @@
 lightcone: 2
-title: How long a cluster is without a leader
+title: Raft leader failover time
 concept: consensus
-summary: The time to detect and replace a crashed leader, by the range of the timeouts. This is Figure 16 of the Raft paper.
+summary: The time to detect and replace a crashed leader, by election timeout range. This is Figure 16 of the Raft paper.
 keywords: [failover time, election timeout]
-# Ongaro & Ousterhout 2014, section 9.3. The leader crashes at a random moment of its heartbeat interval, which is half of the
-# shortest timeout (600 ms hold a whole number of intervals); its heartbeats reach everybody at once. The survivors' logs all
-# differ in length, so that the two shortest cannot win. They never get what they lack: their answers do not reach the leader.
-# The disks' times are fitted to the paper's curves, not measured: a candidate's own vote, a vote for another, a new term.
+# Ongaro & Ousterhout 2014, section 9.3. The leader crashes at a random point in its heartbeat interval, which is half of the
+# shortest timeout (600 ms is a whole number of intervals); its heartbeats reach all followers together. The survivors' logs all
+# differ in length, so that the two shortest cannot win. They never catch up, because their responses do not reach the leader.
+# The fsync latencies are fitted to the paper's curves, not measured: a candidate's own vote, a vote for another, a new term.
 cluster:
   nodes: 5
   program: raft

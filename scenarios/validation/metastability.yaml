@@ -1,10 +1,10 @@
 lightcone: 2
-title: Where a retry storm begins
+title: Retry storm threshold
 concept: overload
-summary: A server stands still for a second. Each client repeats a request once. Above half of the server's rate the queue never ends.
-keywords: [metastable failure, retry storm, breaking point]
-# A server of rate μ = 300/s, r = 1 retry after a time-out, λ requests a second. While the queue is longer than the time-out, each
-# request comes 1 + r times. So the queue never ends if (1 + r)λ > μ, that is from 150/s on (Bronson et al., HotOS 2021):
+summary: A server pauses for one second, and clients retry each request once. Above half of the server's capacity, the queue never drains.
+keywords: [metastable failure, retry storm, breaking point, recovery threshold]
+# A server of rate μ = 300/s, r = 1 retry after a timeout, λ requests per second. While the queueing delay exceeds the timeout, each
+# request is sent 1 + r times. So the queue never drains if (1 + r)λ > μ, that is, above 150/s (Bronson et al., HotOS 2021):
 #   lightcone threshold validation/metastability --vary rate=50/s..290/s --condition recovered
 cluster: { nodes: 1, program: service, options: { serviceTime: exponential(3333us) } }
 network: { latency: 0 }
@@ -18,11 +18,11 @@ faults:
   - { at: 5s, pause: n1, for: 1s }
 run: { until: 70s }
 params:
-  outage: { path: "faults[0].for", range: [100ms, 10s], label: the server stands still for }
-  rate: { path: workload.rate, range: [50/s, 290/s], label: requests }
+  outage: { path: "faults[0].for", range: [100ms, 10s], label: pause duration }
+  rate: { path: workload.rate, range: [50/s, 290/s], label: request rate }
 metrics: [operations-ok, operations-fail]
 claims:
-  - description: The queue of a second is gone after two more, and from then on every request is answered.
+  - description: The one-second backlog drains within two more seconds, and every later request succeeds.
     expect: metric(operations-fail, from=10s, to=69s) == 0
-  - description: While it is longer than the time-out, nobody is answered in time.
+  - description: While the queueing delay exceeds the timeout, no request succeeds.
     expect: metric(operations-ok, from=5200ms, to=6s) == 0

@@ -1,9 +1,9 @@
 lightcone: 2
-title: A server that was cut off comes back
+title: A partitioned server rejoins
 concept: consensus
-summary: Without PreVote a returning server raises the term of all others. With PreVote the term stays.
+summary: Without PreVote, a rejoining server raises the term of all others. With PreVote, the term does not change.
 keywords: [PreVote, disruptive server]
-# Ongaro's thesis, section 9.6: a server that is cut off and healed raises the term by 0 with PreVote, by 1 or more without.
+# Ongaro's thesis, section 9.6: a server that is partitioned and rejoins raises the term by 0 with PreVote, by 1 or more without.
 cluster:
   nodes: 5
   program: raft

@@ -3,9 +3,9 @@ title: "Probabilistically bounded staleness: spinning disks"
 concept: replication
 summary: Latency and freshness of partial quorums, compared with the paper's model.
 keywords: [PBS, eventual consistency]
-# Bailis et al., VLDB 2012: W, A, R, S are the delays of a write, its acknowledgement, a read and its response, drawn
-# independently (the WARS model). n4 holds nothing and coordinates; a write is answered with the w-th acknowledgement, a
-# read with the r-th response. Each key is written once, and read `after` the answer.
+# Bailis et al., VLDB 2012: W, A, R, S are the delays of a write, its acknowledgment, a read and its response, drawn
+# independently (the WARS model). n4 stores no data and coordinates; a write completes with the w-th acknowledgment, a
+# read with the r-th response. Each key is written once, and read `after` the write completes.
 cluster:
   nodes: 4
   program: quorum
@@ -26,4 +26,4 @@ params:
 checks: []
 metrics: [read-latency p50, read-latency p99.9, write-latency p50, write-latency p99.9, fresh-reads]
 claims:
-  - { description: "More than half of the reads are stale at once.", expect: "metric(fresh-reads) > 0.41 and metric(fresh-reads) < 0.47" }
+  - { description: "More than half of the reads are stale immediately after the write.", expect: "metric(fresh-reads) > 0.41 and metric(fresh-reads) < 0.47" }

@@ -1,7 +1,7 @@
 lightcone: 2
-title: One service and its customers
+title: An M/M/1 queue
 concept: overload
-summary: A queue whose numbers are known exactly. Other services and customers take their place by settings.
+summary: A queue with exact analytical results. Override its settings to model other services and clients.
 keywords: [queueing theory, M/M/1, Little's law]
 services:
   s: { serviceTime: exponential(1s) }
@@ -12,4 +12,4 @@ run: { until: 20000s, record: metrics, limits: { events: 1000000000, memory: 2GB
 checks: [service/littles-law]
 metrics: [latency mean from 1000s]
 claims:
-  - { description: "Four of five seconds are busy.", expect: "metric(utilization) > 0.76 and metric(utilization) < 0.84" }
+  - { description: "Utilization is about 80%.", expect: "metric(utilization) > 0.76 and metric(utilization) < 0.84" }

@@ -1,10 +1,10 @@
 lightcone: 2
-title: How often a first election splits the vote
+title: Split vote probability
 concept: consensus
 summary: The probability of a split vote, compared with the formula of Ongaro's thesis.
 keywords: [split vote, election timeout]
 # Ongaro's thesis, section 9.2. Of n servers, s are up; a vote is split when c = s - floor(n/2) + 1 or more of them time
-# out within one latency l (a share of the timeout range) of the first: P = sum over k from c - 1 to s of
+# out within one latency l (a fraction of the timeout range) of the first: P = sum over k from c - 1 to s of
 # C(s,k) l^k (1-l)^(s-k). Here the range is 150 ms, so 15 ms is l = 0.1. The mean of first-election-split over seeds is P.
 cluster:
   nodes: 5

@@ -1,12 +1,12 @@
 lightcone: 2
-title: ZooKeeper replaces a leader that was killed, or one that was stopped
+title: ZooKeeper leader failover
 concept: consensus
-summary: Peers of a killed process hear of it at once, peers of a stopped one after ten seconds of silence. Compared with measured failovers.
+summary: Peers detect a killed leader immediately, and a stopped one after ten seconds of silence. Compared with measured failovers.
 keywords: [ZooKeeper failover time, syncLimit, tickTime]
 # ZooKeeper's defaults, by the administrator's guide: tickTime is 2000 ms and syncLimit 5 ticks, so a follower closes a connection
-# that was silent for 10 s. The leader pings twice a tick. A peer without a leader waits for 200 ms whether a better candidate
-# shows up, and repeats its vote after as long (finalizeWait and minNotificationInterval in FastLeaderElection). Raft's peers
-# stand for election instead, after 200 to 400 ms.
+# that was silent for 10 s. The leader pings twice a tick. A peer without a leader waits 200 ms in case a better candidate
+# shows up, and resends its vote at the same interval (finalizeWait and minNotificationInterval in FastLeaderElection). Raft's peers
+# start an election instead, after 200 to 400 ms.
 # Measured with 3.8.0, until it served again: killed 460 ms (369 to 1170), stopped 9.9 s (9.3 to 10.3). Only the election is
 # simulated. ZooKeeper's new leader also starts a server and brings its followers up to date, so it takes longer than this.
 cluster:

@@ -68,7 +68,7 @@ export function parseDurationRange(text: string | number): Result<readonly [numb
   const high = parts.length === 1 ? low : parseDuration(parts[1]!);
   if (!high.ok) return err({ problem: high.error.problem, accepted });
   if (low.value < 0 || high.value < low.value)
-    return err({ problem: `the range "${shorten(String(text))}" runs backwards`, accepted });
+    return err({ problem: `the range "${shorten(String(text))}" must not end before it starts`, accepted });
   return ok([low.value, high.value]);
 }
 
@@ -114,7 +114,7 @@ export function parseBandwidth(text: string | number): Result<number, QuantityEr
   const scale = { k: 1e3, M: 1e6, G: 1e9 }[match[2] as "k" | "M" | "G"] ?? 1;
   const bytesPerSecond = (Number(match[1]) * scale) / (match[3] === "bit" ? 8 : 1);
   if (!(bytesPerSecond > 0))
-    return err({ problem: `the bandwidth "${shorten(String(text))}" is not positive`, accepted });
+    return err({ problem: `the bandwidth "${shorten(String(text))}" must be greater than 0`, accepted });
   return ok(bytesPerSecond / 1e6);
 }
 

@@ -5,8 +5,8 @@ export const MAX_SEED_LENGTH = 200;
  * appear in file names, commands and single-line comments.
  */
 export function validateSeed(text: string): string | undefined {
-  if (text === "") return "a seed has at least one character";
-  if (text.length > MAX_SEED_LENGTH) return `a seed has at most ${MAX_SEED_LENGTH} characters`;
-  if (/[\p{Cc}\p{Zl}\p{Zp}]/u.test(text)) return "a seed is one line, without control characters";
+  if (text === "") return "the seed must not be empty";
+  if (text.length > MAX_SEED_LENGTH) return `the seed must have at most ${MAX_SEED_LENGTH} characters`;
+  if (/[\p{Cc}\p{Zl}\p{Zp}]/u.test(text)) return "the seed must be a single line without control characters";
   return undefined;
 }

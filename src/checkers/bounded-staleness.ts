@@ -24,7 +24,7 @@ export function checkBoundedStaleness(
   const reads = operations.filter(isRead);
   const isTimed = operations.every(({ invokeUs }) => invokeUs !== undefined);
   if (us !== Infinity && !isTimed)
-    return { verdict: "unknown", why: "The history does not tell when its operations began and ended." };
+    return { verdict: "unknown", why: "The history has no invocation and completion times." };
   const all = measureStaleness(operations, initial);
   const age = ({ versions: behind, us: late }: Staleness): number => (us === Infinity ? behind : late);
   const stalest = all
@@ -39,7 +39,7 @@ export function checkBoundedStaleness(
       verdict: "unknown",
       why: `The age of ${reads.length - all.length} of ${pluralize(reads.length, "read")} is unknown: the value had not been written, or the key is appended to.`,
     };
-  return { verdict: "valid", why: "No read was certainly older than the bound." };
+  return { verdict: "valid", why: "No read provably exceeded the staleness bound." };
 }
 
 function explainViolation(

@@ -21,7 +21,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Linearizable",
     family: "objects",
     definition:
-      "Every operation takes effect at one moment between its invocation and its completion. The store behaves like a single copy, and the clock on the wall agrees.",
+      "Every operation takes effect atomically between its invocation and its completion. The store behaves like a single copy and respects real-time order.",
     source: "Herlihy & Wing, TOPLAS 1990",
     implies: ["sequential"],
   },
@@ -30,7 +30,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Sequential",
     family: "objects",
     definition:
-      "All operations can be put in one order that keeps each process's own order. The clock between processes does not count: everybody may see the past, as long as it is the same past.",
+      "All operations fit one total order that preserves each process's order. Real-time order between processes is ignored: reads may be stale, as long as all processes observe the same order.",
     source: "Lamport, IEEE Transactions on Computers 1979",
     implies: ["causal-memory", "causal-convergence"],
   },
@@ -39,7 +39,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Causal memory",
     family: "objects",
     definition:
-      "Each process sees all writes in some order that keeps causality and explains everything that it has read. Two processes may see concurrent writes in different orders.",
+      "Each process sees all writes in some order that preserves causality and explains all of its reads. Two processes may see concurrent writes in different orders.",
     source: "Ahamad et al., Distributed Computing 1995; CM of Bouajjani et al., POPL 2017",
     implies: ["causal", "pram"],
   },
@@ -57,7 +57,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Causal",
     family: "objects",
     definition:
-      "Nobody sees an answer without the question: what an operation saw is seen by whoever sees the operation. How concurrent writes are ordered may differ from read to read.",
+      "An effect is never visible without its cause: a process that observes an operation also observes everything that operation observed. The order of concurrent writes may differ from read to read.",
     source: "CC of Bouajjani et al., POPL 2017",
     implies: ["read-your-writes", "monotonic-writes", "writes-follow-reads"],
   },
@@ -66,7 +66,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "PRAM",
     family: "objects",
     definition:
-      "Everybody sees the writes of each single process in the order in which it made them. How the writes of different processes interleave is each reader's own.",
+      "Every process sees the writes of each process in the order they were issued. Readers may see the writes of different processes interleaved differently.",
     source: "Lipton & Sandberg, Princeton CS-TR-180-88, 1988",
     implies: ["read-your-writes", "monotonic-reads", "monotonic-writes"],
   },
@@ -75,7 +75,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Writes follow reads",
     family: "objects",
     definition:
-      "A write that a process made after it had read something is not seen without what it had read. The reply comes after the question.",
+      "If a process reads a value and then writes, the write is never visible without the value it read. For example, a reply never appears before the question.",
     source: "Terry et al., PDIS 1994",
     implies: [],
   },
@@ -83,8 +83,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     name: "monotonic-reads",
     title: "Monotonic reads",
     family: "objects",
-    definition:
-      "A process that has read a value never reads an older one afterwards. Time does not run backwards for it.",
+    definition: "A process that has read a value never reads an older one afterward.",
     source: "Terry et al., PDIS 1994",
     implies: [],
   },
@@ -93,7 +92,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Monotonic writes",
     family: "objects",
     definition:
-      "The writes of one process take effect in the order in which it made them. Whoever has seen the later one does not miss the earlier one.",
+      "The writes of one process take effect in the order they were issued. A process that sees the later write also sees the earlier one.",
     source: "Terry et al., PDIS 1994",
     implies: [],
   },
@@ -102,7 +101,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Read your writes",
     family: "objects",
     definition:
-      "A process that has written a value reads that value or a newer one. What it has just saved does not vanish from its own screen.",
+      "A process that has written a value reads that value or a newer one. Its own updates are always visible to it.",
     source: "Terry et al., PDIS 1994",
     implies: [],
   },
@@ -119,7 +118,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Strict serializable",
     family: "transactions",
     definition:
-      "All transactions can be put in one order that explains every answer, and one that ended before another began comes before it. It is serializable and linearizable at once.",
+      "All transactions fit one serial order that explains every result, and a transaction that ended before another began precedes it. This combines serializability and linearizability.",
     source: "Papadimitriou, JACM 1979; Herlihy & Wing, TOPLAS 1990",
     implies: ["strong-session-serializable", "strong-snapshot-isolation"],
   },
@@ -128,7 +127,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Strong session serializable",
     family: "transactions",
     definition:
-      "All transactions can be put in one order that explains every answer and keeps each process's own order. The clock between processes does not count.",
+      "All transactions fit one serial order that explains every result and preserves each process's order. Real-time order between processes is ignored.",
     source: "Daudjee & Salem, ICDE 2004; SER of Biswas & Enea, OOPSLA 2019",
     implies: ["serializable", "strong-session-snapshot-isolation"],
   },
@@ -137,7 +136,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Serializable",
     family: "transactions",
     definition:
-      "All transactions can be put in one order that explains every answer. It need not be the order in which they ran: a transaction may come before others that had ended, even before those of its own process.",
+      "All transactions fit one serial order that explains every result. It need not be the order in which they ran: a transaction may precede others that had already ended, even those of its own process.",
     source: "Papadimitriou, JACM 1979; PL-3 of Adya, MIT 1999",
     implies: ["repeatable-read", "snapshot-isolation"],
   },
@@ -146,7 +145,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Strong snapshot isolation",
     family: "transactions",
     definition:
-      "Snapshot isolation in which a snapshot holds all that had been committed when the transaction began. Nobody reads the past.",
+      "Snapshot isolation in which a snapshot includes everything committed before the transaction began. Snapshots are never stale.",
     source: "Daudjee & Salem, VLDB 2006",
     implies: ["strong-session-snapshot-isolation"],
   },
@@ -155,7 +154,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Strong session snapshot isolation",
     family: "transactions",
     definition:
-      "Snapshot isolation in which a snapshot holds all that the process itself had committed. Others may be seen as they were some time ago.",
+      "Snapshot isolation in which a snapshot includes everything the same process has committed. It may omit recent commits of other processes.",
     source: "Daudjee & Salem, VLDB 2006; SI of Biswas & Enea, OOPSLA 2019",
     implies: ["snapshot-isolation", "prefix"],
   },
@@ -173,7 +172,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Repeatable read",
     family: "transactions",
     definition:
-      "What a transaction has read no other overwrites before it ends: no cycle of dependencies contains such an overwriting. Only a search by predicate may find something new when it is repeated (a phantom). Histories here have no searches, so it is the same as serializable.",
+      "Items that a transaction has read are not overwritten before it ends: no dependency cycle contains an item anti-dependency. Only a repeated predicate read may return new items (phantoms). These histories have no predicate reads, so this is equivalent to serializable.",
     source: "PL-2.99 of Adya, MIT 1999",
     implies: ["read-atomic", "cursor-stability"],
   },
@@ -182,7 +181,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Prefix",
     family: "transactions",
     definition:
-      "Every transaction reads from a prefix of one order of all commits, which holds all that its process had done. Two observers never see two writes in opposite orders.",
+      "Every transaction reads from a prefix of a single commit order, and that prefix includes all earlier transactions of its process. Two observers never see two writes in opposite orders.",
     source: "Burckhardt et al., ECOOP 2015; Biswas & Enea, OOPSLA 2019",
     implies: ["causal"],
   },
@@ -191,7 +190,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Causal",
     family: "transactions",
     definition:
-      "Who sees a transaction sees all that it had seen, whole, and a process sees what it has done itself. Concurrent transactions may be seen in different orders by different observers.",
+      "A transaction that observes another also observes, in full, every transaction that the other observed, and a process observes its own transactions. Concurrent transactions may be seen in different orders by different observers.",
     source: "Lloyd et al., SOSP 2011; Biswas & Enea, OOPSLA 2019",
     implies: ["read-atomic"],
   },
@@ -208,7 +207,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Cursor stability",
     family: "transactions",
     definition:
-      "Between a transaction's read of an object and its write of the same object nobody else writes it: no update is lost. What is only read may change at any time.",
+      "Between a transaction's read of an object and its write of the same object, no other transaction writes it, so no update is lost. Objects that are only read may change at any time.",
     source: "Berenson et al., SIGMOD 1995; PL-CS of Adya, MIT 1999",
     implies: ["read-committed"],
   },
@@ -217,7 +216,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Monotonic atomic view",
     family: "transactions",
     definition:
-      "Once a transaction has seen something of another, its later reads miss nothing of that other. Its earlier reads may have.",
+      "Once a transaction has observed one write of another, its later reads observe all of that transaction's writes. Its earlier reads may have missed them.",
     source: "Bailis et al., VLDB 2014; PL-2L of Adya, MIT 1999",
     implies: ["read-committed"],
   },
@@ -235,7 +234,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Read uncommitted",
     family: "transactions",
     definition:
-      "The writes of two transactions do not cross: all objects that both write end in the same order. What is read may never have been committed.",
+      "The writes of two transactions are ordered the same way on every object that both write (no dirty writes). Reads may return uncommitted data.",
     source: "PL-1 of Adya, MIT 1999",
     implies: [],
   },

@@ -14,6 +14,6 @@ export function checkEmptyHistory(operations: readonly Operation[]): LevelResult
   const found =
     operations.length === 0
       ? "the history has no operations"
-      : `no operation was answered (${failed} failed, the outcome of ${unknown} is unknown)`;
-  return { verdict: "unknown", why: `There is nothing to judge: ${found}.` };
+      : `no operation succeeded (${failed} failed, the outcome of ${unknown} is unknown)`;
+  return { verdict: "unknown", why: `There is nothing to check: ${found}.` };
 }

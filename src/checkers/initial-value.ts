@@ -29,7 +29,7 @@ export function withInitialValue(
   location = FLAG_LOCATION,
 ): Result<AnyModel, InputError> {
   if (model.startingWith === undefined) {
-    const problem = `the model ${model.name} always begins empty: it takes no initial value`;
+    const problem = `the model ${model.name} always starts empty and takes no initial value`;
     return err({ ...location, problem });
   }
   if (typeof initial !== "function") return ok(model.startingWith(initial));

@@ -58,6 +58,6 @@ export interface LevelOptions extends BudgetOptions {
 
 /** Formats an exceeded limit as a clause that completes a sentence. */
 export function describeExceeded({ kind, limit }: BudgetExceeded): string {
-  if (kind === "stopped") return "there was no time left";
+  if (kind === "stopped") return "the time limit was reached";
   return `more than ${limit} ${kind === "memory" ? "bytes of memory" : "steps"} would have been needed`;
 }

@@ -36,14 +36,14 @@ function findMismatch(
 ): ModelMismatch | undefined {
   if (isTransactional && model.transactions !== undefined) {
     if (operation.f === TRANSACTION) return findTransactionMismatch(operation, model.transactions);
-    const problem = `${operation.f} stands among transactions, and is none`;
+    const problem = `${operation.f} is not a transaction, but this history consists of transactions`;
     return { part: "f", problem, accepted: [TRANSACTION] };
   }
   if (model.operations.includes(operation.f)) return model.misfit(operation);
   const known = model.transactions === undefined ? model.operations : [...model.operations, TRANSACTION];
   if (!ALL_OPERATIONS.includes(operation.f) && nearestName(operation.f, known) === undefined)
     return { part: "f", problem: `no model has the operation ${operation.f}`, accepted: ALL_OPERATIONS };
-  const problem = `${operation.f} is no operation of the model ${model.name}`;
+  const problem = `${operation.f} is not an operation of the model ${model.name}`;
   return { part: "f", problem, accepted: known };
 }
 

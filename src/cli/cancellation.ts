@@ -10,11 +10,11 @@ let signalName = "Ctrl+C";
 
 /** Why, for people. */
 export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
-  time: "the time of --time-limit is up",
+  time: "--time-limit was reached",
   get interrupted() {
     return `by ${signalName}`;
   },
-  disconnected: "Redis did not come back",
+  disconnected: "the connection to Redis was not restored",
   memory: "out of memory; lower run.limits.memory or raise --max-old-space-size in NODE_OPTIONS",
 };
 

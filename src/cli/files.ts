@@ -36,7 +36,7 @@ export function readInput(file: string): Result<Uint8Array, readonly InputError[
       return err([{ ...place, problem: "a pipe is read only if it is named on the command line" }]);
     const { size } = stats;
     if (size > LARGEST_FILE)
-      return err([{ ...place, problem: `the file has ${size} bytes; at most ${LARGEST_FILE} are read` }]);
+      return err([{ ...place, problem: `the file has ${size} bytes; the maximum is ${LARGEST_FILE}` }]);
     return ok(readFileSync(file));
   } catch (error) {
     return err([{ ...place, problem: fileProblem(error as NodeJS.ErrnoException) }]);

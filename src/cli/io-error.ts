@@ -17,7 +17,7 @@ export function unwritable(flag: string, name: string | undefined, error: NodeJS
     file: flag,
     line: 0,
     column: 0,
-    problem: isFolderMissing ? "there is no such folder to write to" : fileProblem(error, "written"),
+    problem: isFolderMissing ? "the output directory does not exist" : fileProblem(error, "written"),
     ...(name === undefined ? {} : { found: name }),
   };
 }
@@ -29,7 +29,7 @@ export function fileProblem(error: NodeJS.ErrnoException, verb: "read" | "writte
     case "EISDIR":
       return "this is a folder, not a file";
     case "EACCES":
-      return `the file may not be ${verb}`;
+      return `the file cannot be ${verb}: permission denied`;
     case "ENOSPC":
       return "the disk is full";
     default:

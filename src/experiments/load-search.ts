@@ -38,10 +38,7 @@ export function planLoadSearch(source: SweepSource, range?: string): Result<Load
   if (!read.ok) return err(read.error.map(formatInputError).join("\n"));
   const scenario = read.value;
   const faults = plannedFaults(scenario, scenario.seed).filter(({ disabled }) => !disabled);
-  if (faults.length === 0)
-    return err(
-      "Nothing goes wrong in this run: there is nothing to come back from. Add a fault to it first.",
-    );
+  if (faults.length === 0) return err("This run has no fault to recover from. Add a fault first.");
   const varied = variedLoad(scenario);
   if (!varied.ok) return varied;
   const { parameter, load, param } = varied.value;
@@ -81,7 +78,7 @@ export function variedLoad({ document, params }: Scenario): Result<VariedLoad, s
   );
   if (rates.length === 0)
     return err(
-      "Its clients have no rate: each waits for its answer before it asks again, so the load sinks by itself.",
+      "The clients have no rate: each waits for a response before sending its next request (a closed loop), so the load drops as the system slows.",
     );
   const loads = rates.flatMap(({ path, rate }): VariedLoad[] => {
     if (typeof rate !== "number") return [];
@@ -91,7 +88,9 @@ export function variedLoad({ document, params }: Scenario): Result<VariedLoad, s
   });
   const [highest] = loads.toSorted((a, b) => b.load - a.load);
   const chosen = loads.find(({ param }) => param !== undefined) ?? highest;
-  return chosen === undefined ? err("The load changes during the run: it has no single value.") : ok(chosen);
+  return chosen === undefined
+    ? err("The load changes during the run, so it has no single value.")
+    : ok(chosen);
 }
 
 function rangeOf(

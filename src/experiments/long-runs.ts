@@ -188,5 +188,5 @@ export function formatContradiction(setting: string, longRuns: LongRunResult): s
   const counts = formatLongRuns(longRuns);
   return contradiction === "fails-early"
     ? `With ${setting}, the condition does better in longer runs: it passed in ${counts} (${evidence}). A fault, a warm-up or the sampling error of a short run can cause that. To leave out a warm-up, use from=.`
-    : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not last: it passed in ${counts} (${evidence}). To ask only about the start, give the metric an end with to=.`;
+    : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not last: it passed in ${counts} (${evidence}). To measure only the start, give the metric an end time with to=.`;
 }

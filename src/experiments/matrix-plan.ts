@@ -34,7 +34,7 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
   row(
     "async",
     "Primary–backup, asynchronous",
-    "the primary answers, backups follow; failover without fencing",
+    "the primary responds, then backups replicate; failover without fencing",
     "primary-backup",
     "{ mode: async, fencing: false }",
     "leader-hint",
@@ -42,7 +42,7 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
   row(
     "semi-sync",
     "Primary–backup, fenced",
-    "two backups acknowledge each write; a takeover is fenced",
+    "two backups acknowledge each write; failover is fenced",
     "primary-backup",
     "{ mode: semi-sync, fencing: true }",
     "leader-hint",
@@ -50,7 +50,7 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
   row(
     "chain",
     "Chain replication",
-    "a master and four servers: writes go down the chain, its tail answers",
+    "a master and four servers: writes go down the chain, the tail responds",
     "chain",
     "{}",
     "leader-hint",
@@ -65,7 +65,7 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
     "{ initialLeader: n1 }",
     "leader-hint",
   ),
-  row("abd", "ABD", "a majority is asked, then told; no leader", "abd", "{}", "sticky"),
+  row("abd", "ABD", "queries a majority, then updates a majority; no leader", "abd", "{}", "sticky"),
   row(
     "quorum-strict",
     "Quorum R=2 W=2 of 3",
@@ -77,7 +77,7 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
   row(
     "quorum-sloppy",
     "Quorum R=1 W=1 of 3, sloppy",
-    "whoever is there answers, stand-ins too",
+    "any reachable replica responds, including fallback replicas",
     "quorum",
     "{ n: 3, r: 1, w: 1, sloppy: true, hintedHandoff: true, antiEntropyInterval: 500ms }",
     "sticky",
@@ -85,7 +85,7 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
   row(
     "causal",
     "Causal",
-    "each replica answers; writes wait for what they depend on",
+    "any replica responds; writes wait for their dependencies",
     "causal",
     "{}",
     "sticky",
@@ -93,7 +93,7 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
   row(
     "multi-leader",
     "Multi-leader, last write wins",
-    "each replica answers; clocks decide between writes",
+    "any replica responds; timestamps resolve write conflicts",
     "multi-leader",
     "{ crdt: lww-register, clock: physical }",
     "sticky",
@@ -101,30 +101,31 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
 ];
 
 export const MATRIX_FAULTS: readonly MatrixFault[] = [
-  { id: "none", title: "No fault", about: "Nothing goes wrong.", faults: () => [] },
+  { id: "none", title: "No fault", about: "No fault is injected.", faults: () => [] },
   {
     id: "crash",
     title: "Crash of one",
-    about: "The replica that leads at the start, else the first, is down from 3 s to 7 s.",
+    about: "The initial leader (or the first replica, if there is no leader) is down from 3 s to 7 s.",
     faults: (lead) => [`{ at: 3s, crash: ${lead}, for: 4s }`],
   },
   {
     id: "minority",
     title: "Minority cut off",
-    about: "Two replicas that do not lead, and one client of four, are cut off from 3 s to 7 s.",
+    about:
+      "Two non-leader replicas and one of the four clients are partitioned from the rest from 3 s to 7 s.",
     faults: () => ["{ at: 3s, partition: [[n1, n2, n3, c1, c2, c3], [n4, n5, c4]], for: 4s }"],
   },
   {
     id: "majority",
     title: "Majority cut off",
-    about: "Three clients of four are left with the first two replicas of five from 3 s to 7 s.",
+    about: "Three of the four clients can reach only the first two of the five replicas from 3 s to 7 s.",
     faults: () => ["{ at: 3s, partition: [[n1, n2, c1, c2, c3], [n3, n4, n5, c4]], for: 4s }"],
   },
   {
     id: "one-way",
     title: "One-way cut",
     about:
-      "From 3 s to 7 s nothing from the replica that leads, else the first, reaches the others; it hears them.",
+      "From 3 s to 7 s, messages from the leader (or the first replica) to the other replicas are dropped; it still receives theirs.",
     faults: (lead) => {
       const others = ["n1", "n2", "n3", "n4", "n5"].filter((name) => name !== lead);
       return [`{ at: 3s, cut: { from: ${lead}, to: [${others.join(", ")}] }, for: 4s }`];
@@ -174,7 +175,7 @@ export function cellScenarioText(store: MatrixStore, fault: MatrixFault): string
 title: "${store.title}: ${fault.title.toLowerCase()}"
 concept: consistency
 summary: "${fault.about}"
-cluster: { nodes: 5, program: ${store.program}, options: ${store.options}, disk: { sync: 1ms }${clocks} }
+cluster: { nodes: 5, program: ${store.program}, options: ${store.options}, disk: { fsyncLatency: 1ms }${clocks} }
 network: { latency: "lognormal(5ms, 0.4)" }
 workload:
   clients: 4

@@ -91,7 +91,7 @@ export function runMitigation(source: SweepSource, { set, atUs }: Mitigation, se
     number,
   ];
   const answered = successesOverTime(run.cluster);
-  assert(answered !== undefined, "a run that only counts has its operations in bins");
+  assert(answered !== undefined, "a metrics-only run must record its operations in bins");
   return {
     recovery,
     untilUs: run.cluster.spec.untilUs,

@@ -47,7 +47,7 @@ export function readRecordingFromFiles(
   options: ReadHistoryOptions = {},
 ): Result<Recording, InputError[]> {
   const [first, ...others] = files;
-  if (first === undefined) throw new RangeError("a history has a file");
+  if (first === undefined) throw new RangeError("a history requires at least one file");
   if (others.length === 0) return readRecording(first.bytes, first.name, options);
   const binary = detectSessionBinaryFormat(first.bytes);
   if (binary === "cobra") {
@@ -80,7 +80,7 @@ function formatMismatchError(
 ): InputError {
   const problem =
     format === undefined || mismatched.name === first.name
-      ? "the files of a folder make one history only where each client has its own"
+      ? "the files in a directory form one history only in formats with one file per client"
       : `this file does not continue ${first.name}, which is in ${FORMAT_TITLES[format]}`;
   const accepted = ["Cobra's logs", "the operations.json of etcd's robustness tests", "one file"];
   return { file: mismatched.name, line: 0, column: 0, problem, accepted };

@@ -120,7 +120,7 @@ export function fromPorcupine(read: Result<ParsedPorcupine, InputError[]>): Resu
 }
 
 const NO_CLOCK =
-  "There are no times, only the order of each session's transactions: levels that count real time are judged by that order.";
+  "There are no times, only the order of each session's transactions: levels that depend on real time are checked using that order.";
 
 /**
  * Parses chunk by chunk if the text has one entry per line, as all known long histories do. Any other text is parsed as
@@ -148,7 +148,7 @@ function readInChunks(
   const text = joinTextChunks(source);
   if (text !== undefined) return readRecording(text, fileName, options);
   return err([
-    fileError(fileName, "a file as large as this is read line by line, and its lines are no entries"),
+    fileError(fileName, "a file this large is read line by line, so it must have one entry per line"),
   ]);
 }
 
@@ -232,7 +232,9 @@ function toRecording(
   const { entries: marked, because } = markAmbiguousCasFailures(ordered.entries);
   const notes = [
     ...notesOf(read, skipped),
-    ...(ordered.isReordered ? ["The lines are not in order of time: the entries were sorted by time."] : []),
+    ...(ordered.isReordered
+      ? ["The lines are not in chronological order, so the entries were sorted by time."]
+      : []),
     ...(read.hasUnitlessTimes ? [UNITLESS] : []),
     ...(because === undefined ? [] : [describeAmbiguousCas(because)]),
   ];
@@ -249,15 +251,15 @@ function notesOf(read: Entries, skipped: readonly SkippedProcess[]): string[] {
 }
 
 const UNITLESS =
-  "The unit of the times is not known, for they are not in whole nanoseconds: they give the order of entries and no durations.";
+  "The unit of the times is unknown because they are not whole nanoseconds. They determine the order of entries, but not durations.";
 
 function describeSkipped({ name, entries, line }: SkippedProcess): string {
   const count = entries === 1 ? "1 entry" : `${entries} entries`;
-  return `Skipped ${count} of ${name}, which is no client (from line ${line}).`;
+  return `Skipped ${count} of ${name}, which is not a client (from line ${line}).`;
 }
 
 function describeAmbiguousCas({ f, line }: LocatedEntry): string {
-  return `Each cas that failed counts as one that had no effect, not as an answer about the value: in line ${line} a ${f} failed without an error too.`;
+  return `Each failed cas is treated as having no effect, not as an observation of the value, because in line ${line} a ${f} failed without an error too.`;
 }
 
 /** Reports pairing errors. If the entries were sorted by time, prefers the timestamp errors that caused them. */
@@ -275,7 +277,7 @@ export function decodeText(source: string | Uint8Array, file: string): Result<st
   const nul = text.value.indexOf("\0");
   if (nul >= 0)
     return err(
-      errorAt(createSourceLocator(file, text.value), nul, "a NUL byte: this is no text", {
+      errorAt(createSourceLocator(file, text.value), nul, "the file contains a NUL byte, so it is not text", {
         accepted: ["UTF-8 text"],
       }),
     );

@@ -201,7 +201,7 @@ const PARSERS: Readonly<Record<string, (args: readonly string[], depth: number) 
   lognormal: (args) => withShape(args, (medianUs, sigma) => ({ kind: "lognormal", medianUs, sigma })),
   pareto: (args) =>
     !hasPower()
-      ? parseError("pareto needs more than is loaded")
+      ? parseError("pareto requires the power function, which has not been loaded")
       : withShape(args, (scaleUs, shape) => ({ kind: "pareto", scaleUs, shape })),
   percentiles: parsePercentiles,
   mix: parseMix,
@@ -240,7 +240,8 @@ function withDurations(
   count: number,
   build: (us: readonly number[]) => Distribution,
 ): Parsed {
-  if (args.length !== count) return parseError(`${count} durations expected, found ${args.length}`);
+  if (args.length !== count)
+    return parseError(`expected ${count} ${count === 1 ? "duration" : "durations"}, found ${args.length}`);
   const values: number[] = [];
   for (const arg of args) {
     const us = parseExactDuration(arg.trim());
@@ -249,12 +250,13 @@ function withDurations(
     values.push(us.value);
   }
   const built = build(values);
-  if (built.kind === "uniform" && built.highUs < built.lowUs) return parseError("the range runs backwards");
+  if (built.kind === "uniform" && built.highUs < built.lowUs)
+    return parseError("the range must not end before it starts");
   return ok(built);
 }
 
 function withShape(args: readonly string[], build: (us: number, shape: number) => Distribution): Parsed {
-  if (args.length !== 2) return parseError(`a duration and a number expected, found ${args.length} values`);
+  if (args.length !== 2) return parseError(`expected a duration and a number, found ${args.length} values`);
   const shape = Number(args[1]);
   if (!(shape > 0 && shape < 1e6))
     return parseError(`"${shorten(args[1]!.trim())}" is not a positive number`);
@@ -273,10 +275,10 @@ function parsePercentiles(args: readonly string[]): Parsed {
   for (let index = 1; index < points.length; index++) {
     const isIncreasing =
       points[index]![0] > points[index - 1]![0] && points[index]![1] >= points[index - 1]![1];
-    if (!isIncreasing) return parseError("percentiles must rise from one to the next");
+    if (!isIncreasing) return parseError("percentiles must be in increasing order");
   }
   if (points.length < 2 || points[0]![0] !== 0 || points[points.length - 1]![0] !== 100) {
-    return parseError("percentiles must reach from p0 to p100");
+    return parseError("percentiles must start at p0 and end at p100");
   }
   return ok({ kind: "percentiles", points });
 }
@@ -285,7 +287,7 @@ function parseMix(args: readonly string[], depth: number): Parsed {
   const parts: [number, Distribution][] = [];
   for (const arg of args) {
     const match = /^([\d.]+)\s*%(.+)$/s.exec(arg.trim());
-    if (match === null) return parseError(`"${shorten(arg.trim())}" has no weight in %`);
+    if (match === null) return parseError(`"${shorten(arg.trim())}" must start with a weight in %`);
     const part = parseTerm(match[2]!.trim(), depth + 1);
     if (!part.ok) return part;
     parts.push([Number(match[1]) / 100, part.value]);

@@ -48,7 +48,7 @@ const LEVELS = 14;
 const LOW_LEVELS = 8;
 const TWO_32 = 4294967296;
 const WORDS = 6;
-const STALE_SLOT = "no event waits in the slot that was to be cancelled or moved";
+const STALE_SLOT = "cannot cancel or reschedule a slot that has no pending event";
 
 export class EventQueue {
   time: Float64Array;

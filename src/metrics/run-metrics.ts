@@ -140,7 +140,7 @@ export class RunMetrics implements Observer {
       if (f !== "read") this.writers.add(client);
     } else {
       const since = inFlight.get(process);
-      assert(since !== undefined, "a process completes an operation that it has not begun");
+      assert(since !== undefined, "a process completed an operation that it did not invoke");
       invokedUs = since;
       inFlight.delete(process);
       if (f !== "read" && type !== "fail") this.#lastUpdateUs = timeUs;
@@ -222,7 +222,10 @@ export class RunMetrics implements Observer {
   restore(saved: unknown): void {
     const { series, tallies, requests, log, updateStarts, reads, updates, lastUpdateUs, writers } =
       saved as RunMetricsCheckpoint;
-    assert(tallies.length === this.tallies.length, "a run goes on with other parts than it was saved with");
+    assert(
+      tallies.length === this.tallies.length,
+      "a restored run must have the same metric scopes as its snapshot",
+    );
     if (series !== undefined) this.#series?.restore(series);
     this.tallies.forEach((tally, index) => {
       const { counts } = tally;

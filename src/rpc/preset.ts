@@ -26,7 +26,7 @@ export function findPreset<P extends Versioned>(
   if (version === undefined || preset.versions.some((one) => `${one}.`.startsWith(`${version}.`)))
     return preset;
   const accepted = preset.versions.map((one) => `${name}@${one}`);
-  return { found: wanted, problem: `version ${version} of ${name} is not known here`, accepted };
+  return { found: wanted, problem: `unknown version ${version} of ${name}`, accepted };
 }
 
 /** Merges two sets of settings, with the second taking precedence. Nested objects are merged one level deep. */

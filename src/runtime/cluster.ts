@@ -262,7 +262,7 @@ export class Cluster {
 
   /** Schedules a future fault as if it had been at the given index of the fault schedule from the start. */
   addFault(planned: PlannedFault, planIndex: number): void {
-    assert(planned.atUs > this.nowUs, "a fault is planned before it begins");
+    assert(planned.atUs > this.nowUs, "a fault must be scheduled before its start time");
     scheduleFault(this, planned, planIndex);
   }
 

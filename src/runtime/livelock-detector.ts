@@ -34,7 +34,7 @@ export class LivelockDetector {
     this.atOnce = events - this.#eventsBefore;
     // A last resort. The scenario runner stops such a run much earlier (see `findExceededLimit`).
     if (this.atOnce >= MAX_EVENTS_PER_INSTANT)
-      throw new Error(`virtual time stands still: ${this.atOnce} events at ${nowUs} µs`);
+      throw new Error(`virtual time is not advancing: ${this.atOnce} events at ${nowUs} µs`);
   }
 
   checkpoint(): LivelockCheckpoint {

@@ -504,7 +504,7 @@ export interface EventDetail {
   readonly index: number;
   readonly timeUs: number;
   readonly node: number;
-  /** A description, such as `n4 hears RequestVoteReply from n5: granted, term 4`. */
+  /** A description, such as `n4 receives RequestVoteReply from n5: granted, term 4`. */
   readonly text: string;
   readonly notes: readonly string[];
   /** The causal chain from this event back to a client request, an initial timer or a fault. */

@@ -322,14 +322,14 @@ const tooManyChanges: InputError = {
   file: "the branches",
   line: 0,
   column: 0,
-  problem: `the branches have more changes than can be opened again (${MAX_RESTORE_COST / 30} of a short scenario): delete a branch, or open the scenario anew`,
+  problem: `the branches have too many changes to restore (the limit is ${MAX_RESTORE_COST / 30} for a short scenario): delete a branch or reopen the scenario`,
 };
 
 const tooManyBranches: InputError = {
   file: "the branches",
   line: 0,
   column: 0,
-  problem: `there are ${MAX_BRANCHES} branches already: delete a branch, or open the scenario anew`,
+  problem: `there are ${MAX_BRANCHES} branches already: delete a branch or reopen the scenario`,
 };
 
 /** Compiles a branch, adding peak tracking for the gauges that the charts show. Tracking does not affect the run. */

@@ -128,7 +128,7 @@ export function formatChangeLabel(change: Change, before: Recipe, after: Recipe)
       return `without ${formatFaultEntry(before, change.fault)}`;
     case "set":
       // The question's text is too long for a branch name.
-      return change.path === "predict" ? "another question" : formatSettingLabel(change.path, change.value);
+      return change.path === "predict" ? "edited question" : formatSettingLabel(change.path, change.value);
     case "seed":
       return `seed ${change.seed}`;
     case "text":

@@ -49,7 +49,7 @@ function formatEventForDisplay(cluster: Names, trace: Trace, index: number): str
   return trace.kind(index) === EventKind.fault ? formatFaultLabel(text) : text;
 }
 
-/** Describes an event in one sentence, such as `n4 hears RequestVote from n5, term 4`. */
+/** Describes an event in one sentence, such as `n4 receives RequestVote from n5, term 4`. */
 export function formatTraceEvent(cluster: Names, trace: Trace, index: number): string {
   const node = cluster.nameOf(trace.node(index));
   const from = cluster.nameOf(trace.peer(index));
@@ -58,7 +58,7 @@ export function formatTraceEvent(cluster: Names, trace: Trace, index: number): s
     case EventKind.start:
       return `${node} starts`;
     case EventKind.deliver:
-      return `${node} hears ${tag} from ${from}${detail(cluster, trace, index)}`;
+      return `${node} receives ${tag} from ${from}${detail(cluster, trace, index)}`;
     case EventKind.timer:
       return `${node}: the ${tag} timer fires`;
     case EventKind.disk:

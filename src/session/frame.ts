@@ -89,14 +89,14 @@ function withHeldRequests(
   const held = `${count} of them since the pause`;
   return {
     ...description,
-    brief: `${waiting} wait`,
+    brief: `${waiting} queued`,
     rows: [
       ["waiting", `${waiting}, ${held}`],
       ...description.rows
         .filter(([label]) => label !== "waiting")
         .map((row) =>
-          row[0] === "inside" && names.includes("in flight")
-            ? (["inside", `${measured[names.indexOf("in flight")]! + released}, ${held}`] as const)
+          row[0] === "in flight" && names.includes("in flight")
+            ? (["in flight", `${measured[names.indexOf("in flight")]! + released}, ${held}`] as const)
             : row,
         ),
     ],
@@ -124,7 +124,7 @@ function diskCells(cluster: Cluster, id: number): NodeFrame["disk"]["cells"] {
   const shown = take(cells.keys(), MAX_CELLS).map(
     (cell) => [cell, formatDiskCell(cluster, id, cell)] as const,
   );
-  return cells.size > MAX_CELLS ? [...shown, ["…", `${cells.size} cells in all`]] : shown;
+  return cells.size > MAX_CELLS ? [...shown, ["…", `${cells.size} cells in total`]] : shown;
 }
 
 /** Returns the pending timers of each node, earliest first. */

@@ -27,5 +27,5 @@ export function openSaved(
 }
 
 function formatEngineNotice(engine: string): string {
-  return `This run was saved by engine ${engine}; here it is computed by engine ${ENGINE}, which may give another run.`;
+  return `This run was saved by engine ${engine}; it is now simulated by engine ${ENGINE}, so the results may differ.`;
 }

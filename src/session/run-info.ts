@@ -229,7 +229,7 @@ function faultKey({ entry, atUs, text }: TimelineFault): string {
 }
 
 const CONNECTIONLESS_ASSUMPTIONS = [
-  "Messages are delayed by independent draws and may overtake each other unless the link is fifo.",
+  "Message delays are sampled independently, so messages may be reordered unless the link is FIFO.",
   "No routing, congestion control or connections: a link only delays, loses, duplicates or reorders.",
 ];
 
@@ -238,9 +238,9 @@ function assumptionsOf(cluster: Cluster): string[] {
   const used = new Set(cluster.nodes.map((node) => node.program));
   return [
     ...(cluster.connections === undefined ? CONNECTIONLESS_ASSUMPTIONS : connectionAssumptions()),
-    "Handling a message takes no processor time unless the scenario or a fault says so.",
+    "Handling a message takes no CPU time unless the scenario or a fault specifies it.",
     "Disks have no bandwidth or seeks: a write is free, a sync takes its latency.",
-    "Nodes fail by stopping, never by lying.",
+    "Nodes fail by stopping; there are no Byzantine faults.",
     ...Array.from(used).flatMap((program) => program.assumptions ?? []),
   ];
 }

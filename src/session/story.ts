@@ -127,11 +127,11 @@ function callLines({ invoke, answer }: Call, { cluster, trace }: RecordedRun): S
     kind: "call",
     timeUs: invoke.timeUs,
     event: invoke.event,
-    text: `${client} asks: ${formatCall(invoke)}`,
+    text: `${client} requests: ${formatCall(invoke)}`,
   };
   if (answer === undefined) return [requestLine];
   const replica = trace.kind(answer.event) === EventKind.deliver ? trace.peer(answer.event) : -1;
-  const by = replica < 0 ? "" : `${cluster.nameOf(replica)} answers `;
+  const by = replica < 0 ? "" : `${cluster.nameOf(replica)} responds to `;
   return [
     requestLine,
     {
@@ -163,7 +163,7 @@ function stateLine(
   for (const { name, contents } of copiesWith(copies, key)) {
     const value = contents.has(key)
       ? `${key} = ${formatShortValue(contents.get(key))}`
-      : `nothing under ${key}`;
+      : `no value for ${key}`;
     addToGroup(holders, value, name);
   }
   if (holders.size === 0) return [];
@@ -177,9 +177,9 @@ function formatCall({ f, key = "", value }: RecordedEntry): string {
 }
 
 function formatResponse({ f }: RecordedEntry, { type, value, error = "" }: RecordedEntry): string {
-  if (type === "info") return "nothing certain";
-  if (type === "fail" && f === "cas" && error === "") return "found another value";
-  if (type === "fail") return error === "" ? "refused" : `refused, ${error}`;
+  if (type === "info") return "outcome unknown";
+  if (type === "fail" && f === "cas" && error === "") return "found a different value";
+  if (type === "fail") return error === "" ? "failed" : `failed, ${error}`;
   if (f === TRANSACTION) return formatTransactionSteps(value, true);
   return f === "read" ? formatShortValue(value) || "null" : "done";
 }

@@ -62,7 +62,7 @@ export const clientFields = {
       z
         .array(z.tuple([duration, rate]))
         .min(1)
-        .refine(isNondecreasing, "the times of a load must rise")
+        .refine(isNondecreasing, "the times of a load profile must not decrease")
         .meta({ forms: ["[[0s, 100/s], [60s, 500/s]]"] }),
     ])
     .optional()
@@ -104,7 +104,7 @@ export const clientFields = {
       "Request priority, from 0 (highest) to 9 (lowest), for services that schedule by priority. Default: 5.",
     ),
   slo: probability
-    .refine((perClientRate) => perClientRate < 1, "an objective of 100% leaves no error budget")
+    .refine((perClientRate) => perClientRate < 1, "the SLO must be less than 100% to leave an error budget")
     .optional()
     .describe(
       "Availability objective: the fraction of operations that must succeed. Used for error budgets and alerts. Default: 99.9%.",
@@ -165,7 +165,7 @@ function arrivalProblems({ rate: perUs, thinkTime, script }: WithScript): Worklo
       {
         path: ["thinkTime"],
         atKey: true,
-        problem: "clients are either open loop (rate) or closed loop (thinkTime), not both",
+        problem: "clients must be either open loop (rate) or closed loop (thinkTime), not both",
         accepted,
       },
     ];

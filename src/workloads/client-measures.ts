@@ -5,24 +5,24 @@ import type { ClientState } from "./client.ts";
 
 /** The counters and gauges of a client. Hedges and timeouts are counted only if it has a policy. */
 export const clientMeasures: Readonly<Record<string, Measure>> = {
-  begun: { says: "operations begun", kind: "counter" },
-  ok: { says: "operations that were answered", kind: "counter" },
-  failed: { says: "operations that were not answered and certainly did not happen", kind: "counter" },
+  begun: { says: "operations started", kind: "counter" },
+  ok: { says: "operations that succeeded", kind: "counter" },
+  failed: { says: "operations that failed and definitely did not take effect", kind: "counter" },
   unknown: { says: "operations whose outcome is unknown", kind: "counter" },
   attempts: { says: "requests sent", kind: "counter" },
   resent: { says: "attempts after the first, counted when they are sent", kind: "counter" },
   "completed attempts": { says: "attempts of the requests that have completed", kind: "counter" },
-  retries: { says: "requests that repeat a failed one", kind: "counter" },
-  hedges: { says: "requests sent beside a slow one", kind: "counter" },
-  timeouts: { says: "requests that were not answered in time", kind: "counter" },
-  timely: { says: "successful responses that it was waiting for", kind: "counter" },
-  late: { says: "successful responses that it no longer waited for", kind: "counter" },
+  retries: { says: "retries of failed requests", kind: "counter" },
+  hedges: { says: "hedged requests", kind: "counter" },
+  timeouts: { says: "requests that timed out", kind: "counter" },
+  timely: { says: "successful responses received in time", kind: "counter" },
+  late: { says: "successful responses received after the request was abandoned", kind: "counter" },
   kept: {
-    says: "requests that the policy did not let out: breaker, limit, room, throttling, budget",
+    says: "requests rejected locally by the circuit breaker, rate limit, bulkhead, adaptive throttling or retry budget",
     kind: "counter",
   },
   load: {
-    says: "operations to begin in a second; 0 for a client that waits for its answers first",
+    says: "target rate in operations per second; 0 for a closed-loop client",
     kind: "gauge",
   },
   "burst in use": {
@@ -34,7 +34,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
   ...Object.fromEntries(
     Object.keys(LATENCY_COMPONENT).map((part) => [
       `${part}-time`,
-      { says: `the part of answered operations' time that is ${part}, µs`, kind: "counter" },
+      { says: `${part} time of successful operations, µs`, kind: "counter" },
     ]),
   ),
 };

@@ -190,7 +190,10 @@ export function createClient(
     },
     measures: clientMeasures,
     measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
-    assumptions: ["Clients do not crash.", "A client forgets a request once it was answered or given up."],
+    assumptions: [
+      "Clients do not crash.",
+      "A client forgets a request once it receives a response or abandons the request.",
+    ],
   };
 }
 
@@ -587,13 +590,13 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
   const { ok, fail, info } = state.outcomes;
   const calls = Array.from(state.calls.values(), (call): readonly [string, string] => [
     describeOperation(call),
-    `asks ${names(call.node)} since ${call.sinceUs / 1e6} s${call.attempts > 1 ? `, attempt ${call.attempts}` : ""}`,
+    `waiting for ${names(call.node)} since ${call.sinceUs / 1e6} s${call.attempts > 1 ? `, attempt ${call.attempts}` : ""}`,
   ]);
   return {
     rows: [
       ["target", formatTarget(state, names)],
       ...calls.slice(0, 8),
-      ["answered", `${ok} ok, ${fail} fail, ${info} info`],
+      ["completed", `${ok} ok, ${fail} fail, ${info} info`],
       ...(state.layers === undefined ? [] : guarded.describe(state, nowUs)),
     ],
   };

@@ -7,7 +7,7 @@ import type { WorkloadKind } from "./workload-kind.ts";
 /** A workload of counter increments and reads. A decrement adds a negative amount. */
 export const counter: WorkloadKind = createKeyedKind({
   name: "counter",
-  says: "Clients add to the counter under each key, or take away from it, and read it.",
+  says: "Clients increment, decrement and read the counter at each key.",
   fields: {
     maxAmount: wholeNumber(1, 1_000_000)
       .prefault(1)

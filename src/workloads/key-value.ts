@@ -67,7 +67,7 @@ const schema = z.strictObject({
     })
     .refine(
       (mix) => mix.read + mix.write + mix.cas + (mix.update ?? 0) + (mix.delete ?? 0) > 0,
-      "at least one weight must be more than 0",
+      "at least one weight must be greater than 0",
     )
     .prefault({ read: 50, write: 40, cas: 10 })
     .describe("Relative weights of the operation types."),
@@ -82,7 +82,7 @@ const schema = z.strictObject({
     ),
   ...behaviour,
   script: z
-    .array(keyedUnion("an operation of a script", scriptSteps))
+    .array(keyedUnion("a script operation", scriptSteps))
     .default([])
     .describe("Scripted operations, each issued by a given client at a given time."),
 });

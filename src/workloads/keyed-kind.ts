@@ -92,7 +92,7 @@ function schemaOf({ name: kind, fields, forms, mix }: KeyedKind<string, z.ZodRaw
       .strictObject(
         mapValues(mix, (_, f) => weight.default(0).describe(`Relative weight of ${f} operations.`)),
       )
-      .refine((weights) => sumOf(weights) > 0, "at least one weight must be more than 0")
+      .refine((weights) => sumOf(weights) > 0, "at least one weight must be greater than 0")
       .prefault(mix)
       .describe("Relative weights of the operation types."),
     ...fields,
@@ -107,7 +107,7 @@ function schemaOf({ name: kind, fields, forms, mix }: KeyedKind<string, z.ZodRaw
       ),
     ...behaviour,
     script: z
-      .array(keyedUnion("an operation of a script", steps))
+      .array(keyedUnion("a script operation", steps))
       .default([])
       .describe("Scripted operations, each issued by a given client at a given time."),
   });

@@ -46,7 +46,7 @@ const schema = z.strictObject({
   thinkTime: thinkTime,
   length: z
     .tuple([wholeNumber(1, 1_000), wholeNumber(1, 1_000)])
-    .refine(([minValue, maxValue]) => minValue <= maxValue, "the first number is the shortest length")
+    .refine(([minValue, maxValue]) => minValue <= maxValue, "the minimum length must not exceed the maximum")
     .prefault([1, 4])
     .describe("Minimum and maximum number of micro-operations in a generated transaction."),
   mix: z
@@ -54,7 +54,7 @@ const schema = z.strictObject({
       read: weight.default(0).describe("Relative weight of read micro-operations."),
       write: weight.default(0).describe("Relative weight of write micro-operations."),
     })
-    .refine((mix) => mix.read + mix.write > 0, "at least one weight must be more than 0")
+    .refine((mix) => mix.read + mix.write > 0, "at least one weight must be greater than 0")
     .prefault({ read: 50, write: 50 })
     .describe("Relative weights of the micro-operation types."),
   keys: z
@@ -69,7 +69,7 @@ const schema = z.strictObject({
   ...behaviour,
   script: z
     .array(
-      keyedUnion("a transaction of a script", {
+      keyedUnion("a script transaction", {
         txn: z.strictObject({ ...stepFields, ...operations.txn.shape }),
       }),
     )
@@ -115,7 +115,7 @@ function styleProblems({ style, script }: Options): WorkloadProblem[] {
         : [
             {
               path: ["script", entry, "txn", step],
-              problem: `transactions of the style ${style} do not ${f === "w" ? "write registers" : "append"}`,
+              problem: `${style} transactions cannot ${f === "w" ? "write registers" : "append"}`,
               found: f,
               accepted: ["r", write],
             },

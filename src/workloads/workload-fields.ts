@@ -7,7 +7,7 @@ export const NAME = /^[A-Za-z][A-Za-z0-9_-]{0,63}$/;
 
 export const name = z
   .string()
-  .regex(NAME, "a name begins with a letter and goes on with letters, digits, _ -")
+  .regex(NAME, "a name must start with a letter and contain only letters, digits, _ and -")
   .meta({ title: "a name", forms: ["n1"] });
 
 /**
@@ -28,7 +28,7 @@ export const keyDistributionSchema = z
     context.addIssue({ code: "custom", message: parsed.error.problem, params });
     return z.NEVER;
   })
-  .meta({ title: "a popularity", forms: ["uniform", "zipf(0.99)"] });
+  .meta({ title: "a key distribution", forms: ["uniform", "zipf(0.99)"] });
 
 function parseKeyDistribution(text: string): Result<KeyDistribution, QuantityError> {
   if (text === "uniform") return ok({ kind: "uniform" });
@@ -36,6 +36,8 @@ function parseKeyDistribution(text: string): Result<KeyDistribution, QuantityErr
   const alpha = match === null ? Number.NaN : Number(match[1]);
   if (hasPower() && alpha >= 0 && alpha <= MAX_ALPHA) return ok({ kind: "zipf", alpha });
   const problem =
-    match === null ? `"${text}" is not a popularity` : `the exponent ${match[1]} is not in 0 to ${MAX_ALPHA}`;
+    match === null
+      ? `"${text}" is not a key distribution`
+      : `the exponent ${match[1]} must be from 0 to ${MAX_ALPHA}`;
   return { ok: false, error: { problem, accepted: ["uniform", "zipf(0.99)"] } };
 }

@@ -12,7 +12,7 @@ const schema = z.strictObject({
     "Delay between a write's response and the read, and between the read's response and the next write.",
   ),
   script: z
-    .array(keyedUnion("an operation of a script", registerSteps))
+    .array(keyedUnion("a script operation", registerSteps))
     .default([])
     .describe("Scripted operations, each issued by a given client at a given time."),
 });
@@ -26,7 +26,7 @@ type OperationForm = z.output<(typeof registerForms)[keyof typeof registerForms]
  */
 export const writeThenRead: WorkloadKind<Options> = {
   name: "write-then-read",
-  says: "Clients write a key that was never used and read it after the answer, again and again.",
+  says: "Clients repeatedly write a new key and read it after the write completes.",
   schema,
   operations: registerForms,
   toOperation: (form) => toOperation(form as OperationForm),

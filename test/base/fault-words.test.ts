@@ -4,8 +4,8 @@ import { formatFaultLabel } from "../../src/base/index.ts";
 test.each([
   ["clock-step n2 +1s", "clock of n2 steps +1 s"],
   ["clock-drift n1 n2 90% slow for 3s", "clock of n1 n2 runs 90% slow for 3 s"],
-  ["slow-node n2 +20ms for 2s", "slow processor n2 +20 ms for 2 s"],
-  ["slow-node n2 ×3 +1.5ms", "slow processor n2 ×3 +1.5 ms"],
+  ["slow-node n2 +20ms for 2s", "slow CPU n2 +20 ms for 2 s"],
+  ["slow-node n2 ×3 +1.5ms", "slow CPU n2 ×3 +1.5 ms"],
   ["disk-stall leader for 35us [n1]", "disk of leader stalls for 35 us [n1]"],
   ["disk-lose n2", "disk of n2 loses writes"],
   ["drop-message AppendEntries n1 to n2 sent at 3102.5ms", "drop AppendEntries n1 to n2"],

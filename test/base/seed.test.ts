@@ -10,7 +10,7 @@ describe("a seed", () => {
   );
 
   it.each([
-    ["", "at least one character"],
+    ["", "must not be empty"],
     ["x".repeat(MAX_SEED_LENGTH + 1), "at most 200 characters"],
     ["a\nb", "one line"],
     ["a\rb", "one line"],

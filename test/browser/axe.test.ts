@@ -61,8 +61,8 @@ async function command(page: Page, words: string): Promise<void> {
 /** By the palette, which is there on a phone as well. */
 async function share(page: Page): Promise<Locator> {
   await command(page, "share");
-  const dialog = page.getByRole("dialog", { name: "Share and keep this run" });
-  await dialog.getByText("The same run elsewhere").waitFor();
+  const dialog = page.getByRole("dialog", { name: "Share and save this run" });
+  await dialog.getByText("Reproduce this run").waitFor();
   return dialog;
 }
 
@@ -94,7 +94,7 @@ async function walkDialogs(walk: Walk): Promise<void> {
   });
   await openFaults(page.locator(".node").first());
   await walk.dialog("form of a fault", async () => {
-    await fault(page, "Slow its processor…").click();
+    await fault(page, "Slow its CPU…").click();
     return page.locator(".fault-form");
   });
 }
@@ -171,7 +171,7 @@ async function walkBranches(walk: Walk): Promise<void> {
   await escape(page);
   await command(page, "compare with another");
   await page.getByRole("dialog").getByRole("button", { name: "Compare" }).click();
-  await page.getByText("They part at").first().waitFor();
+  await page.getByText("They diverge at").first().waitFor();
   await walk.tab("Space-time");
   await walk.stop("comparison");
 }
@@ -180,13 +180,13 @@ async function walkBranches(walk: Walk): Promise<void> {
 async function walkGallery(walk: Walk): Promise<void> {
   const { page } = walk;
   const dialog = await share(page);
-  await dialog.getByRole("textbox", { name: "Name to keep it under" }).fill("Mine");
+  await dialog.getByRole("textbox", { name: "Name of the saved run" }).fill("Mine");
   // At large the walk in the other theme has kept one under this name.
-  await dialog.getByRole("button", { name: /^(Keep|Replace)$/ }).click();
-  await dialog.getByText("Kept as “Mine”").waitFor();
+  await dialog.getByRole("button", { name: /^(Save|Replace)$/ }).click();
+  await dialog.getByText("Saved as “Mine”").waitFor();
   await escape(page);
   await page.evaluate(() => (location.hash = "#/gallery"));
-  const kept = page.getByRole("region", { name: "Kept on this device" });
+  const kept = page.getByRole("region", { name: "Saved on this device" });
   await kept.getByRole("link", { name: "Mine" }).waitFor();
   await walk.stop("gallery with a kept run");
   await kept.getByRole("button", { name: "Rename Mine" }).click();
@@ -220,7 +220,7 @@ const walksOfWide: Walks = {
       return page.getByRole("dialog", { name: /^Partition at/ });
     });
     await walk.dialog("moments", async () => {
-      await page.getByRole("button", { name: "Moments" }).click();
+      await page.getByRole("button", { name: "Key events" }).click();
       return page.locator("#moment-filter");
     });
     await walk.dialog("seed", async () => {

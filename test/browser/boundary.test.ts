@@ -24,12 +24,12 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await visit(await documentAddress("small-shop.yaml", text, 13_000_000));
     await opened(page);
-    await page.locator(".outcome").getByRole("button", { name: "Breaking point" }).click();
+    await page.locator(".outcome").getByRole("button", { name: "Recovery threshold" }).click();
     await page.getByText(/^Safe load: up to [345]\d requests per second, for runs of /).waitFor();
     await page.getByRole("progressbar").waitFor({ state: "detached" });
     expect(await page.getByText(/^The point lies|with 95% confidence/).count()).toBe(1);
-    expect(await page.getByText("too much at any time").count()).toBeGreaterThan(0);
-    await page.getByRole("heading", { name: "A remedy at 80 requests a second" }).waitFor();
+    expect(await page.getByText("over capacity even without faults").count()).toBeGreaterThan(0);
+    await page.getByRole("heading", { name: "One mitigation at 80 requests per second" }).waitFor();
     // The crash empties the queue, so without retries nothing is left to recover from when it ends.
     await page.getByText("Recovered immediately").waitFor();
     expect(await axeFindings(page)).toEqual([]);
@@ -46,7 +46,7 @@ browserTest("warns about runs in which a fault had no effect", async ({ visit })
   const idle = text.replace("run: {", "  - { at: 1s, disk-stall: shop1, for: 1s }\nrun: {");
   const { page, problems } = await visit(await documentAddress("small-shop.yaml", idle, 13_000_000));
   await opened(page);
-  await page.locator(".outcome").getByRole("button", { name: "Breaking point" }).click();
+  await page.locator(".outcome").getByRole("button", { name: "Recovery threshold" }).click();
   await page.getByText(/^Warning: a fault had no effect in (\d+) of \1 runs, such as "/).waitFor();
   expect(problems).toEqual([]);
 });

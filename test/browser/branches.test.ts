@@ -101,7 +101,7 @@ browserTest(
     await another();
 
     await partition.click();
-    await page.getByRole("menuitem", { name: "Mute" }).click();
+    await page.getByRole("menuitem", { name: "Disable" }).click();
     await another();
     expect(await page.locator(".fault-muted").count()).toBe(1);
 
@@ -183,7 +183,7 @@ browserTest("a partition is drawn across the stage; Escape ends the drawing", as
   expect(await page.evaluate(() => getSelection()?.toString() ?? "")).toBe("");
   await page.mouse.up();
   await page.keyboard.up("Shift");
-  await page.getByRole("button", { name: `Fault partition ${sides} at 1.000 seconds, by hand` }).waitFor();
+  await page.getByRole("button", { name: `Fault partition ${sides} at 1.000 seconds, manual` }).waitFor();
   expect(problems).toEqual([]);
 });
 
@@ -223,7 +223,7 @@ browserTest("one message on its way is dropped, another delayed", async ({ visit
   await until("undone", async () => (await computed(page)) === first);
 
   await page.getByRole("button", { name: "Inject a fault" }).click();
-  await page.getByRole("menuitem", { name: "Messages on their way" }).press("ArrowRight");
+  await page.getByRole("menuitem", { name: "Messages in flight" }).press("ArrowRight");
   await page.getByRole("menuitem", { name: /sent / }).first().press("Enter");
   await page.getByRole("menuitem", { name: "Delay this message…" }).press("Enter");
   await page.getByLabel("later by").fill("80ms");
@@ -245,7 +245,7 @@ browserTest("a client issues an operation by hand", async ({ visit }) => {
   await page.getByLabel("value", { exact: true }).fill("77");
   await page.getByRole("button", { name: "Inject", exact: true }).click();
   await computed(page, first);
-  await page.getByRole("button", { name: /^Operation by hand: c1/ }).waitFor();
+  await page.getByRole("button", { name: /^Manual operation: c1/ }).waitFor();
   await page.getByRole("button", { name: "Step one event" }).click();
   await page.locator(".stage-drawing").getByText("write x 77").waitFor();
   expect(problems).toEqual([]);

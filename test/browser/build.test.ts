@@ -45,7 +45,7 @@ browserTest("two moves lead to a storm, and one out of it", async ({ visit }) =>
   await turnLoad(page, 50);
   await scrubTo(page, 0.95);
   await page.locator(".outcome").getByText("No recovery within").waitFor();
-  await inspector(page).getByLabel("Who gets no answer behaves").selectOption("aws-sdk");
+  await inspector(page).getByLabel("Policy preset").selectOption("aws-sdk");
   await line(page, "preset: aws-sdk").waitFor();
   await page
     .locator(".outcome")
@@ -60,11 +60,11 @@ browserTest("a trial is judged again after each move", async ({ visit }) => {
   const { page, problems } = await visit("#/build", { colorScheme: "dark" });
   await panel(page).getByRole("button", { name: "Pause orders for 3 s" }).click();
   await panel(page).getByText("No recovery within").waitFor();
-  const tries = inspector(page).getByRole("combobox", { name: "tries" });
+  const tries = inspector(page).getByRole("combobox", { name: "attempts" });
   await tries.fill("1");
   await tries.press("Enter");
   await panel(page).getByText("Recovered after").waitFor();
-  await panel(page).getByText("before your last move: orders paused for 3 s: No recovery").waitFor();
+  await panel(page).getByText("before your last edit: orders paused for 3 s: No recovery").waitFor();
   expect(await axeFindings(page, "colours")).toEqual([]);
   await screenshot(page, "build-trial");
   expect(problems).toEqual([]);
@@ -82,16 +82,16 @@ browserTest("components are added, wired, renamed and removed", async ({ visit }
   await mark(page, "stock").click();
   const calls = inspector(page).getByRole("group", { name: "stock calls" });
   await calls.getByRole("button", { name: "orders" }).click();
-  await inspector(page).getByText("no request would ever be answered").waitFor();
+  await inspector(page).getByText("no request in this cycle would ever get a response").waitFor();
   await inspector(page).getByRole("textbox", { name: "name" }).fill("prices");
   await page.keyboard.press("Enter");
   await line(page, "calls: prices").waitFor();
   await mark(page, "prices").hover();
   await page.mouse.down();
   await mark(page, "gateway").hover();
-  await page.getByText("let go: prices calls gateway").waitFor();
+  await page.getByText("release: prices calls gateway").waitFor();
   await page.mouse.up();
-  await panel(page).getByText("no request would ever be answered").waitFor();
+  await panel(page).getByText("no request in this cycle would ever get a response").waitFor();
   await inspector(page).getByRole("button", { name: "Remove prices" }).click();
   await mark(page, "prices").waitFor({ state: "detached" });
   await addressHolds(page, "no prices", (packed) => !saysShown(packed, "prices"));
@@ -114,7 +114,7 @@ browserTest("a phone builds as well", async ({ visit }) => {
   await mark(page, "robots").waitFor();
   expect(await axeFindings(page)).toEqual([]);
   await page.getByRole("tab", { name: "Nodes" }).click();
-  await page.getByLabel("Who gets no answer behaves").waitFor();
+  await page.getByLabel("Policy preset").waitFor();
   expect(await axeFindings(page.locator(".view-body:not([hidden])"))).toEqual([]);
   await screenshot(page, "build-phone");
   expect(problems).toEqual([]);

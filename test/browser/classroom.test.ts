@@ -28,14 +28,14 @@ browserTest(
     await page.getByText("because n1 is fast").waitFor();
     expect(await page.getByRole("textbox", { name: "Class" }).inputValue()).toBe("7b");
     await page.getByRole("textbox", { name: "Your name" }).fill("Kim");
-    await page.getByRole("img", { name: /hands in your answers/ }).waitFor();
+    await page.getByRole("img", { name: /submits your answers/ }).waitFor();
     const text = (await page.getByRole("button", { name: "Copy as text" }).getAttribute("title"))!;
     expect(await axeFindings(page)).toEqual([]);
 
     await page.evaluate(() => (location.hash = "#/class"));
     await page.getByRole("textbox").fill(`Kim: ${text} and LCA1-half`);
-    await page.getByRole("button", { name: "Count them" }).click();
-    await page.getByText("The answers of 1 student were taken in.").waitFor();
+    await page.getByRole("button", { name: "Count answers" }).click();
+    await page.getByText("Imported the answers of 1 student.").waitFor();
     await page.getByText("cannot be read", { exact: false }).waitFor();
     await page.getByText("n1 is fast").waitFor();
     expect(await axeFindings(page)).toEqual([]);
@@ -109,7 +109,7 @@ browserTest("a teacher ticks what a class may do, and gets a link", async ({ vis
   const { page, problems } = await visit("#/run/replication/single-point-of-failure?path=start-here");
   await opened(page);
   const dialog = await openShare(page);
-  await dialog.getByRole("checkbox", { name: "look into nodes and verdicts" }).uncheck();
+  await dialog.getByRole("checkbox", { name: "inspect nodes and verdicts" }).uncheck();
   await dialog.getByRole("textbox", { name: "Class code" }).fill("7b");
   const copy = dialog.getByRole("button", { name: "Copy link for a class" });
   const address = "#/run/replication/single-point-of-failure?path=start-here&hide=changes+details&class=7b";
@@ -121,7 +121,7 @@ browserTest(
   "a lesson becomes a hand-out, and histories a sheet of exam questions with a key",
   async ({ visit }) => {
     const { page, problems } = await visit("#/handout/consistency/lww-clock-skew");
-    await page.getByText("Nothing until n1's clock is set right").waitFor();
+    await page.getByText("Nothing until n1's clock is corrected").waitFor();
     expect(await page.locator(".prose").count()).toBe(0);
     const text = readFileSync("scenarios/consistency/lww-clock-skew.yaml", "utf8");
     const summary = page.getByText(/^summary: "?(.{40})/m.exec(text)![1]!);
@@ -144,7 +144,7 @@ browserTest(
     const print = page.getByRole("button", { name: "Print" });
     await until("it can be printed", () => print.isEnabled());
     expect(await page.getByRole("listitem").filter({ hasText: "Each lane is a process" }).count()).toBe(4);
-    await page.getByRole("checkbox", { name: "With the key" }).check();
+    await page.getByRole("checkbox", { name: "With answer key" }).check();
     await page.getByText("violates").first().waitFor();
     expect(await axeFindings(page)).toEqual([]);
     expect(problems).toEqual([]);
@@ -161,14 +161,14 @@ browserTest(
     await lesson.getByRole("button", { name: "Write" }).click();
     await lesson.getByLabel("Text, in Markdown").fill("# My lesson\n\nWatch the *timers*.");
     await lesson.getByLabel("Question", { exact: true }).fill("Who leads?");
-    await lesson.getByLabel("Answers, a line each").fill("n1\nn2\nnobody");
-    await lesson.getByLabel("Number of the right one").fill("3");
+    await lesson.getByLabel("Answers, one per line").fill("n1\nn2\nnobody");
+    await lesson.getByLabel("Correct answer number").fill("3");
     await lesson.getByLabel("Asked at").fill("soon");
-    await lesson.getByRole("button", { name: "Put the question" }).click();
+    await lesson.getByRole("button", { name: "Apply the question" }).click();
     await lesson.getByRole("alert").waitFor();
     await lesson.getByLabel("Asked at").fill("0s");
     await lesson.getByLabel("Explanation").fill("Look again.");
-    await lesson.getByRole("button", { name: "Put the question" }).click();
+    await lesson.getByRole("button", { name: "Apply the question" }).click();
     await lesson.getByRole("alert").waitFor({ state: "detached" });
     expect(await axeFindings(page)).toEqual([]);
     await lesson.getByRole("button", { name: "Read it" }).click();
@@ -194,7 +194,7 @@ browserTest(
     const { page, problems } = await visit("#/path");
     await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("consistency/cp-partition");
     await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("consistency/ap-partition");
-    await page.getByRole("textbox", { name: /the one that answers: why/ }).fill("The other choice.");
+    await page.getByRole("textbox", { name: /AP under partition: why/ }).fill("The other choice.");
     await page.getByRole("textbox", { name: "Title" }).fill("CAP on Monday");
     const copy = page.getByRole("button", { name: "Copy link" });
     await page.getByRole("region", { name: "CAP on Monday" }).waitFor();
@@ -215,7 +215,7 @@ browserTest(
     await student.page.evaluate(() => (location.hash = "#/gallery"));
     const own = student.page.getByRole("region", { name: "CAP on Monday" });
     await own.waitFor();
-    await student.page.getByRole("button", { name: "Forget “CAP on Monday”" }).click();
+    await student.page.getByRole("button", { name: "Remove “CAP on Monday”" }).click();
     await own.waitFor({ state: "detached" });
     expect([...problems, ...student.problems]).toEqual([]);
   },
@@ -247,7 +247,7 @@ browserTest("a read-only class link disables the load slider and the parameters"
 browserTest("a class link starts again with the teacher's settings after a reload", async ({ openPage }) => {
   const { page } = await openPage(`${OVERLOAD}?hide=lesson`, { reducedMotion: "reduce" });
   await opened(page);
-  const attempts = page.getByRole("group", { name: "attempts of each request" });
+  const attempts = page.getByRole("group", { name: "max attempts" });
   await attempts.getByText("1", { exact: true }).click();
   await until("the address has the change", async () => page.url().includes("#/x/"));
   await reloadDuringUrlUpdate(page);
@@ -300,7 +300,7 @@ browserTest(
       const student = await openPage(new URL(link).hash, { reducedMotion: "reduce" });
       await student.page.getByRole("radio", { name: "Slowly" }).waitFor();
       const text = await student.page.locator("body").innerText();
-      expect(text).not.toMatch(/by hand|Recovered/);
+      expect(text).not.toMatch(/manual|Recovered/);
       expect(text.includes("edited scenario")).toBe(link === withBranches);
       expect([...problems, ...student.problems]).toEqual([]);
     }
@@ -338,7 +338,7 @@ browserTest("the title and the whole question fit a projector of 1280 × 720", a
       .evaluate((one) => [one.scrollWidth - one.clientWidth, one.scrollHeight - one.clientHeight]);
   expect(await overflow(".lesson-text")).toEqual([0, 0]);
   await page.evaluate(() => (location.hash = "#/run/overload/stall-tolerance"));
-  await page.getByRole("heading", { level: 1, name: "How long a stall" }).waitFor();
+  await page.getByRole("heading", { level: 1, name: "Stall tolerance" }).waitFor();
   expect((await overflow(".head h1"))[0]).toBe(0);
 });
 

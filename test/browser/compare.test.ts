@@ -37,7 +37,7 @@ browserTest(
     await page.getByRole("button", { name: "Compare", exact: true }).click();
     await begin(page);
     const bar = page.locator(".compare-parting");
-    await bar.getByText("They part at 1.500 s").waitFor();
+    await bar.getByText("They diverge at 1.500 s").waitFor();
     expect(await bar.textContent()).toContain("A crash n3");
     expect(await page.getByRole("group", { name: /^Space-time diagram of run/ }).count()).toBe(2);
     expect(await page.locator(".stage-drawing").count()).toBe(2);
@@ -57,7 +57,7 @@ browserTest(
     await until("main is A now", async () =>
       /^A\s*main/.test((await page.locator(".run-name").first().textContent()) ?? ""),
     );
-    await bar.getByText("They part at 1.500 s").waitFor();
+    await bar.getByText("They diverge at 1.500 s").waitFor();
     await page.getByRole("button", { name: "End the comparison" }).click();
     await until("one stage again", async () => (await page.locator(".stage-drawing").count()) === 1);
     expect(problems).toEqual([]);
@@ -71,7 +71,9 @@ browserTest("two seeds draw other luck from the start, and that is said", async 
   await choose(page);
   await page.getByRole("textbox", { name: "Seed" }).fill("8");
   await begin(page);
-  await page.getByText(/Seeds 7 and 8 draw other luck from the start and part at 0\.\d{3} s/).waitFor();
+  await page
+    .getByText(/Seeds 7 and 8 give different random values from the start; the runs diverge at 0\.\d{3} s/)
+    .waitFor();
   const names = await page.locator(".run-name").allTextContents();
   expect(names.map((name) => /seed (\d+)$/.exec(name)?.[1])).toEqual(["7", "8"]);
   expect(await page.getByText("Run A only").count()).toBe(0);
@@ -94,7 +96,7 @@ browserTest(
     await dialog.getByRole("alert").waitFor();
     await dialog.getByRole("textbox", { name: "Value" }).fill("80ms");
     await begin(page);
-    await page.getByText("They part at 0.0").waitFor();
+    await page.getByText("They diverge at 0.0").waitFor();
     expect(await page.locator(".run-name").allTextContents()).toEqual([
       expect.stringContaining("main"),
       expect.stringContaining("heartbeat"),
@@ -111,10 +113,10 @@ browserTest(
     await crashed(page, 2, 0.15);
     await choose(page);
     await begin(page);
-    await page.getByText("They part at 1.500 s").waitFor();
+    await page.getByText("They diverge at 1.500 s").waitFor();
     await page.getByRole("button", { name: /^Fault crash n3/ }).focus();
     await page.keyboard.press("PageUp");
-    await page.getByText("They part at 1.600 s").waitFor();
+    await page.getByText("They diverge at 1.600 s").waitFor();
     const names = await page.locator(".run-name").allTextContents();
     expect(names[1]).toContain("main");
 
@@ -124,7 +126,7 @@ browserTest(
       (packed) => saysShown(packed, "1600000") && packed.place.compared === 0,
     );
     await page.reload();
-    await page.getByText("They part at 1.600 s").waitFor();
+    await page.getByText("They diverge at 1.600 s").waitFor();
     expect(await page.locator(".run-name").allTextContents()).toEqual(names);
     expect(problems).toEqual([]);
   },
@@ -138,7 +140,7 @@ browserTest("a branch that stands beside another can be deleted, from either sid
     await crashed(page, 2, 0.15);
     await choose(page);
     await begin(page);
-    await page.getByText("They part at 1.500 s").waitFor();
+    await page.getByText("They diverge at 1.500 s").waitFor();
     if (!isShown) await page.getByRole("button", { name: "Swap" }).click();
     await page.getByRole("button", { name: /list of branches/ }).click();
     await page.getByRole("button", { name: /^Delete crash n3/ }).click();

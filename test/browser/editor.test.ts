@@ -49,7 +49,7 @@ describe("the scenario as text", () => {
     await list.getByRole("button", { name: /Change to heartbeat/ }).click();
     await until(
       "it is mended",
-      async () => (await standing(page).textContent()) === "The run follows this text",
+      async () => (await standing(page).textContent()) === "The run uses this text",
     );
     expect(await fingerprint(page)).toBe(before);
 
@@ -57,7 +57,7 @@ describe("the scenario as text", () => {
     await page.keyboard.press("Delete");
     await page.keyboard.type("7");
     await computed(page, before);
-    expect(await standing(page).textContent()).toBe("The run follows this text");
+    expect(await standing(page).textContent()).toBe("The run uses this text");
     expect(problems).toEqual([]);
   });
 
@@ -72,7 +72,7 @@ describe("the scenario as text", () => {
     await page.keyboard.press("Backspace");
     await until(
       "it follows the run",
-      async () => (await standing(page).textContent()) === "The run follows this text",
+      async () => (await standing(page).textContent()) === "The run uses this text",
     );
   });
 
@@ -213,7 +213,7 @@ describe("the cluster on the stage", () => {
     await page.mouse.down();
     await page.mouse.move(from.x + from.width / 2 + 90, from.y + from.height / 2 - 20, { steps: 4 });
     await page.mouse.up();
-    await page.getByRole("button", { name: "Usual places" }).waitFor();
+    await page.getByRole("button", { name: "Reset positions" }).waitFor();
     const moved = (await handle(page, "n2").boundingBox())!;
     // The new branch's line under the timeline takes a little of the stage.
     expect(Math.abs(moved.x - from.x - 90)).toBeLessThan(5);
@@ -257,7 +257,10 @@ describe("the cluster on the stage", () => {
 
     await handle(page, "n3").press("Enter");
     await page.getByRole("button", { name: "Remove n3" }).click();
-    await page.getByRole("alert").getByText("n3 stays: it is named by the partition").waitFor();
+    await page
+      .getByRole("alert")
+      .getByText("n3 cannot be removed: it is referenced by the partition")
+      .waitFor();
     await page.getByText("The line", { exact: true }).click();
     await page.locator(".edit-refused pre").getByText("- { at: 2s, partition").waitFor();
     expect(await axeFindings(page.locator(".edit-refused"))).toEqual([]);

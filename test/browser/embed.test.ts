@@ -45,7 +45,7 @@ browserTest("in a sandboxed frame the run computes, and the page around steers i
   await until("it is ready", async () => (await last(page, "ready")) !== undefined);
   expect(await last(page, "ready")).toMatchObject({
     lightcone: 1,
-    title: "A first election",
+    title: "First election",
     untilUs: 1_000_000,
   });
   await until("the run is computed", async () => (await last(page, "state"))?.fingerprint !== undefined);
@@ -85,10 +85,10 @@ browserTest("messages that cannot be used are answered, those of others are not"
   for (const message of wrong) await say(page, message);
   await until("four answers", async () => (await errors()).length >= wrong.length);
   expect(await errors()).toEqual([
-    "this page speaks version 1 of the protocol",
-    'unknown type "explode"; there are play, pause, seek, open',
-    '"seek" needs `event`, an integer from −1, or `timeUs`, a number from 0',
-    '"open" needs `hash`, an address from "#/" on',
+    "this page supports version 1 of the protocol",
+    'unknown type "explode"; expected: play, pause, seek, open',
+    '"seek" requires `event`, an integer ≥ −1, or `timeUs`, a number ≥ 0',
+    '"open" requires `hash`, a URL fragment that starts with "#/"',
   ]);
 });
 

@@ -110,9 +110,9 @@ browserTest("stage and diagram are pictures that stand alone, light and dark", a
   await openShare(page);
   for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });
-    for (const what of ["Stage", "Space-time diagram"]) {
+    for (const what of ["Topology", "Space-time diagram"]) {
       const svg = await save(page, `${what} as SVG`);
-      expect(svg.name).toBe(`leader-partition.seed-42.${what === "Stage" ? "stage" : "diagram"}.svg`);
+      expect(svg.name).toBe(`leader-partition.seed-42.${what === "Topology" ? "stage" : "diagram"}.svg`);
       const read = await readSvg(page, svg.bytes.toString());
       expect(read.errors).toBe(0);
       expect(read.foreign).toBe(0);
@@ -145,10 +145,10 @@ browserTest("two runs that are compared are one picture, each with its name", as
   await scrubTo(page, 0.24);
   await page.getByRole("button", { name: "Compare", exact: true }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Compare" }).click();
-  await page.locator(".compare-parting").getByText("They part").waitFor();
+  await page.locator(".compare-parting").getByText("They diverge").waitFor();
   await until("both are drawn", async () => (await page.locator(".stage-drawing .node").count()) === 10);
   await openShare(page);
-  for (const what of ["Stage", "Space-time diagram"]) {
+  for (const what of ["Topology", "Space-time diagram"]) {
     const svg = await save(page, `${what} as SVG`);
     const read = await readSvg(page, svg.bytes.toString());
     expect(read.errors).toBe(0);

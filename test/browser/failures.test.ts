@@ -16,7 +16,7 @@ browserTest("a search for what breaks a run finds a mistake, and opens where it 
   await page.getByText("invalid, as expected").first().waitFor();
   await page.goBack();
   // Kept, and not searched for again.
-  await page.getByRole("button", { name: "Search with other luck" }).click();
+  await page.getByRole("button", { name: "Try another seed" }).click();
   await clickAtOnce(page, "Stop");
   expect(problems).toEqual([]);
 });

@@ -57,7 +57,7 @@ browserTest("a presenter's remote works after a click on any button", async ({ v
     await page.keyboard.press(key);
     return (await place()) !== before;
   };
-  await page.getByRole("button", { name: "To the next moment" }).click();
+  await page.getByRole("button", { name: "To the next key event" }).click();
   for (const key of ["PageDown", "PageUp", "End", "Home", "ArrowRight"])
     expect(await moves(key), key).toBe(true);
   await nodeButton(page, "n2").click();

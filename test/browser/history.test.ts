@@ -81,6 +81,6 @@ browserTest("files of which each client has its own are one history", async ({ v
 browserTest("a history that cannot be read is told with its line", async ({ visit }) => {
   const { page } = await visit("#/history");
   await page.getByRole("textbox", { name: "Or paste it" }).fill(`${history}\n${history.split("\n")[1]!}`);
-  await page.getByRole("button", { name: "Judge", exact: true }).click();
+  await page.getByRole("button", { name: "Check", exact: true }).click();
   await page.getByRole("alert").getByText("pasted history:7:1").waitFor();
 });

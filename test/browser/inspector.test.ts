@@ -72,9 +72,9 @@ browserTest("what the inspector names leads to its moment and selects it", async
   await inspector(page)
     .getByRole("button", { name: /^AppendEntries to n5/ })
     .click();
-  await until("a message is shown", async () => /on its way/.test((await head.textContent()) ?? ""));
+  await until("a message is shown", async () => /in flight/.test((await head.textContent()) ?? ""));
   await button(page, "To where it arrives").click();
-  await until("it arrives", async () => (await textOf(page)).startsWith("n5 hears AppendEntries from n4"));
+  await until("it arrives", async () => (await textOf(page)).startsWith("n5 receives AppendEntries from n4"));
 
   // The link between two sides of the partition.
   await nodeButton(page, "n1").click();
@@ -88,7 +88,7 @@ browserTest("what the inspector names leads to its moment and selects it", async
     .getByRole("button", { name: /^last: / })
     .first()
     .click();
-  await until("what was dropped last", async () => /cannot reach|is lost|hears/.test(await textOf(page)));
+  await until("what was dropped last", async () => /cannot reach|is lost|receives/.test(await textOf(page)));
   expect(problems).toEqual([]);
 });
 
@@ -121,7 +121,7 @@ browserTest(
 
     // By keyboard: to the bin with the slowest operation, and to it.
     await page.getByRole("tab", { name: "Charts" }).click();
-    const latency = page.getByRole("slider", { name: "Latency of operations: moments" });
+    const latency = page.getByRole("slider", { name: "Latency of operations: events" });
     await latency.focus();
     const slow = async (): Promise<boolean> =>
       /p99 [1-9][\d.]* s/.test((await latency.getAttribute("aria-valuetext")) ?? "");

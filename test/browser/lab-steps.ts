@@ -152,8 +152,8 @@ export async function pageTool(page: Page, name: string): Promise<void> {
 /** Opens the dialog and waits until it has a link or says that there is none. */
 export async function openShare(page: Page): Promise<Locator> {
   await page.getByRole("button", { name: "Share" }).click();
-  const dialog = page.getByRole("dialog", { name: "Share and keep this run" });
-  await dialog.getByText("The same run elsewhere").waitFor();
+  const dialog = page.getByRole("dialog", { name: "Share and save this run" });
+  await dialog.getByText("Reproduce this run").waitFor();
   return dialog;
 }
 

@@ -65,7 +65,7 @@ export function testLaboratory(name: string, page: () => DrivenPage): void {
 
   test("a fault can be injected", async () => {
     // Which ends the playing as well.
-    await page().click("[aria-label='To the next moment']");
+    await page().click("[aria-label='To the next key event']");
     const before = await text("[data-testid=fingerprint]");
     // The first click selects the node, unless it is selected already.
     const isSelected = "document.querySelector('.stage .node').getAttribute('aria-haspopup') === 'menu'";

@@ -11,7 +11,7 @@ browserTest("the matrix computes every cell as Node does, and a cell opens its r
   const raft = MATRIX_STORES.find(({ id }) => id === "raft")!;
   const crash = MATRIX_FAULTS.find(({ id }) => id === "crash")!;
   const cell = runCell(raft, crash);
-  const share = `${Math.floor(cell.answeredDuring * 100)}% answered`;
+  const share = `${Math.floor(cell.answeredDuring * 100)}% available`;
   const button = page.getByRole("button", { name: /^Raft, Crash of one: / });
   await until("the cell is computed", async () => ((await button.textContent()) ?? "").includes("%"));
   expect(await button.textContent()).toContain(share);
@@ -54,7 +54,7 @@ browserTest(
     expect(await page.getByRole("combobox").count()).toBe(0);
     await page.getByRole("link", { name: "Show the answer" }).click();
     await page.getByRole("combobox", { name: "and violates" }).selectOption("causal");
-    await page.getByText(/whatever satisfies sequential satisfies causal as well/).waitFor();
+    await page.getByText(/every history that satisfies sequential satisfies causal as well/).waitFor();
     expect(page.url()).toContain("holds=sequential&broken=causal");
     await page.getByRole("button", { name: "Swap" }).click();
     await drawing.waitFor();

@@ -21,7 +21,7 @@ async function crashAt(page: Page, share: number): Promise<void> {
   await scrubTo(page, share);
   await openFaults(page.locator(".stage .node").first());
   await page.getByRole("menuitem", { name: "Crash", exact: true }).click();
-  await page.getByText("(by hand)").first().waitFor();
+  await page.getByText("(manual)").first().waitFor();
 }
 
 browserTest(
@@ -32,18 +32,18 @@ browserTest(
     await crashAt(page, 0.4);
     const facts = await sharedFacts(page);
     const dialog = await openShare(page);
-    await dialog.getByRole("textbox", { name: "Name to keep it under" }).fill("My election");
-    await dialog.getByRole("button", { name: "Keep", exact: true }).click();
-    await dialog.getByText("Kept as “My election”").waitFor();
-    await dialog.getByRole("textbox", { name: "Name to keep it under" }).fill("A second one");
-    await dialog.getByRole("button", { name: "Keep", exact: true }).click();
-    await dialog.getByText("Kept as “A second one”").waitFor();
+    await dialog.getByRole("textbox", { name: "Name of the saved run" }).fill("My election");
+    await dialog.getByRole("button", { name: "Save", exact: true }).click();
+    await dialog.getByText("Saved as “My election”").waitFor();
+    await dialog.getByRole("textbox", { name: "Name of the saved run" }).fill("A second one");
+    await dialog.getByRole("button", { name: "Save", exact: true }).click();
+    await dialog.getByText("Saved as “A second one”").waitFor();
     await escape(page);
 
     await toGallery(page);
-    const kept = page.getByRole("region", { name: "Kept on this device" });
+    const kept = page.getByRole("region", { name: "Saved on this device" });
     await kept
-      .getByText(/A first election, at 0\.4\d\d s, 2 branches/)
+      .getByText(/First election, at 0\.4\d\d s, 2 branches/)
       .first()
       .waitFor();
     await screenshot(page, "library");
@@ -83,9 +83,9 @@ browserTest("edited work is offered again after its tab was lost, until it is ke
   const next = await page.context().newPage();
   await page.close();
   await next.goto(base);
-  await next.getByText(/You were at 0\.6\d* s of “A first election”, with 2 branches/).waitFor();
+  await next.getByText(/You were at 0\.6\d* s of “First election”, with 2 branches/).waitFor();
   await next.getByRole("button", { name: "Continue", exact: true }).click();
-  await next.getByRole("heading", { level: 1, name: "A first election" }).waitFor();
+  await next.getByRole("heading", { level: 1, name: "First election" }).waitFor();
   await until("the same state", async () => (await sharedFacts(next)) === facts);
   // Told once: from then on it is in the gallery.
   await next.goto(base);
@@ -94,13 +94,13 @@ browserTest("edited work is offered again after its tab was lost, until it is ke
   expect(await next.getByText(/You were at/).count()).toBe(0);
 
   await toGallery(next);
-  const unsaved = next.getByRole("region", { name: "Continue where you were" });
-  await unsaved.getByRole("button", { name: "Keep A first election" }).click();
+  const unsaved = next.getByRole("region", { name: "Continue where you left off" });
+  await unsaved.getByRole("button", { name: "Save First election" }).click();
   await next.keyboard.press("Enter");
-  await next.getByText("Renamed to A first election").waitFor({ state: "attached" });
+  await next.getByText("Renamed to First election").waitFor({ state: "attached" });
   await next
-    .getByRole("region", { name: "Kept on this device" })
-    .getByRole("link", { name: "A first election" })
+    .getByRole("region", { name: "Saved on this device" })
+    .getByRole("link", { name: "First election" })
     .waitFor();
   await unsaved.waitFor({ state: "detached" });
   expect(problems).toEqual([]);
@@ -125,16 +125,16 @@ browserTest(
     await page.goto(new URL(`./${election}`, page.url()).href);
     await opened(page);
     await crashAt(page, 0.5);
-    const nothing = /This browser keeps nothing for this page/;
+    const nothing = /Browser storage is unavailable/;
     await page.getByText(nothing).waitFor();
     await until("the address follows", async () => Promise.resolve(page.url().includes("#/x/")));
     const dialog = await openShare(page);
-    const keep = dialog.getByRole("button", { name: "Keep", exact: true });
+    const keep = dialog.getByRole("button", { name: "Save", exact: true });
     await keep.click();
     await dialog.getByText(nothing).waitFor();
     await page.evaluate(() => dispatchEvent(new Event("full")));
     await keep.click();
-    await dialog.getByText(/There is no room left for this page on this device/).waitFor();
+    await dialog.getByText(/Browser storage for this page is full/).waitFor();
     expect(problems).toEqual([]);
   },
 );

@@ -31,7 +31,7 @@ const addressIs = (page: Page, like: RegExp): Promise<void> =>
 async function crash(page: Page, node: number): Promise<void> {
   await openFaults(page.locator(".stage .node").nth(node));
   await page.getByRole("menuitem", { name: "Crash", exact: true }).click();
-  await page.getByText("(by hand)").first().waitFor();
+  await page.getByText("(manual)").first().waitFor();
 }
 
 const pack = (json: unknown): string => `#/x/${deflateRawSync(JSON.stringify(json)).toString("base64url")}`;
@@ -46,7 +46,7 @@ browserTest(
     await page.getByRole("button", { name: "Compare", exact: true }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Compare" }).click();
     const bar = page.locator(".compare-parting");
-    await bar.getByText(/They part at/).waitFor();
+    await bar.getByText(/They diverge at/).waitFor();
     await scrubTo(page, 0.8);
     await page.keyboard.press("ArrowLeft");
     await page.keyboard.press("ArrowLeft");
@@ -74,7 +74,7 @@ browserTest(
     expect(await sharedFacts(page)).toBe(facts);
     expect(await page.getByRole("tab", { name: "Events" }).getAttribute("aria-selected")).toBe("true");
     expect(await page.locator(".inspector").textContent()).toContain("n3");
-    await bar.getByText(/They part at/).waitFor();
+    await bar.getByText(/They diverge at/).waitFor();
     expect(await page.locator(".stage-drawing").count()).toBe(2);
     await page.getByRole("button", { name: "Undo" }).waitFor();
     await page.waitForTimeout(1_200);
@@ -103,10 +103,10 @@ browserTest(
     const link = dialog.getByRole("textbox", { name: "Link to this run" });
     await link.waitFor();
     expect(await link.inputValue()).toContain(`${election}?at=0.5s`);
-    expect(
-      await dialog.getByRole("button", { name: "Copy HTML for a frame" }).getAttribute("title"),
-    ).toContain(`src="${page.url().replace(/#.*/, "")}?embed=1${election}?at=0.5s&amp;v=`);
-    await dialog.getByRole("checkbox", { name: "Open at this moment" }).uncheck();
+    expect(await dialog.getByRole("button", { name: "Copy embed code" }).getAttribute("title")).toContain(
+      `src="${page.url().replace(/#.*/, "")}?embed=1${election}?at=0.5s&amp;v=`,
+    );
+    await dialog.getByRole("checkbox", { name: "Open at this time" }).uncheck();
     expect(await link.inputValue()).toMatch(/first-election$/);
     await screenshot(page, "share");
     await escape(page);
@@ -140,7 +140,7 @@ run: { until: 2s }`;
   const json = unpack(await documentAddress("api.yaml", text));
   const link = pack({ ...json, run: { ...json.run, fingerprint: "0123456789abcdef" } });
   const { page } = await openPage(link, { reducedMotion: "reduce" });
-  const mismatch = page.getByText(/another run than the one that was shared/);
+  const mismatch = page.getByText(/run differs from the one that was shared/);
   await mismatch.waitFor();
   const shared = await computed(page);
 
@@ -174,9 +174,12 @@ browserTest(
     const json = unpack(good);
     const bomb = deflateRawSync(Buffer.alloc(20_000_000, "a")).toString("base64url");
     const bad: [hash: string, says: RegExp][] = [
-      [good.slice(0, -20), /cannot be read: it is cut off or damaged/],
-      [good.slice(0, good.length - ((good.length - "#/x/".length) % 4) - 3), /cannot be read: it is cut off/],
-      ["#/x/%%%", /characters that no link has/],
+      [good.slice(0, -20), /cannot be read: it is truncated or corrupted/],
+      [
+        good.slice(0, good.length - ((good.length - "#/x/".length) % 4) - 3),
+        /cannot be read: it is truncated/,
+      ],
+      ["#/x/%%%", /contains invalid characters/],
       [`#/x/${bomb}`, /more than 4 MB/],
       [pack({ ...json, link: 9 }), /newer Lightcone \(format 9/],
       [pack({ ...json, run: 7 }), /cannot be opened: run/],
@@ -197,12 +200,12 @@ browserTest(
     await page.goto(page.url().replace(/#.*/, pack(other)));
     await page.getByText(/saved by engine lightcone\/9\.9\.9/).waitFor();
     await page
-      .getByText(/another state than the one that was shared: [0-9a-f]{16} here, 0123456789abcdef there/)
+      .getByText(/state differs from the one that was shared: found [0-9a-f]{16}, expected 0123456789abcdef/)
       .waitFor();
     await screenshot(page, "link-notices");
     expect(await axeFindings(page.locator(".notices"))).toEqual([]);
     await page.goto(page.url().replace(/#.*/, `${election}?at=0.5s&v=9.9.9`));
-    await page.getByText(/made by engine 9\.9\.9/).waitFor();
+    await page.getByText(/created with engine 9\.9\.9/).waitFor();
     expect(problems).toEqual([]);
   },
 );
@@ -216,13 +219,13 @@ browserTest(
     const text = readFileSync("scenarios/consensus/first-election.yaml", "utf8").replace(/^lesson:.*$/m, "");
     const file = { name: "long.yaml", mimeType: "text/yaml", buffer: Buffer.from(`${text}\n${noise}\n`) };
     await page.locator("input[type=file]").first().setInputFiles(file);
-    await page.getByRole("heading", { level: 1, name: "A first election" }).waitFor();
+    await page.getByRole("heading", { level: 1, name: "First election" }).waitFor();
     await opened(page);
     await scrubTo(page, 0.6);
     await crash(page, 2);
     const facts = await sharedFacts(page);
     const dialog = await openShare(page);
-    await dialog.getByText(/many programs cut links over 8,000/).waitFor();
+    await dialog.getByText(/many programs truncate links over 8,000/).waitFor();
     expect(await dialog.getByRole("button", { name: "Copy link" }).count()).toBe(0);
     const saving = page.waitForEvent("download");
     await dialog.getByRole("button", { name: "Download run" }).first().click();
@@ -265,7 +268,7 @@ predict: { question: "Does it keep up?", at: 990s, choices: ["yes", "no"], answe
   await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
   await page.reload();
   await page.getByRole("heading", { level: 1, name: "Only a question" }).waitFor();
-  const question = page.getByRole("region", { name: "A question to come" });
+  const question = page.getByRole("region", { name: "Upcoming question" });
   await question.getByRole("button", { name: "Skip the question" }).waitFor();
   expect(await question.textContent()).not.toContain("lesson");
   expect(problems).toEqual([]);

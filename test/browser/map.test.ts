@@ -24,7 +24,7 @@ test("the verdicts' panel leads to the map, lit as the checkers judge the same r
   await judged(page);
   for (const [title, word] of verdictsInNode()) await expectLit(page, title, word);
   await expectLit(page, "Strict serializable", "for transactions violated");
-  await expectLit(page, "Serializable", "for transactions not judged");
+  await expectLit(page, "Serializable", "for transactions not checked");
   expect(problems).toEqual([]);
 });
 
@@ -101,11 +101,11 @@ test("judging a long history says how far it is, and ends when it is cancelled",
   const { page, problems } = await visit(`#/run/consensus/minority-partition?${set}&models=`);
   const progress = page.locator(".map-progress");
   await clickAtOnce(page, "Cancel");
-  await progress.getByText(/^Cancelled: \d of 10 models are known/).waitFor();
+  await progress.getByText(/^Canceled: \d of 10 models checked/).waitFor();
   expect(await page.locator(".map-model.waiting").count()).toBe(0);
   await page.waitForTimeout(2_500);
-  expect(await progress.textContent()).toContain("Cancelled");
-  await progress.getByRole("button", { name: "Judge again" }).click();
+  expect(await progress.textContent()).toContain("Canceled");
+  await progress.getByRole("button", { name: "Check again" }).click();
   await clickAtOnce(page, "Cancel");
   expect(problems).toEqual([]);
 });
@@ -144,7 +144,7 @@ function judged(page: Page): Promise<void> {
       (await panel(page)
         .textContent()
         .catch(() => "")) ?? "";
-    return text.includes("Judged") && (await page.locator(".map-model.waiting").count()) === 0;
+    return text.includes("Checked") && (await page.locator(".map-model.waiting").count()) === 0;
   });
 }
 

@@ -8,12 +8,12 @@ browserTest("a message is followed from its client to each place where it took e
   await computed(page);
   await page
     .locator(".call-drawing")
-    .getByRole("button", { name: /^payments, .*wait/ })
+    .getByRole("button", { name: /^payments, .*(queued|empty)/ })
     .waitFor();
   await page.getByRole("tab", { name: "History" }).click();
   await page.getByRole("searchbox", { name: "Find operations" }).fill("write k2 197");
   await page.getByRole("table", { name: "History" }).getByRole("button", { name: "write k2 197" }).click();
-  const hops = inspector(page).getByRole("list", { name: "What became of it" }).getByRole("button");
+  const hops = inspector(page).getByRole("list", { name: "Downstream processing" }).getByRole("button");
   await hops.nth(3).waitFor();
   const ways = (await hops.allInnerTexts()).map((text) => /\w+ → \w+/.exec(text)?.[0]);
   expect(ways).toEqual([

@@ -5,7 +5,7 @@ import { computed, opened, openFaults, scrubTo, until } from "./lab-steps.ts";
 
 const address = "#/mistake/database-1";
 
-const panelOf = (page: Page): Locator => page.getByRole("complementary", { name: "Find the mistake" });
+const panelOf = (page: Page): Locator => page.getByRole("complementary", { name: "Find the bug" });
 
 browserTest(
   "on a phone the task comes first, and a violated check leads back to the question",
@@ -14,9 +14,9 @@ browserTest(
     await panelOf(page).getByText("No check is violated").waitFor();
     await page.getByRole("tab", { name: "Space-time" }).click();
     await losePower(page);
-    await page.getByRole("button", { name: "Say what is wrong" }).click();
+    await page.getByRole("button", { name: "Identify the bug" }).click();
     await panelOf(page).getByText("Which rule does the code break?").waitFor();
-    expect(await page.getByRole("button", { name: "Say what is wrong" }).count()).toBe(0);
+    expect(await page.getByRole("button", { name: "Identify the bug" }).count()).toBe(0);
     await screenshot(page, "find-the-mistake-phone");
     expect(problems).toEqual([]);
   },
@@ -29,22 +29,25 @@ browserTest(
     const panel = panelOf(page);
     await panel.getByText("No check is violated").waitFor();
     await page.getByRole("tab", { name: "Scenario" }).click();
-    await page.getByText("it is shown once you have found it").waitFor();
+    await page.getByText("so it is hidden until you find it").waitFor();
     expect(await page.locator("body").textContent()).not.toMatch(/ack-before-sync|Known bad/);
 
     await losePower(page);
     await panel.getByText("This run violates strict-serializable").waitFor();
-    await panel.getByLabel("A commit is acknowledged before it is on the disk.").check();
+    await panel.getByLabel("A commit is acknowledged before it is on disk.").check();
     await panel.getByRole("button", { name: "Answer" }).click();
-    await panel.getByRole("heading", { name: "Right" }).waitFor();
-    expect(await panel.textContent()).toContain("wait for the disk");
+    await panel.getByRole("heading", { name: "Correct", exact: true }).waitFor();
+    expect(await panel.textContent()).toContain("fsync");
     expect(await axeFindings(panel)).toEqual([]);
     await screenshot(page, "find-the-mistake");
     await page.locator(".cm-content").getByText("ack-before-sync").waitFor();
 
     await page.reload();
-    await until("it stays found", async () => (await panel.getByText("Right").count()) > 0);
-    await panel.getByRole("link", { name: "All mistakes" }).click();
+    await until(
+      "it stays found",
+      async () => (await panel.getByText("Correct", { exact: true }).count()) > 0,
+    );
+    await panel.getByRole("link", { name: "All exercises" }).click();
     await page.getByRole("link", { name: "Transactions 1 (found)" }).waitFor();
     expect(await axeFindings(page.locator(".exercises"))).toEqual([]);
     expect(problems).toEqual([]);

@@ -67,7 +67,7 @@ browserTest(
 
     appendFileSync(`${folder}/sw.js`, "\n// another version");
     await page.evaluate(async () => (await navigator.serviceWorker.getRegistration())?.update());
-    await page.getByText("A newer Lightcone is here.").waitFor();
+    await page.getByText("A new version of Lightcone is available.").waitFor();
     await scrubTo(page, 0.3);
     expect(await clock(page)).toBeGreaterThan(0);
     const isWaiting = (): Promise<boolean> =>
@@ -76,7 +76,7 @@ browserTest(
       );
     expect(await isWaiting()).toBe(true);
     const loading = page.waitForEvent("load");
-    await page.getByRole("button", { name: "Reload with it" }).click();
+    await page.getByRole("button", { name: "Reload to update" }).click();
     await loading;
     await opened(page);
     expect(await isWaiting()).toBe(false);
@@ -93,7 +93,7 @@ browserTest(
     await opened(page);
     await computed(page);
     await page.getByText("Keys", { exact: true }).click();
-    await page.getByRole("dialog", { name: /Keys/ }).waitFor();
+    await page.getByRole("dialog", { name: /Shortcuts/ }).waitFor();
     await escape(page);
     const lesson = page.locator(".lesson");
     await until("the lesson is there", async () => ((await lesson.textContent()) ?? "").length > 100);

@@ -16,7 +16,7 @@ browserTest(
     await page.locator(".strongest", { hasText: "Strongest model" }).waitFor();
 
     const dialog = await openShare(page);
-    await dialog.getByText("a link to it opens nothing for others").waitFor();
+    await dialog.getByText("others cannot open a link to it").waitFor();
     const download = page.waitForEvent("download");
     await dialog.getByRole("button", { name: "Download run for a class" }).click();
     const forClass = await (await download).path();

@@ -72,7 +72,7 @@ browserTest("an edited scenario is saved under the name that the command has", a
   const stem = saved.suggestedFilename().replace(/\.yaml$/, ".seed-9");
   for (const [button, ending] of [
     ["CSV", "events.csv"],
-    ["Stage as SVG", "stage.svg"],
+    ["Topology as SVG", "stage.svg"],
     ["Download run", "run.json"],
   ] as const) {
     const next = page.waitForEvent("download");
@@ -99,7 +99,7 @@ browserTest(
     await scrubTo(page, 0.45);
     await openFaults(page.locator(".node").nth(1));
     await page.getByRole("menuitem", { name: "Pause" }).click();
-    await page.getByText("(by hand)").waitFor();
+    await page.getByText("(manual)").waitFor();
     const at = await clock(page);
     const heartbeat = page.locator(".parameter", { hasText: "heartbeat" });
     await heartbeat.locator("input[type=text]").fill("80ms");
@@ -107,7 +107,7 @@ browserTest(
     await heartbeat.getByText("was 50ms").waitFor();
     expect(await computed(page)).not.toBe(first);
     expect(await clock(page)).toBe(at);
-    await page.getByText("(by hand)").waitFor();
+    await page.getByText("(manual)").waitFor();
     await page.getByRole("button", { name: "Undo" }).click();
     await page.getByRole("button", { name: "Undo" }).click();
     await until("the first run again", async () => (await computed(page)) === first);
@@ -212,9 +212,9 @@ browserTest("the stage steps aside for a view, and comes back", async ({ visit }
   const { page } = await visit(landing);
   await opened(page);
   const drawing = page.locator(".stage-drawing");
-  await page.getByRole("button", { name: "Hide the stage" }).click();
+  await page.getByRole("button", { name: "Hide the topology" }).click();
   await drawing.waitFor({ state: "hidden" });
-  await page.getByRole("button", { name: "Hide the stage", pressed: true }).click();
+  await page.getByRole("button", { name: "Hide the topology", pressed: true }).click();
   await drawing.waitFor();
 });
 

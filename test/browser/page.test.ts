@@ -37,9 +37,9 @@ browserTest(
     await panels.first().waitFor();
     await until("the run goes on", async () => (await clock(page)) > asked);
     await page.getByText(/you said this/).waitFor();
-    expect(await page.getByText(/a majority\. c2's write/).count()).toBe(0);
+    expect(await page.getByText(/a majority\. It acknowledges c2's write/).count()).toBe(0);
     await page.getByRole("button", { name: "Explain it now" }).click();
-    await page.getByText(/a majority\. c2's write/).waitFor();
+    await page.getByText(/a majority\. It acknowledges c2's write/).waitFor();
     await page.getByText("Next lesson").waitFor();
     expect(problems).toEqual([]);
   },
@@ -185,7 +185,7 @@ browserTest("a document that cannot be used is explained, and the run stays", as
   await page.locator("input[type=file]").first().setInputFiles(file);
   const alert = page.getByRole("alert");
   await alert.waitFor();
-  expect(await page.getByRole("heading", { level: 1 }).textContent()).toContain("cut off");
+  expect(await page.getByRole("heading", { level: 1 }).textContent()).toContain("Leader partition");
   expect(await page.locator(".stage .node").count()).toBe(5);
   expect(await alert.textContent()).toMatch(/broken\.yaml:\d+:\d+.*titel.*title/s);
   expect(problems).toEqual([]);
@@ -198,9 +198,9 @@ browserTest("an engine that dies is said in words, and can be started again", as
   await page.getByRole("link", { name: "Run it" }).click();
   const alert = page.getByRole("alert", { name: "The engine stopped" });
   await alert.waitFor();
-  expect(await alert.textContent()).toContain("a mistake in Lightcone");
+  expect(await alert.textContent()).toContain("a bug in Lightcone");
   await page.unroute("**/session.worker*");
-  await page.getByRole("button", { name: "Start the engine again" }).click();
+  await page.getByRole("button", { name: "Restart the engine" }).click();
   await opened(page);
 });
 

@@ -14,13 +14,15 @@ browserTest(
     await predict(page);
     const lesson = page.getByRole("complementary", { name: "Lesson" });
     await lesson.getByText("Start here, 1 of 10").waitFor();
-    await lesson.getByText("One copy does not answer while its server is down.", { exact: false }).waitFor();
+    await lesson
+      .getByText("A single copy is unavailable while its server is down.", { exact: false })
+      .waitFor();
     await lesson.getByRole("link", { name: /^Asynchronous failover/ }).click();
     await until("the next lesson is open", () => Promise.resolve(page.url().includes("async-failover?")));
     expect(new URL(page.url()).hash).toContain("path=start-here");
 
     await page.getByRole("link", { name: "Lightcone: the gallery" }).click();
-    await path.getByRole("link", { name: "Go on with 2" }).waitFor();
+    await path.getByRole("link", { name: "Continue with 2" }).waitFor();
     await path.getByRole("link", { name: /^Read: One copy/ }).waitFor();
     expect(await page.evaluate(() => localStorage.getItem("lightcone-read"))).toBe(
       '{"names":["replication/single-point-of-failure"]}',
@@ -42,11 +44,7 @@ browserTest(
       .first()
       .click();
     const says = page.locator("#term-says");
-    await says
-      .getByRole("link", { name: "Read and write quorums overlap" })
-      .or(says.getByRole("link"))
-      .first()
-      .waitFor();
+    await says.getByRole("link", { name: "Quorum overlap" }).or(says.getByRole("link")).first().waitFor();
     await says.locator("canvas.drawn").waitFor();
     expect(await axeFindings(says)).toEqual([]);
     await escape(page);
@@ -58,7 +56,7 @@ browserTest(
 browserTest("two runs stand beside each other after one click in the gallery", async ({ visit }) => {
   const { page, problems } = await visit("#/gallery");
   await page.getByRole("button", { name: /^Fencing/ }).click();
-  await page.getByRole("region", { name: "Stages of two runs" }).waitFor();
-  await page.getByText("First other outcome", { exact: false }).waitFor();
+  await page.getByRole("region", { name: "Topologies of two runs" }).waitFor();
+  await page.getByText("First differing outcome", { exact: false }).waitFor();
   expect(problems).toEqual([]);
 });

@@ -69,11 +69,11 @@ browserTest("moments are stepped to and stopped at, those that the reader chose"
   await opened(page);
   await predict(page);
   await scrubTo(page, 0.19);
-  await button(page, "To the next moment").click();
+  await button(page, "To the next key event").click();
   await until("it is said", async () => /partition/.test((await announced(page)) ?? ""));
   await stands(page, 2);
-  await page.getByRole("button", { name: "Moments" }).click();
-  for (const kind of ["another change of role", "an entry is committed", "an operation is completed"])
+  await page.getByRole("button", { name: "Key events" }).click();
+  for (const kind of ["another role changes", "an entry is committed", "an operation is completed"])
     await page.getByRole("checkbox", { name: kind }).uncheck();
   await page.getByRole("checkbox", { name: "stop at each of them" }).check();
   await escape(page);
@@ -167,7 +167,7 @@ browserTest("M marks the moment: it is listed, named, found again and forgotten"
   await scrubTo(page, 0.35);
   await timeline(page).focus();
   await page.keyboard.press("m");
-  const marks = page.getByRole("region", { name: "Marks" });
+  const marks = page.getByRole("region", { name: "Bookmarks" });
   const name = marks.getByRole("textbox");
   await name.fill("my moment");
   const at = await clock(page);
@@ -180,13 +180,13 @@ browserTest("M marks the moment: it is listed, named, found again and forgotten"
   await scrubTo(page, 0.1);
   await page.locator(".mark-flag").click();
   await stands(page, at);
-  await marks.getByRole("button", { name: "Forget my moment" }).click();
+  await marks.getByRole("button", { name: "Delete my moment" }).click();
   expect(await page.locator(".mark-flag").count()).toBe(0);
 
   // Switched off, a letter does nothing.
   await timeline(page).focus();
   await page.keyboard.press("?");
-  await page.getByRole("checkbox", { name: /Single letters act/ }).uncheck();
+  await page.getByRole("checkbox", { name: /Enable single-key shortcuts/ }).uncheck();
   await escape(page);
   await timeline(page).focus();
   await page.keyboard.press("m");

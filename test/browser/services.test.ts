@@ -4,7 +4,7 @@ import { axeFindings, browserTest, screenshot, type Look, type OpenedPage, type 
 import { documentAddress } from "./document-address.ts";
 import { computed, inspector, nodeButton, scrubTo, stands, timeline } from "./lab-steps.ts";
 
-/** Ten requests a second more than a healthy service needs to go on for ever once its callers ask again. */
+/** Ten requests a second more than a healthy service needs to go on for ever once its callers retry. */
 const text = `lightcone: 1
 title: A store loses its leader
 clients:
@@ -58,7 +58,7 @@ run: { until: 61s }
   expect(await page.locator(".replica-down").count()).toBe(0);
   expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 waiting/);
   expect(await inspector(page).locator("p.look-fault").count()).toBe(0);
-  expect(await inspector(page).locator(".story li").first().innerText()).toContain("crash api1: over");
+  expect(await inspector(page).locator(".story li").first().innerText()).toContain("crash api1: ended");
   const bar = (await page.locator(".fault-bar").last().boundingBox())!;
   const line = (await page.locator("line.computed").boundingBox())!;
   expect((bar.x - line.x) / line.width).toBeGreaterThan(59 / 61);
@@ -76,7 +76,7 @@ metrics: [recovery-time]
 `;
   const { page, problems } = await visit(await documentAddress("paused.yaml", source, 2_000_000));
   await computed(page);
-  await page.getByText("2 maxOperations: 1 ok, 0 fail, 0 unknown, 1 in flight").waitFor();
+  await page.getByText("2 operations: 1 ok, 0 fail, 0 unknown, 1 in flight").waitFor();
   expect(await page.locator(".facts .long", { hasText: "recovery-time" }).textContent()).toMatch(
     /none.+\w+ \w+/,
   );
@@ -89,13 +89,13 @@ browserTest("a run with services says that it does not come back, and why", asyn
   expect(await page.locator(".outcome").getByText("No recovery within").count()).toBe(0);
   await scrubTo(page, 0.8);
   await page.locator(".outcome").getByText("No recovery within").waitFor();
-  await page.getByRole("button", { name: /^orders, .*wait, 4 of 4 slots busy/ }).waitFor();
+  await page.getByRole("button", { name: /^orders, .*queued, 4 of 4 slots busy/ }).waitFor();
   expect(await axeFindings(page)).toEqual([]);
   await screenshot(page, "services");
   await page.emulateMedia({ colorScheme: "dark" });
   for (const part of [page.locator(".stage"), inspector(page)])
     expect(await axeFindings(part, "colours")).toEqual([]);
-  const why = inspector(page).getByRole("list", { name: "Why does it not come back?" });
+  const why = inspector(page).getByRole("list", { name: "Why does it not recover?" });
   await why.getByRole("button", { name: "alert: 14.4× over 1 h" }).waitFor();
   await why.getByRole("button", { name: /crash store.leader$/ }).click();
   await stands(page, 4);
@@ -109,18 +109,18 @@ browserTest("charts are read and followed by keyboard, a store can be opened", a
   await charts.focus();
   for (let count = 0; count < 3; count++) await page.keyboard.press("PageUp");
   expect(await charts.getAttribute("aria-valuetext")).toMatch(
-    /^\d+\.\d s: asked \d+, \d+ of them new; answered /,
+    /^\d+\.\d s: offered \d+, \d+ of them new; completed /,
   );
   const before = await timeline(page).getAttribute("aria-valuenow");
   await page.keyboard.press("Enter");
   expect(await timeline(page).getAttribute("aria-valuenow")).not.toBe(before);
   await page.getByRole("button", { name: "Latencies" }).click();
-  const latencies = page.getByRole("slider", { name: "Times to an answer of orders" });
+  const latencies = page.getByRole("slider", { name: "Latencies of orders" });
   await latencies.focus();
   for (let count = 0; count < 20; count++) await page.keyboard.press("PageUp");
   await page.keyboard.press("PageDown");
   expect(await latencies.getAttribute("aria-valuetext")).toMatch(
-    / s: p50 .+, p99 .+, \d+% of completed, \d+ without an answer$/,
+    / s: p50 .+, p99 .+, \d+% of completed, \d+ without a response$/,
   );
   await page.keyboard.press("Enter");
   await inspector(page).getByRole("list", { name: "Attempts" }).getByRole("button").first().waitFor();
@@ -142,12 +142,12 @@ browserTest(
     await scrubTo(page, 0.4);
     const before = await computed(page);
     const load = inspector(page).getByRole("slider", { name: "Load of people" });
-    expect(await load.getAttribute("aria-valuetext")).toBe("42 requests a second");
+    expect(await load.getAttribute("aria-valuetext")).toBe("42 requests per second");
     await load.focus();
     await page.keyboard.press("Home");
     for (let count = 0; count < 10; count++) await page.keyboard.press("ArrowRight");
     await page.getByRole("button", { name: /^Fault load people to 20\/s/ }).waitFor();
-    expect(await load.getAttribute("aria-valuetext")).toBe("20 requests a second");
+    expect(await load.getAttribute("aria-valuetext")).toBe("20 requests per second");
     await computed(page, before);
     await scrubTo(page, 0.95);
     await page
@@ -166,7 +166,7 @@ browserTest("a document that names settings of a policy opens", async ({ visit }
 
 browserTest("each service of a chain tells its queue on the stage", async ({ visit }) => {
   const { page, problems } = await visit("#/run/overload/deadline-propagation?at=12s");
-  await page.getByRole("button", { name: /^stock, \d+ wait, 5 of 5 busy/ }).waitFor();
+  await page.getByRole("button", { name: /^stock, \d+ queued, 5 of 5 busy/ }).waitFor();
   await mark(page, "orders").waitFor();
   expect(await axeFindings(page.locator(".call-drawing"))).toEqual([]);
   await page.getByRole("button", { name: "open stock" }).click();
@@ -221,7 +221,7 @@ run: { until: 10s }
   await row("attempts").locator("circle").nth(7).waitFor();
   expect(await row("attempts").locator("circle").count()).toBe(8);
   // One for each of p50 and p99.
-  expect(await row("time to answer").locator("circle").count()).toBe(16);
+  expect(await row("latency").locator("circle").count()).toBe(16);
   expect(problems).toEqual([]);
 });
 

@@ -21,8 +21,8 @@ browserTest(
     const { page, problems } = await visit(await documentAddress("small-cluster.yaml", text));
     await opened(page);
     await page.getByRole("button", { name: "Vary latency" }).click();
-    await page.getByText("Vary another one, too").click();
-    await page.getByRole("spinbutton", { name: "Seeds of each" }).fill("3");
+    await page.getByText("Vary another setting").click();
+    await page.getByRole("spinbutton", { name: "Seeds per combination" }).fill("3");
     await page.getByText(/^5 × 3 × 3 = 45 runs, (about|less)/).waitFor();
     await page.getByRole("button", { name: "Run", exact: true }).click();
     await page.getByText(/^45 runs in/).waitFor();
@@ -56,7 +56,7 @@ browserTest("the facts of a sweep keep the thousands separator of a count", asyn
   const { page } = await visit(await documentAddress("small-cluster.yaml", text));
   await opened(page);
   await page.getByRole("button", { name: "Vary nodes" }).click();
-  await page.getByRole("spinbutton", { name: "Seeds of each" }).fill("1001");
+  await page.getByRole("spinbutton", { name: "Seeds per combination" }).fill("1001");
   await page.getByRole("button", { name: "Run", exact: true }).click();
   await page.getByText("1 to 1,001", { exact: true }).waitFor();
 });
@@ -75,8 +75,8 @@ metrics: [latency mean]
   const { page, problems } = await visit(await documentAddress("one-service.yaml", service));
   await opened(page);
   await page.getByRole("button", { name: "Vary work" }).click();
-  await page.getByText("Vary another one, too").click();
-  await page.getByRole("button", { name: "Which of them matter?" }).click();
+  await page.getByText("Vary another setting").click();
+  await page.getByRole("button", { name: "Sensitivity analysis" }).click();
   await page.getByRole("button", { name: "Repeat with 4 × the runs" }).waitFor();
   expect(await page.getByRole("row", { name: /^work/ }).textContent()).toContain("8 ms");
   expect(await page.getByRole("row", { name: /^slots/ }).textContent()).toMatch(/Not detected in \d+ runs/);

@@ -204,7 +204,7 @@ it.each([
   [
     "register",
     "{:process 0 :type :invoke :f :cas :value [1 2]}",
-    /h:1:1: cas is no operation of the model register[^]*read, get, write, put/,
+    /h:1:1: cas is not an operation of the model register[^]*read, get, write, put/,
   ],
   ["register", "{:process 0 :type :invoke :f :wirte :value 1}", /did you mean "write"/],
   ["register", "{:process 0 :type :invoke :f :echo}", /no model has the operation echo[^]*acquire, add, /],
@@ -218,38 +218,42 @@ it.each([
   [
     "kv",
     "{:process 0 :type :invoke :f :get :value {:key 1}} {:process 0 :type :ok :f :get :value {:key 1 :value 2}}",
-    /h:1:1: a get takes no value, and the object is named by `key`, not /,
+    /h:1:1: a get takes no value \(use `key` to name the object\), so its input must be null, not /,
   ],
   [
     "register",
     "{:process 0 :type :invoke :f :write :value nil}\n{:process 0 :type :ok :f :write :value 7}",
-    /h:2:1: this write was invoked with nothing, and it does not end with a value, not 7/,
+    /h:2:1: this write was invoked without a value, so it must complete with null, not 7/,
   ],
   [
     "list-append",
     "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 3}",
-    /h:2:1: a read returns the list, not 3/,
+    /h:2:1: a read must return a list, not 3/,
   ],
   [
     "set",
     "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 3}",
-    /a read returns the elements, not 3/,
+    /a read must return the elements, not 3/,
   ],
-  ["queue", "{:process 0 :type :invoke :f :enqueue :value nil}", /nil cannot be enqueued/],
+  ["queue", "{:process 0 :type :invoke :f :enqueue :value nil}", /an enqueued element must be another value/],
   ["counter", "{:process 0 :type :invoke :f :add :value nil}", /add takes a number, not /],
   ["counter", "{:process 0 :type :invoke :f :add :value 0.1}", /add takes a whole number, not 0.1/],
   [
     "bank",
     "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value [1 0.1]}",
-    /a balance is a whole number, not 0.1/,
+    /a balance must be an integer, not 0.1/,
   ],
   [
     "bank",
     '{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value ["10"]}',
-    /a balance is a whole number, not "10"/,
+    /a balance must be an integer, not "10"/,
   ],
-  ["bank", "{:process 0 :type :invoke :f :transfer :value 5}", /a transfer says from where/],
-  ["multi-register", "{:process 0 :type :invoke :f :write :value 5}", /a write takes registers by name/],
+  ["bank", "{:process 0 :type :invoke :f :transfer :value 5}", /a transfer must have a source/],
+  [
+    "multi-register",
+    "{:process 0 :type :invoke :f :write :value 5}",
+    /a write takes a map of registers to values/,
+  ],
 ])("%s does not take %s", (model, text, report) => {
   const entries = readHistory(text, "h");
   if (!entries.ok) throw new Error(formatInputError(entries.error[0]!));

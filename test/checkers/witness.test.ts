@@ -25,7 +25,7 @@ it("says which operation cannot be placed, beside what, after what", () => {
     "x",
   );
   expect(witness.because).toBe(
-    "read x = 3 by process 4 cannot be placed: every order of the 4 operations before it leaves x = 5 or 7",
+    "read x = 3 by process 4 cannot be linearized: every order of the 4 operations before it leaves x = 5 or 7",
   );
   expect(witness).toMatchObject({ key: "x", entries: 9, isShortest: true, culprit: { process: 4 } });
   expect(witness.concurrent.map(({ process }) => process)).toEqual([3]);
@@ -38,13 +38,13 @@ it("says which operation cannot be placed, beside what, after what", () => {
 
 it("says so when nothing came before", () => {
   const { because } = witnessOf("register", "0 invoke read\n0 ok read 1");
-  expect(because).toBe("read = 1 by process 0 cannot be placed: the register is null at first");
+  expect(because).toBe("read = 1 by process 0 cannot be linearized: the register is initially null");
 });
 
 it("names who called, by the words that it is given", () => {
   const operations = toOperations(entriesOf("0 invoke read\n0 ok read 1"));
   const { witness } = checkLinearizable(operations, models["register"]!, { callerOf: () => "c1" });
-  expect(witness!.because).toBe("read = 1 by c1 cannot be placed: the register is null at first");
+  expect(witness!.because).toBe("read = 1 by c1 cannot be linearized: the register is initially null");
 });
 
 it("holds a failed cas against the register", () => {
@@ -53,7 +53,7 @@ it("holds a failed cas against the register", () => {
     "0 invoke write 1\n0 ok write 1\n1 invoke cas [1,2]\n1 fail cas [1,2]",
   );
   expect(because).toBe(
-    "cas [1,2]: fail by process 1 cannot be placed: the only operation before it leaves the register = 1",
+    "cas [1,2]: fail by process 1 cannot be linearized: the only operation before it leaves the register = 1",
   );
 });
 
@@ -63,7 +63,7 @@ it("blames the entry that says a write failed when its value was read", () => {
     "0 invoke write 1\n1 invoke read\n1 ok read 1\n0 fail write 1 no-leader",
   );
   expect(witness.entries).toBe(4);
-  expect(witness.because).toMatch(/^write 1: fail by process 0 certainly did not take effect/);
+  expect(witness.because).toMatch(/^write 1: fail by process 0 definitely failed/);
 });
 
 it("is that of the key that fails first", () => {
@@ -91,7 +91,7 @@ it("names the elements that a read of a set lacks, or that nobody had added", ()
     "read = [10] by process 0 lacks 9, which was added before it began",
   );
   expect(witnessOf("set", `${added}0 invoke read\n0 ok read [8,9,10,7]`).because).toBe(
-    "read = [8,9,10,7] by process 0 has 7, which nobody had added",
+    "read = [8,9,10,7] by process 0 has 7, which no operation had added",
   );
 });
 
@@ -100,5 +100,5 @@ it("adds up the accounts of a bank", () => {
     "bank",
     '0 invoke read\n0 ok read {"a":10,"b":20}\n0 invoke read\n0 ok read {"a":12,"b":20}',
   );
-  expect(because).toBe('read = {"a":12,"b":20} by process 0 adds up to 32, and the bank holds 30 in all');
+  expect(because).toBe(`read = {"a":12,"b":20} by process 0 adds up to 32, but the bank's total is 30`);
 });

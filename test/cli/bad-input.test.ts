@@ -172,11 +172,11 @@ describe("a wrong command line", () => {
     ],
     [
       ["run", "good.yaml", "--trace", "nowhere/a.ndjson"],
-      ["--trace", "no such folder"],
+      ["--trace", "output directory does not exist"],
     ],
     [
       ["sweep", "good.yaml", "--out", "nowhere/x.csv"],
-      ["--out", "no such folder"],
+      ["--out", "output directory does not exist"],
     ],
     [
       ["sweep", "good.yaml", "--out", "x.txt"],
@@ -239,15 +239,12 @@ describe("a wrong command line", () => {
     ],
     [
       ["sweep", "good.yaml", "--vary", "loss=linear(0..0.3,1000)", "--vary", "run.until=linear(1s..2s,1000)"],
-      ["1,000,000 combinations; at most 100,000", "fewer values"],
+      ["1,000,000 combinations; the maximum is 100,000", "fewer values"],
     ],
     [["sweep", "good.yaml", "--vary", "loss=0,plenty"], ["--vary network.loss=plenty"]],
     [
       ["sweep", "good.yaml", "--vary", "cluster.nodes=1,2,3,5", "--set", "cluster.options.initialLeader=n3"],
-      [
-        "--vary: 2 of 4 combinations that were read cannot be run",
-        "expected: cluster.nodes=3, cluster.nodes=5",
-      ],
+      ["--vary: 2 of 4 combinations checked are invalid", "expected: cluster.nodes=3, cluster.nodes=5"],
     ],
     [["check", "nothing.jsonl", "--model", "registre"], ['did you mean "register"']],
     [["check", "nothing.jsonl", "--model", "register", "--consistency", "linear"], ["linearizable"]],

@@ -64,7 +64,7 @@ describe("lightcone threshold", () => {
     expect(out).toMatch(
       /Threshold for runs of 2s: as workload.rate rises, it starts to fail in more than 10% of runs at about \S+/,
     );
-    expect(out).toContain("That is wider than the ±0.01% asked for");
+    expect(out).toContain("That is wider than the requested ±0.01%");
     expect(out).toContain("--probability 90%");
   });
 
@@ -101,7 +101,7 @@ describe("lightcone threshold", () => {
     );
     expect(code).toBe(2);
     expect(out).toMatch(
-      /Safe at workload.rate = 200\/s for runs of .*\n.*\n  There is no boundary from 10\/s to 200\/s/,
+      /Safe at workload.rate = 200\/s for runs of .*\n.*\n  There is no threshold from 10\/s to 200\/s/,
     );
   });
 

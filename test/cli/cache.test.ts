@@ -73,11 +73,15 @@ describe("lightcone cache-replay", () => {
     ["a file that is no text", ["image"], ["image:1:1", "UTF-8"]],
     ["a program or a database", ["binary"], ["binary:2:1", "binary"]],
     ["a packed file", ["trace.gz"], ["packed", "gunzip trace.gz"]],
-    ["a file without a key", ["empty.txt"], ["no key", "one key a line"]],
+    ["a file without a key", ["empty.txt"], ["no keys", "one key per line"]],
     ["a folder", ["."], ["folder"]],
     ["a megabyte in one line", ["long.txt"], ["long.txt:2", "1000000 bytes"]],
     ["a table", ["table.csv"], ["table.csv:1", "commas", "--column 1"]],
-    ["a folder that is not there", ["trace.txt", "--svg", "none/hits.svg"], ["--svg", "no such folder"]],
+    [
+      "a folder that is not there",
+      ["trace.txt", "--svg", "none/hits.svg"],
+      ["--svg", "output directory does not exist"],
+    ],
     ["a rate without a unit", ["trace.txt", "--rate", "24000"], ["24000/s"]],
   ])("tells of %s", async (_, words, parts) => {
     write("trace.txt", "a");

@@ -83,7 +83,7 @@ describe("lightcone check", () => {
     [
       "a transaction",
       lines([{ ...good[0]!, f: "txn", value: [["append", 1, 1]] }]),
-      ["h.jsonl:1:", "txn is no operation of the model register"],
+      ["h.jsonl:1:", "txn is not an operation of the model register"],
     ],
     ["no text", new Uint8Array([0xc3, 0x28]), ["h.jsonl:1:1", "UTF-8"]],
   ])("refuses %s and says where", async (_what, text, says) => {
@@ -103,7 +103,7 @@ describe("lightcone check", () => {
     write(file, text);
     const one = await run("check", file, "--model", "register");
     expect(one.code).toBe(2);
-    expect(one.out).toContain("There is nothing to judge");
+    expect(one.out).toContain("There is nothing to check");
     const all = await run("check", file, "--model", "register", "--consistency", "all", "--json");
     expect(all.code).toBe(2);
     expect(JSON.parse(all.out)).toMatchObject({ verdict: "unknown", verdicts: { causal: "unknown" } });
@@ -114,8 +114,10 @@ describe("lightcone check", () => {
     write("named.jsonl", lines([{ process: "nemesis", type: "info", f: "cut" }, ...named]));
     const { out } = await run("check", "named.jsonl", "--model", "register");
     expect(out).toContain("read: 2 operations of 2 processes (2 ok, 0 failed, 0 unknown) from JSON lines");
-    expect(out).toContain("Skipped 1 entry of nemesis, which is no client (from line 1).");
-    expect(out).toContain("No order of the operations explains this read. Leave the read out, and one does.");
+    expect(out).toContain("Skipped 1 entry of nemesis, which is not a client (from line 1).");
+    expect(out).toContain(
+      "No order of the operations explains this read. Without the read, a valid order exists.",
+    );
     expect(out).toContain("bob: read = null  (lines 4 and 5)");
   });
 
@@ -128,7 +130,7 @@ describe("lightcone check", () => {
     expect((await run("check", "row.jsonl", "--model", "register", "--initial", "0")).code).toBe(0);
     const empty = await run("check", "row.jsonl", "--model", "set", "--initial", "0");
     expect(empty.code).toBe(3);
-    expect(empty.err).toContain("set always begins empty");
+    expect(empty.err).toContain("set always starts empty");
   });
 
   it("takes an initial value for each key", async () => {
@@ -156,7 +158,7 @@ describe("lightcone check", () => {
     write("cas.jsonl", lines([...good.slice(0, 2), ...refused]));
     const { code, out } = await run("check", "cas.jsonl", "--model", "cas-register");
     expect(code).toBe(1);
-    expect(out).toContain("hint: The verdict rests on 1 cas that failed without an error");
+    expect(out).toContain("hint: The verdict depends on 1 cas that failed without an error");
   });
 
   it("names a level that does not exist once", async () => {
@@ -215,7 +217,7 @@ describe("lightcone check", () => {
     );
     expect(code).toBe(1);
     expect(out).toContain(
-      "read-your-writes: After its own write 1 by process 0 the same process has read = null",
+      "read-your-writes: After its own write 1 by process 0, the same process observed read = null",
     );
     expect(out).toContain("pattern: WriteCOInitRead");
   });
@@ -327,14 +329,14 @@ describe("lightcone check", () => {
     );
     expect(out).toContain("\n  serializable, repeatable-read: T1 comes before T2: ");
     expect(out.match(/pattern: G2-item/g)).toHaveLength(1);
-    expect(out).toContain("right would be x = 1, after w x 1 by process 1 (line 4)");
+    expect(out).toContain("expected x = 1, after w x 1 by process 1 (line 4)");
   });
 
   it("guesses the model, and says so", async () => {
     write("good.jsonl", lines(good));
     const { code, out } = await run("check", "good.jsonl");
     expect(code).toBe(0);
-    expect(out).toContain("note: The model was guessed from the operations (write, read): register.");
+    expect(out).toContain("note: The model was inferred from the operations (write, read): register.");
   });
 
   it("reads standard input", () => {

@@ -11,7 +11,7 @@ it("lightcone compare runs each setting that a claim names, and judges it there"
   write("claims.yaml", small + claims);
   const { code, out } = await run("compare", "claims.yaml");
   expect(code).toBe(1);
-  expect(out).toMatch(/as it is +\d/);
+  expect(out).toMatch(/unmodified +\d/);
   expect(out).toMatch(/✓ valid +Nothing is lost/);
   expect(out).toMatch(/✓ valid +A message in three is lost/);
   expect(out).toMatch(
@@ -48,7 +48,7 @@ it("an expected violation is not required of a variant, and results lead the out
 claims: [{ description: Cured, with: { cluster.options.failover: manual }, expect: "metric(discarded-writes) == 0" }]`,
   );
   const { code, out } = await run("compare", "cure.yaml");
-  expect(out).toMatch(/^Split brain\n\nResults\n {2}as it is\n {4}✗ Not linearizable \(expected\)\n/);
+  expect(out).toMatch(/^Split brain\n\nResults\n {2}unmodified\n {4}✗ Not linearizable \(expected\)\n/);
   expect(out).toMatch(/manual\n {4}✓ Linearizable\n/);
   expect(code).toBe(0);
   const cured = await run("run", "cure.yaml", "--set", "cluster.options.failover=manual");

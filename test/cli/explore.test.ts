@@ -58,7 +58,7 @@ describe("lightcone model-check", () => {
     write("two-phase.yaml", twoPhase);
     const { code, out } = await run("model-check", "two-phase.yaml", "--max-states", "100");
     expect(code).toBe(2);
-    expect(out).toContain("the number of states ran out");
+    expect(out).toContain("the state limit was reached");
     expect(out).toContain("? unknown   two-phase-commit/consistency");
   });
 

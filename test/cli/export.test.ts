@@ -109,7 +109,7 @@ describe("lightcone export", () => {
   it("says before the run that there is no folder to write to", async () => {
     const { code, err } = await run("export", "small.yaml", "--format", "csv", "--out", "nowhere/a.csv");
     expect(code).toBe(3);
-    expect(err).toContain("no such folder");
+    expect(err).toContain("output directory does not exist");
   });
 
   it("writes what a budget allowed, says so and answers 2", async () => {

@@ -533,7 +533,7 @@ it("sweep abandons a large table after the grace period, and --resume writes it"
   const { code, err } = runAfter(signalAt("statSync", "large.parquet.resume", "SIGINT", slowClock), ...args);
   expect([code, err]).toEqual([
     2,
-    expect.stringMatching(/large.parquet was not written.*\n.*keeps 5,?001 runs[^\n]*\n$/),
+    expect.stringMatching(/large.parquet was not written.*\n.*contains 5,?001 runs[^\n]*\n$/),
   ]);
   expect(files().filter((file) => file.startsWith("large.parquet"))).toEqual(["large.parquet.resume"]);
   expect((await run(...args, "--resume")).code).toBe(0);

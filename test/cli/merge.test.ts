@@ -61,7 +61,7 @@ describe("the parts of a sweep", () => {
     const { code, err } = await run("merge", ...parts, "other.json");
     expect(code).toBe(3);
     expect(err).toContain(
-      "other.json: this and part-2.json have different results of the run with loss=0.1 seed=1",
+      "other.json: this and part-2.json have different results for the run with loss=0.1 seed=1",
     );
   });
 
@@ -75,7 +75,7 @@ describe("the parts of a sweep", () => {
     expect(await problem("part-2.json")).toContain("no --shard 1/3, 3/3");
     write("cut.json", read("part-3.json").slice(0, -500));
     expect(await problem("part-1.json", "part-2.json", "cut.json")).toMatch(
-      /cut\.json: this part is not complete: it has [1-6] of 7 runs/,
+      /cut\.json: this shard is incomplete: it has [1-6] of 7 runs/,
     );
     write("open.json", read("part-3.json").slice(0, -"]}\n".length));
     expect(await problem("part-1.json", "part-2.json", "open.json")).toContain(
@@ -83,7 +83,7 @@ describe("the parts of a sweep", () => {
     );
     write("foreign.json", read("part-3.json").replace('["0","0.1","0.2"]', '["0","0.1"]'));
     expect(await problem("part-1.json", "part-2.json", "foreign.json")).toContain(
-      "foreign.json: this is no part of the sweep of part-1.json: --vary loss=0,0.1 instead of loss=0,0.1,0.2",
+      "foreign.json: this shard is not from the same sweep as part-1.json: --vary loss=0,0.1 instead of loss=0,0.1,0.2",
     );
     write("old.json", read("part-1.json").replace(/lightcone\/[\d.]+/, "lightcone/0.1.0"));
     expect(await problem("old.json")).toContain("old.json: written by lightcone/0.1.0; this is lightcone/");
@@ -202,7 +202,7 @@ describe("a sweep with --resume", () => {
     leave("left.csv.resume", 0.5);
     const other = ["sweep", "small.yaml", "--seeds", "7", "--out", "left.csv"];
     expect((await run(...other, "--resume")).err).toContain(
-      "is of another sweep: --vary loss=0,0.1,0.2 instead of none",
+      "belongs to a different sweep: --vary loss=0,0.1,0.2 instead of none",
     );
     expect((await run(...other)).err).toContain("expected: --resume");
     expect(files()).toContain("left.csv.resume");

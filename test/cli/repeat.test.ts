@@ -69,7 +69,7 @@ describe("lightcone run with several seeds", () => {
   it("ends with 2 when a budget ends it before, and says which", async () => {
     const byRuns = await run("run", "small.yaml", "--precision", "0.1%", "--max-runs", "40");
     expect(byRuns.code).toBe(2);
-    expect(byRuns.out).toContain("±0.1% not reached, all runs of --max-runs are used up");
+    expect(byRuns.out).toContain("±0.1% not reached, stopped at --max-runs");
     const byTime = await run(
       "run",
       "small.yaml",
@@ -81,7 +81,7 @@ describe("lightcone run with several seeds", () => {
       "100ms",
     );
     expect(byTime.code).toBe(2);
-    expect(byTime.out).toContain("the time of --time-limit is up");
+    expect(byTime.out).toContain("--time-limit was reached");
   });
 
   it.each([

@@ -20,7 +20,7 @@ const row: SweepRow = {
   claims: {},
   verdict: "valid",
 };
-const SHARED = "another sweep writes to this file at the same time";
+const SHARED = "another sweep is writing to this file";
 
 it("refuses a file that another sweep has begun", () => {
   const file = join(path(), "begun.resume");

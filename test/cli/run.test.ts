@@ -49,7 +49,7 @@ run: { until: 4s }
 checks: [linearizable]
 claims: [{ description: "It is no longer linearizable", expect: "violated(linearizable)" }]
 `;
-    const hint = "Is the violation expected? Then write { linearizable: invalid } under checks.";
+    const hint = "If the violation is expected, add { linearizable: invalid } under checks.";
     write("outage.yaml", outage);
     const { out, code } = await run("run", "outage.yaml");
     expect(code).toBe(1);

@@ -19,7 +19,7 @@ function spoil(change: Partial<RunFile>): string {
 }
 
 const NONE = "0".repeat(16);
-const ANOTHER = "another run than the one that was saved";
+const ANOTHER = "differs from the saved run";
 
 beforeAll(async () => {
   write("small.yaml", small);
@@ -32,7 +32,7 @@ describe("a saved run on the command line", () => {
     expect([ran.code, ran.err]).toEqual([0, ""]);
     const verified = await run("check-determinism", "small.run.json");
     expect([verified.code, verified.err]).toEqual([0, ""]);
-    expect(verified.out).toContain("✓ valid    it is the run that was saved");
+    expect(verified.out).toContain("✓ valid    matches the saved run");
   });
 
   it("warns once that an export is truncated", async () => {
@@ -97,7 +97,7 @@ describe("a saved run on the command line", () => {
     const json = readJson("small.run.json");
     const sorted = Object.fromEntries(Object.entries(json).toSorted(([a], [b]) => (a < b ? -1 : 1)));
     write("sorted.run.json", JSON.stringify(sorted, undefined, 2));
-    expect((await run("check-determinism", "sorted.run.json")).out).toContain("it is the run that was saved");
+    expect((await run("check-determinism", "sorted.run.json")).out).toContain("matches the saved run");
   });
 });
 

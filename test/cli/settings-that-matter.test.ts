@@ -67,7 +67,7 @@ it("tells whether no setting keeps an objective, or whether there was no time to
   write("small.yaml", small);
   const ask = ["--vary", "loss=0,0.1", "--minimize", "loss", "--constraint", "metric(operations) > 1000"];
   const none = await run("optimize", "small.yaml", ...ask);
-  expect([none.code, none.out]).toEqual([1, expect.stringContaining("No combination meets the objective")]);
+  expect([none.code, none.out]).toEqual([1, expect.stringContaining("No combination meets the constraint")]);
   const many = ["--vary", "workload.rate=linear(10/s..100/s, 200)", ...ask];
   const cut = await run("optimize", "small.yaml", ...many, "--time-limit", "1ms");
   expect([cut.code, cut.err]).toEqual([2, expect.stringContaining("Stopped during startup")]);

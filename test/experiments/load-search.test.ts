@@ -48,11 +48,11 @@ test("what the lesson measures is no hindrance to other settings", () => {
 test.each([
   ["clients that wait for their answers", shop("thinkTime: 1s", crash), "have no rate"],
   ["a load that changes", shop("rate: [[0s, 10/s], [9s, 50/s]]", crash), "no single value"],
-  ["a run without a fault", shop("rate: 60/s"), "nothing to come back from"],
+  ["a run without a fault", shop("rate: 60/s"), "no fault to recover from"],
   [
     "a fault that is muted",
     shop("rate: 60/s", crash.replace("{ ", "{ disabled: true, ")),
-    "nothing to come back",
+    "no fault to recover",
   ],
   ["a document with an error", shop("rate: fast", crash), "shop.yaml:"],
 ])("%s: it says why there is no such load", (_, text, why) => {

@@ -214,7 +214,7 @@ describe("cheapest", () => {
       ["20.2ms"],
     );
     expect(formatOptimizeResult(result, String)).toMatch(
-      /^No combination both meets the objective for runs of 2s/,
+      /^No combination both meets the constraint for runs of 2s/,
     );
   });
 

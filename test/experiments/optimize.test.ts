@@ -135,7 +135,7 @@ describe("the search for the cheapest setting", () => {
         }),
       );
     expect(formatOptimizeResult(cheapest.result(), String)).toBe(
-      "Inconclusive: slots,3, at a cost of 3, meets the objective, but the runs do not rule out 1 cheaper combination.",
+      "Inconclusive: slots,3, at a cost of 3, meets the constraint, but the runs do not rule out 1 cheaper combination.",
     );
   });
 

@@ -358,7 +358,7 @@ it.each<[string, Variation]>([
   ],
   // The continuation has 37,500 requests, and e^-8.5 of them time out: about 8.
   [
-    'a repeated request at "s" occurs',
+    'a retried request at "s" occurs',
     { client: "rate: 500/s, policy: { timeout: 85ms, retry: { maxAttempts: 3 } }" },
   ],
   // The cycle is 20.0001 ms, so the two groups first collide after about 1,800 s.

@@ -50,7 +50,7 @@ describe("pairs of key and value (jepsen.independent)", () => {
 
   it("may be demanded, or ruled out", () => {
     expect(keysAndValues(entry(0, "invoke", "read", "nil"), { independent: true })).toMatch(
-      /value of this read is no pair of key and value, but null/,
+      /value of this read must be a [key value] pair, not null/,
     );
     expect(keysAndValues(entry(0, "invoke", "append", "[1 2]"), { independent: false })).toEqual([
       [undefined, [1, 2]],

@@ -21,7 +21,9 @@ describe("a key in quotes", () => {
   ])("is the same as the number %s, and noted", (_, lines) => {
     const { verdict, read } = checkHistory(lines.join("\n"));
     expect(verdict).toBe("valid");
-    expect(read.notes).toContain('The keys 7 and "7" count as one, as does every number in quotes.');
+    expect(read.notes).toContain(
+      'The keys 7 and "7" are treated as the same key, as is every number and its quoted form.',
+    );
   });
 
   it("is not noted where all keys have one form", () => {

@@ -46,7 +46,7 @@ describe("files of several clients", () => {
     const entry = '{"type":"invoke","process":0,"f":"read"}';
     const read = readRecordingFromFiles([file("a", entry), file("b", entry)]);
     expect(!read.ok && formatInputError(read.error[0]!)).toMatch(
-      /^a: the files of a folder make one history only/,
+      /^a: the files in a directory form one history only/,
     );
   });
 });

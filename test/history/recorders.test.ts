@@ -53,8 +53,8 @@ describe("processes", () => {
     );
     expect(entries).toHaveLength(1);
     expect(notes).toEqual([
-      "Skipped 2 entries of nemesis, which is no client (from line 1).",
-      "Skipped 1 entry of monitor, which is no client (from line 2).",
+      "Skipped 2 entries of nemesis, which is not a client (from line 1).",
+      "Skipped 1 entry of monitor, which is not a client (from line 2).",
     ]);
   });
 });
@@ -62,7 +62,7 @@ describe("processes", () => {
 it("counts an unknown outcome of what clients invoke, whoever reports it", () => {
   const lines = [entry("alice", "invoke"), entry("alice", "ok"), entry("bob", "info")];
   const result = readRecording(lines.join("\n"), "h");
-  expect(!result.ok && result.error[0]!.problem).toMatch(/info of read by bob, which has no operation open/);
+  expect(!result.ok && result.error[0]!.problem).toMatch(/info of read by bob, which has no open operation/);
 });
 
 describe("times", () => {
@@ -71,7 +71,9 @@ describe("times", () => {
   it("order the entries of a recorder that writes an operation when it completes", () => {
     const recording = read(at(0, "invoke", 1), at(0, "ok", 9), at(1, "invoke", 2), at(1, "ok", 3));
     expect(tell(recording)).toEqual(["0 invoke read", "1 invoke read", "1 ok read", "0 ok read"]);
-    expect(recording.notes).toEqual(["The lines are not in order of time: the entries were sorted by time."]);
+    expect(recording.notes).toEqual([
+      "The lines are not in chronological order, so the entries were sorted by time.",
+    ]);
   });
 
   it("leave the order of lines as it is where they are equal or missing and never go back", () => {
@@ -113,7 +115,7 @@ describe("times", () => {
   it("with a fraction give an order and no durations, for their unit is not known", () => {
     const { entries, notes } = read(at(0, "invoke", 1.5), at(0, "ok", 2.25));
     expect(entries.some(({ timeUs }) => timeUs !== undefined)).toBe(false);
-    expect(notes[0]).toMatch(/not in whole nanoseconds/);
+    expect(notes[0]).toMatch(/not whole nanoseconds/);
   });
 });
 
@@ -168,13 +170,13 @@ describe("fields under other names", () => {
         { type: "invoke", process: 0, f: "read" },
         { type: "ok", process: 0, f: "read", value: 7, output: 8 },
       ),
-    ).toBe("Fields that are not read: `output`.");
+    ).toBe("Ignored fields: `output`.");
   });
 
   it("may not change within a file where they tell clients or objects apart", () => {
     const other = { type: "invoke", client: 0, f: "read" };
     expect(refusal({ ...write, type: "invoke" }, other)).toMatch(
-      /^h:2:\d+: `client` stands here for what was called `process`/,
+      /^h:2:\d+: `client` is used here for the field that earlier entries call `process`/,
     );
   });
 
@@ -183,9 +185,9 @@ describe("fields under other names", () => {
     const named = (...items: readonly string[]): string =>
       refusal(...entries.map((one, index) => ({ ...one, item: items[index] })));
     expect(named("x", "y")).toMatch(
-      /^h:2:\d+: `item` is not read, and it names several objects, such as "x" and "y"/,
+      /^h:2:\d+: `item` is ignored, but it identifies several objects, such as "x" and "y"/,
     );
-    expect(named("x", "x")).toBe("Fields that are not read: `item`.");
+    expect(named("x", "x")).toBe("Ignored fields: `item`.");
   });
 
   it.each([
@@ -211,7 +213,7 @@ describe("fields under other names", () => {
       type: index % 2 === 0 ? "invoke" : "ok",
       index: [0, 3, 1, 2][index],
     }));
-    expect(refusal(...entries)).toMatch(/^h:3:\d+: `index` is not read/);
+    expect(refusal(...entries)).toMatch(/^h:3:\d+: `index` is ignored/);
     expect(refusal(...entries.map((one, time) => ({ ...one, time })))).not.toMatch(/^h:/);
   });
 });

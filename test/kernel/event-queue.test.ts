@@ -148,9 +148,9 @@ describe("event queue", () => {
     const first = queue.schedule(0, 1, 0, 0, 0, 0, 0, null);
     queue.schedule(0, 1, 0, 0, 0, 0, 0, null);
     queue.pop(Infinity);
-    expect(() => queue.cancel(first)).toThrow("no event waits in the slot");
+    expect(() => queue.cancel(first)).toThrow("a slot that has no pending event");
     queue.release(first);
-    expect(() => queue.cancel(first)).toThrow("no event waits in the slot");
+    expect(() => queue.cancel(first)).toThrow("a slot that has no pending event");
   });
 
   it("breaks ties by sequence number, also for events ranked beforehand", () => {

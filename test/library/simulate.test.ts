@@ -93,7 +93,7 @@ describe("rejects invalid input", () => {
     ['options: unknown option "sead"\n  did you mean "seed"?', () => simulate(NAME, { sead: 1 } as never)],
     ["options: expected object, received null", () => simulate(NAME, null as never)],
     ["seed: expected a string or a number", () => simulate(NAME, { seed: {} as never })],
-    ["seed: a seed has at least one character", () => simulate(NAME, { seed: "" })],
+    ["seed: the seed must not be empty", () => simulate(NAME, { seed: "" })],
     ["set.latency: expected a string, a finite number", () => simulate(NAME, { set: { latency: NaN } })],
     [/^set latensy=1ms: [^]*did you mean "latency"/, () => simulate(NAME, { set: { latensy: "1ms" } })],
     ["the seed option overrides it", () => simulate(NAME, { seed: 1, set: { seed: 2 } })],

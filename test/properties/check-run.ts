@@ -42,7 +42,7 @@ export function checkRun(data: Generated): Findings {
       const result = run.result();
       describeNodes(run.cluster);
       const failures = [
-        ...(stoppedEarly && run.cluster.nowUs === halfwayUs ? ["hang: virtual time stands still"] : []),
+        ...(stoppedEarly && run.cluster.nowUs === halfwayUs ? ["hang: virtual time is not advancing"] : []),
         ...falseViolations(data, run, result),
         ...metricsOutOfRange(scenario, result),
         ...measuresOutOfRange(run.cluster),

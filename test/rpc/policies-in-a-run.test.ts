@@ -134,7 +134,7 @@ describe("adaptive throttling", () => {
 
 it.each<[Parameters<typeof callPolicy.parse>[0], string]>([
   [{ limit: { rate: "1.5/s", algorithm: "sliding-log" } }, "such as 3/2s"],
-  [{ like: "rate-limiter-flexible" }, "needs its `rate`"],
+  [{ like: "rate-limiter-flexible" }, "requires `rate`"],
   [{ like: "kafkajs", retry: { multiplier: "linear" } }, "`factor` must be a number"],
   [{ breaker: { consecutiveFailures: 5, window: 3 } }, "never opens"],
 ])("rejects the policy %j", (policy, problem) => {

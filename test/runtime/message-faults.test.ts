@@ -86,7 +86,7 @@ describe("drop-message", () => {
   ] as const)("hits nothing when the message %s, and says so", (_what, [atUs, fault]) => {
     const cluster = runWith([[atUs, fault]]);
     expect(heard(cluster)).toEqual(heard(runWith([])));
-    expect(notes(cluster)[0]).toContain("[no such message is on its way]");
+    expect(notes(cluster)[0]).toContain("[no such message is in flight]");
   });
 
   it("can choose the second of several that were sent at once", () => {

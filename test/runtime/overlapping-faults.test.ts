@@ -213,6 +213,6 @@ metrics: [goodput]`),
 clients: { users: { calls: s, rate: 10/s } }
 faults: [{ at: 1s..2s, every: 100ms, until: 1001ms, crash: s }]
 run: { until: 3s }`);
-    expect(missedFaults).toMatchObject([{ why: "the drawn time is not before `until`" }]);
+    expect(missedFaults).toMatchObject([{ why: "the sampled time is not before `until`" }]);
   });
 });

@@ -19,5 +19,5 @@ const restless: Program<null, never> = {
 
 it("a run whose time no longer moves ends with an error that says when", () => {
   const cluster = Cluster.create(specOf(restless, { count: 1 }), "1", "off");
-  expect(() => cluster.run(Infinity)).toThrow("virtual time stands still: 22");
+  expect(() => cluster.run(Infinity)).toThrow("virtual time is not advancing: 22");
 });

@@ -77,10 +77,10 @@ run: { until: 2s }
   );
   expect(parsed.ok ? [] : parsed.error.map(({ line, problem }) => [line, problem])).toEqual([
     [8, '"policy" cannot be changed in s while it runs'],
-    [9, "nothing can be changed in store while it runs"],
-    [10, "people has no policy that could be changed"],
+    [9, "store has no settings that can be changed while it runs"],
+    [10, "people has no policy to reconfigure"],
     [11, 'unknown key "rom"'],
-    [12, "nothing is changed"],
+    [12, '"to" must contain at least one setting'],
   ]);
 });
 

@@ -33,7 +33,7 @@ describe("checks by the names of consistency levels", () => {
       verdict: "invalid",
       witness: [0, 1, 2, 3, 4, 5],
     });
-    expect(linearizable!.why).toMatch(/^read x = 1 by c1 cannot be placed: [^]*\.$/);
+    expect(linearizable!.why).toMatch(/^read x = 1 by c1 cannot be linearized: [^]*\.$/);
     expect(linearizable!.event).toBeGreaterThan(0);
   });
 
@@ -71,7 +71,7 @@ checks: [serializable]
 `;
     const scenario = open(text);
     expect(evaluateRun(scenario, createRun(scenario).cluster).checks).toMatchObject([
-      { name: "serializable", verdict: "inapplicable", why: "no operation was answered" },
+      { name: "serializable", verdict: "inapplicable", why: "no operation got a response" },
     ]);
   });
 });
@@ -110,7 +110,7 @@ describe("a check that expects a violation", () => {
 
   it.each([
     ["liniarizable: invalid", 'unknown check "liniarizable"'],
-    ["raft/*: invalid", '"raft/*" stands for several checks: name the one that is violated'],
+    ["raft/*: invalid", '"raft/*" matches several checks: name the one that is violated'],
     ["linearizable: vaild", 'unknown verdict "vaild"'],
     ["linearizable: invalid, linearizable: valid", '"linearizable" is expected to be both valid and invalid'],
   ])("%s is refused", (checks, problem) => {
@@ -129,7 +129,7 @@ checks: [${checks}]
 `;
 
   it.each([
-    ["mode: async, fencing: true", "a write is acknowledged by 1 of 3 replicas, which is no majority"],
+    ["mode: async, fencing: true", "a write is acknowledged by 1 of 3 replicas, which is not a majority"],
     ["mode: sync, fencing: false", "without fencing an acknowledged write may be discarded"],
     ["mode: sync, unreachable: skip", "a write does not wait for backups that are unreachable"],
   ])("does not apply with %s", (options, why) => {

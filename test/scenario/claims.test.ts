@@ -119,36 +119,36 @@ describe("claims over a run", () => {
 
 describe("an expression that makes no sense", () => {
   it.each([
-    ["", "0: the claim ends too early"],
-    ["5", "0: a claim is true or false; this is neither"],
-    ["check(linearizable)", "0: a claim is true or false; this is neither"],
-    ["check(linearizable) == vaild", '23: "vaild" is no verdict'],
+    ["", "0: unexpected end of the claim"],
+    ["5", "0: a claim must be a condition that is true or false"],
+    ["check(linearizable)", "0: a claim must be a condition that is true or false"],
+    ["check(linearizable) == vaild", '23: "vaild" is not a verdict'],
     ["check(linearizble) == valid", '6: unknown check "linearizble"'],
-    ["check() == valid", "0: check needs a check"],
-    ["check(linearizable, raft/log-matching) == valid", '20: "raft/log-matching" is one argument too many'],
-    ["metric(latency p99) < 50", "20: a duration is compared with a number"],
-    ["metric(goodput) < 50ms", "16: a rate is compared with a duration"],
-    ["metric(latency p99) + 1 < 50ms", "20: a duration and a number cannot be joined by +"],
-    ["metric(latency p99) * 1ms < 50ms", "20: a duration and a duration cannot be joined by *"],
-    ["metric(messages, from=1s) > 3", "7: messages can only be taken over the whole run"],
+    ["check() == valid", "0: check requires a check"],
+    ["check(linearizable, raft/log-matching) == valid", '20: unexpected extra argument "raft/log-matching"'],
+    ["metric(latency p99) < 50", "20: cannot compare a duration with a number"],
+    ["metric(goodput) < 50ms", "16: cannot compare a rate with a duration"],
+    ["metric(latency p99) + 1 < 50ms", "20: a duration and a number cannot be combined with +"],
+    ["metric(latency p99) * 1ms < 50ms", "20: a duration and a duration cannot be combined with *"],
+    ["metric(messages, from=1s) > 3", "7: messages can only be measured over the whole run"],
     ["metric(elections, form=1s) > 3", '18: unknown argument "form"'],
     ["leader(at=3) == n1", "7: the duration 3 has no unit"],
-    ["leader() = n1", '9: "=" cannot stand in a claim'],
-    ["leader() == n9", '12: "n9" is no node'],
-    ["leader() < n1", "9: a node is equal or not, neither less nor more"],
-    ["outcome(c1, 0) == ok", '12: "0" is not a number from 1'],
+    ["leader() = n1", '9: "=" is not allowed in a claim'],
+    ["leader() == n9", '12: "n9" is not a node'],
+    ["leader() < n1", "9: a node can only be compared for equality"],
+    ["outcome(c1, 0) == ok", '12: "0" is not a positive integer'],
     ["outcome(c9, 1) == ok", '8: unknown client "c9"'],
     ["count(elections) == 0", '6: unknown kind of note "elections"'],
-    ["role(n1) != laeder", '12: "laeder" is no role'],
+    ["role(n1) != laeder", '12: "laeder" is not a role'],
     ["leader(at=3s) == n1", "0: 3s is after the end of the run at 2s"],
     ["count(elected, from=5s) == 0", "0: 5s is after the end of the run at 2s"],
     ["count(elected, from=1s, to=500ms) == 0", "0: the span from 1s to 500ms is empty"],
     ["metric(availability, from=1s, to=3s) == 0", "7: 3s is after the end of the run at 2s"],
     ["metric(availability, client=c9) == 0", '28: unknown client "c9"'],
     ["metric(leaders, node=n9) == 0", '21: unknown replica "n9"'],
-    ["leaders() and true", "0: a number is neither true nor false"],
-    ["not 5", "4: a number is neither true nor false"],
-    ["1 == 1 and", "10: the claim ends too early"],
+    ["leaders() and true", "0: expected a condition, but found a number"],
+    ["not 5", "4: expected a condition, but found a number"],
+    ["1 == 1 and", "10: unexpected end of the claim"],
     ["(1 == 1", "7: the parenthesis is not closed"],
     ["1 == 1)", '6: ")" is not expected here'],
     ["1 1", '2: "1" is not expected here'],
@@ -157,7 +157,7 @@ describe("an expression that makes no sense", () => {
     ["foo(1) == 1", '0: unknown function "foo"'],
     ["constructor(1) == 1", '0: unknown function "constructor"'],
     [`${"(".repeat(100)}1 == 1`, "41: the claim is nested too deeply"],
-    ["x".repeat(1001), "0: a claim has at most 1000 characters"],
+    ["x".repeat(1001), "0: a claim must have at most 1000 characters"],
   ])("%s", (expression, problem) => {
     expect(judge(expression)).toBe(problem);
   });
@@ -186,6 +186,6 @@ describe("an expression that makes no sense", () => {
     const places = parsed.ok
       ? []
       : parsed.error.map(({ line, column, problem }) => `${line}:${column} ${problem}`);
-    expect(places).toEqual(['6:37 "one" is no number', '8:25 "n4" is no node']);
+    expect(places).toEqual(['6:37 "one" is not a number', '8:25 "n4" is not a node']);
   });
 });

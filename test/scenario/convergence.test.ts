@@ -38,7 +38,7 @@ describe("convergence", () => {
     expect(found).toEqual({
       name: "convergence",
       verdict: "valid",
-      why: "n1, n2, n3 hold the same under 1 key",
+      why: "n1, n2, n3 agree on 1 key",
     });
   });
 
@@ -92,7 +92,7 @@ describe("convergence", () => {
 
   it("looks at replicas that are up, and knows nothing of one alone", () => {
     const others = convergence({ faults: [{ at: "500ms", crash: "n3" }] });
-    expect(others).toMatchObject({ verdict: "valid", why: "n1, n2 hold the same under 1 key" });
+    expect(others).toMatchObject({ verdict: "valid", why: "n1, n2 agree on 1 key" });
     const alone = convergence({ faults: [{ at: "2s", crash: ["n2", "n3"] }] });
     expect(alone).toMatchObject({
       verdict: "unknown",

@@ -71,7 +71,7 @@ describe("a document's text follows its data", () => {
       .replace("stock: {}", "stock: &a { concurrency: 1 }")
       .replace("{ program: raft }", "*a");
     expect(edited((data) => setAt(data, ["services", "stock", "slots"], 2), aliased)).toContain(
-      "edit it as text",
+      "edit the scenario text",
     );
   });
 });

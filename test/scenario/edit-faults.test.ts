@@ -218,23 +218,21 @@ describe("a fault that is edited", () => {
     expect(problemOf(removeFault(anchored, "f", 0))).toContain("cannot be edited in place");
     expect(planOf(textOf(moveFault(anchored, "f", 1, 5_000_000)))).toEqual(["1 crash n1", "5 crash n2"]);
     const drawn = `${HEAD}faults: [{ at: "uniform(1s, 2s)", crash: n1 }]\n`;
-    expect(problemOf(moveFault(drawn, "f", 0, 5))).toContain(
-      "f:5:16: the time of this fault is drawn from the seed",
-    );
+    expect(problemOf(moveFault(drawn, "f", 0, 5))).toContain("f:5:16: the time of this fault is random");
     const alias = `${HEAD}faults:\n  - &a { at: 1s, crash: n1 }\n  - *a\n`;
     for (const edited of [setFaultDisabled(alias, "f", 1, true), moveFault(alias, "f", 1, 1)])
       expect(problemOf(edited)).toContain("f:7:5: the fault is an alias");
     expect(problemOf(setFaultDisabled(alias, "f", 0, true))).toContain("cannot be edited in place");
     for (const index of [-1, 1, 0.5, NaN])
       expect(problemOf(removeFault(`${HEAD}faults: [{ at: 1s, crash: n1 }]`, "f", index))).toContain(
-        `there is no fault ${index}: the plan has 1, counted from 0`,
+        `there is no fault ${index}: the list has 1, numbered from 0`,
       );
-    expect(problemOf(setFaultDisabled(HEAD, "f", 0, true))).toContain("the document has no list of faults");
+    expect(problemOf(setFaultDisabled(HEAD, "f", 0, true))).toContain("the scenario has no list of faults");
     expect(problemOf(setFaultDisabled(`${HEAD}faults: &f\n  - &g []\n`, "f", 0, true))).toContain(
-      "a fault is a map",
+      "a fault must be a map",
     );
     expect(problemOf(setFaultDisabled("- a", "f", 0, true))).toContain("no list of faults");
-    expect(problemOf(replaceFault(before, "f", 0, "crash"))).toContain("a fault is a map");
+    expect(problemOf(replaceFault(before, "f", 0, "crash"))).toContain("a fault must be a map");
     expect(problemOf(replaceFault(before, "f", 0, "{ crash"))).toContain("the fault:1:");
     expect(problemOf(replaceFault("{ a", "f", 0, "crash: n1"))).toContain("f:1:");
   });

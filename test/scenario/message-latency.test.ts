@@ -32,6 +32,6 @@ it("some kinds of message take another time than the rest of the link's", () => 
 it("a kind of message that nobody sends is refused, and the nearest is named", () => {
   const parsed = parseScenario(scenario("{ latencyByMessage: { Requst: 1ms } }"), "f.yaml");
   expect(parsed.ok ? [] : parsed.error).toMatchObject([
-    { line: 4, problem: 'unknown kind of message "Requst"', nearest: "Request" },
+    { line: 4, problem: 'unknown message type "Requst"', nearest: "Request" },
   ]);
 });

@@ -20,16 +20,16 @@ function missed(...faults: string[]): (string | number)[][] {
 }
 
 it.each([
-  ["{ at: 1ms, crash: leader, for: 3s }", "crash leader for 3s", "nobody leads"],
-  ["{ at: 1ms, isolate: leader }", "isolate leader", "nobody leads"],
-  ["{ at: 1ms, partition: [[leader], [rest]] }", "partition leader | rest", "nobody leads"],
-  ["{ at: 1ms, cut: [leader, n2] }", "cut leader to n2", "nobody leads"],
+  ["{ at: 1ms, crash: leader, for: 3s }", "crash leader for 3s", "there is no leader"],
+  ["{ at: 1ms, isolate: leader }", "isolate leader", "there is no leader"],
+  ["{ at: 1ms, partition: [[leader], [rest]] }", "partition leader | rest", "there is no leader"],
+  ["{ at: 1ms, cut: [leader, n2] }", "cut leader to n2", "there is no leader"],
   ["{ at: 2s, restart: n1 }", "restart n1", "n1 is up"],
   ["{ at: 2s, resume: n1 }", "resume n1", "n1 is up"],
   [
     "{ at: 1s, drop-message: [n1, n2], sent: 1us }",
     "drop-message n1 to n2 sent at 1us",
-    "no such message is on its way",
+    "no such message is in flight",
   ],
 ])("%s has no effect", (fault, text, why) => {
   expect(missed(fault)).toEqual([[6, text, why, 1]]);
@@ -73,7 +73,7 @@ it("reports a second crash only if it does not prolong the outage", () => {
 it("reports a fault whose drawn time is after the end of the run", () => {
   for (const repeat of ["", ", every: 1s"])
     expect(missed(`{ at: 2s + exponential(1000h), crash: n1${repeat} }`)).toEqual([
-      [6, "crash n1", "the drawn time is after the end of the run", 1],
+      [6, "crash n1", "the sampled time is after the end of the run", 1],
     ]);
 });
 

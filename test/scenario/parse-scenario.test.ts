@@ -26,41 +26,65 @@ const malformed: readonly (readonly [
   source: string | Uint8Array,
   errors: readonly string[],
 ])[] = [
-  ["an empty file", "", ["1:1 the document is empty"]],
-  ["only a comment", "# nothing\n", ["1:1 the document is empty"]],
-  ["a list", "- a\n", ["1:1 a scenario is a map"]],
-  ["a word", "hello", ["1:1 a scenario is a map"]],
+  ["an empty file", "", ["1:1 the scenario is empty"]],
+  ["only a comment", "# nothing\n", ["1:1 the scenario is empty"]],
+  ["a list", "- a\n", ["1:1 a scenario must be a map"]],
+  ["a word", "hello", ["1:1 a scenario must be a map"]],
   [
     "bytes that are not UTF-8",
     new Uint8Array([...bytes("lightcone: 1\ntitle: "), 0xff]),
-    ["2:8 the file is not UTF-8: byte 0xff has no meaning here"],
+    ["2:8 the file is not UTF-8: byte 0xff is invalid here"],
   ],
   [
     "a file that is too large",
     `${HEAD}# ${"x".repeat(1_000_000)}`,
-    ["1:1 the document is larger than 1000 kB"],
+    ["1:1 the scenario is larger than 1000 kB"],
   ],
-  ["a tab", "lightcone: 1\ncluster:\n\tnodes: 3\n", ["3:1 a tab cannot indent; use spaces"]],
+  ["a tab", "lightcone: 1\ncluster:\n\tnodes: 3\n", ["3:1 tabs are not allowed as indentation; use spaces"]],
   ["a key twice", `${HEAD}title: again\n`, ['5:1 duplicate key "title"']],
   [
     "two documents",
     `${HEAD}---\n${HEAD}`,
-    ["5:1 a second document begins here; a scenario is one document a file"],
+    ["5:1 a second YAML document begins here; a scenario file must contain only one"],
   ],
-  ["an alias of nothing", `${HEAD}faults: *nope\n`, ["5:9 the alias *nope names no anchor before it"]],
+  [
+    "an alias of nothing",
+    `${HEAD}faults: *nope\n`,
+    ["5:9 the alias *nope must refer to an anchor that is defined before it"],
+  ],
   ["an alias of itself", `${HEAD}faults: &f [*f]\n`, ["5:13 the alias *f contains itself"]],
   ["a map within itself", "lightcone: 1\ncluster: &c { x: *c }\n", ["2:18 the alias *c contains itself"]],
-  ["a tag", `${HEAD}summary: !!js/function 'x'\n`, ["5:10 a tag is not accepted: a scenario is plain data"]],
-  ["a key that is a list", `${HEAD}? [a, b]\n: 3\n`, ["5:3 a key must be a word"]],
+  [
+    "a tag",
+    `${HEAD}summary: !!js/function 'x'\n`,
+    ["5:10 YAML tags are not allowed: a scenario is plain data"],
+  ],
+  ["a key that is a list", `${HEAD}? [a, b]\n: 3\n`, ["5:3 a key must be a scalar"]],
   ["an open bracket", `${HEAD}faults: [ { at: 1s, crash: n1 `, ["5:31 a [ or { is not closed"]],
-  ["an open quote", `${HEAD}summary: "abc`, ["5:14 something is not closed, or a colon or comma is missing"]],
-  ["brackets without end", `a: ${"[".repeat(100_000)}`, ["1:1 the document is nested more than 64 deep"]],
-  ["dashes without end", `${"- ".repeat(100_000)}x`, ["1:1 the document is nested more than 64 deep"]],
-  ["a seed of two lines", `${HEAD}seed: "7\\n8"\n`, ["5:7 a seed is one line, without control characters"]],
-  ["a seed that is too long", `${HEAD}seed: ${"x".repeat(201)}\n`, ["5:7 a seed has at most 200 characters"]],
-  ["a seed of nothing", `${HEAD}seed: ""\n`, ["5:7 a seed has at least one character"]],
+  [
+    "an open quote",
+    `${HEAD}summary: "abc`,
+    ["5:14 a closing quote or bracket, a colon or a comma is missing"],
+  ],
+  [
+    "brackets without end",
+    `a: ${"[".repeat(100_000)}`,
+    ["1:1 the document is nested more than 64 levels deep"],
+  ],
+  ["dashes without end", `${"- ".repeat(100_000)}x`, ["1:1 the document is nested more than 64 levels deep"]],
+  [
+    "a seed of two lines",
+    `${HEAD}seed: "7\\n8"\n`,
+    ["5:7 the seed must be a single line without control characters"],
+  ],
+  [
+    "a seed that is too long",
+    `${HEAD}seed: ${"x".repeat(201)}\n`,
+    ["5:7 the seed must have at most 200 characters"],
+  ],
+  ["a seed of nothing", `${HEAD}seed: ""\n`, ["5:7 the seed must not be empty"]],
   ["no version", HEAD.slice(13), ['1:1 "lightcone" is missing']],
-  ["another version", HEAD.replace("1", "2"), ["1:12 this engine reads version 1 of the format"]],
+  ["another version", HEAD.replace(/\d/, "3"), ["1:12 unsupported format version; the current version is 2"]],
   [
     "unknown keys",
     `${HEAD}clams: 1\nnetwork: { latensy: 5ms }\n`,
@@ -83,7 +107,7 @@ const malformed: readonly (readonly [
     [
       '4:22 unknown program "server" ~service',
       '6:28 unknown key "qps" ~rate',
-      '6:48 unknown key "retries": use "attempts" in "retry" (attempts in all; 3 unless given)',
+      '6:48 unknown key "retries": use "maxAttempts" in "retry" (Maximum number of attempts, including the first. Default: 3.)',
       '7:20 unknown key "kill" ~crash',
       '8:8 unknown key "duration" ~until',
     ],
@@ -103,7 +127,7 @@ const malformed: readonly (readonly [
     "wrong options",
     "lightcone: 1\ntitle: T\ncluster:\n  program: raft\n  options:\n    electionTimeout: 300ms..150ms\n    heartbeatInterval: fast\n    raeds: log\nrun: { until: 1s }\n",
     [
-      '6:22 the range "300ms..150ms" runs backwards',
+      '6:22 the range "300ms..150ms" must not end before it starts',
       '7:16 "fast" is not a duration',
       '8:5 unknown key "raeds" ~reads',
     ],
@@ -137,14 +161,14 @@ const malformed: readonly (readonly [
     "a comma that YAML takes for its own",
     `${HEAD}network: { latency: uniform(1ms, 9ms) }\n`,
     [
-      '5:21 "uniform(1ms" is not a duration: a comma ends a value inside of braces, so put the whole in quotes',
-      '5:34 unknown key "9ms)": a comma ends a value inside of braces, so put the whole in quotes',
+      '5:21 "uniform(1ms" is not a duration: a comma ends a value inside braces, so put the whole value in quotes',
+      '5:34 unknown key "9ms)": a comma ends a value inside braces, so put the whole value in quotes',
     ],
   ],
   [
     "a comma that YAML takes for its own, in a fault without a kind",
     `${HEAD}faults: [{ at: uniform(1ms,9ms) }]\n`,
-    ['5:28 unknown key "9ms)": a comma ends a value inside of braces, so put the whole in quotes'],
+    ['5:28 unknown key "9ms)": a comma ends a value inside braces, so put the whole value in quotes'],
   ],
   [
     "numbers out of range",
@@ -177,9 +201,9 @@ const malformed: readonly (readonly [
     "names twice",
     "lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: [a, b, a, leader] }\nrun: { until: 1s }\nworkload: { clients: [b], thinkTime: 1ms }\n",
     [
-      '3:41 a second node is called "a"',
-      '3:44 "leader" cannot be a node\'s name: it means something in faults and links',
-      '5:23 a second node is called "b"',
+      '3:41 duplicate node name "a"',
+      '3:44 "leader" cannot be a node name: it is a keyword in faults and links',
+      '5:23 duplicate node name "b"',
     ],
   ],
   [
@@ -192,7 +216,7 @@ const malformed: readonly (readonly [
     `${HEAD}network:\n  regions: { eu: [n1, n8], n2: [n3] }\n  links: [{ from: n1, to: us }, { within: ue }, { between: [eu, n5] }]\n`,
     [
       '6:23 unknown node "n8" ~n1',
-      '6:28 the region "n2" has the name of something else',
+      '6:28 the region name "n2" is already used by a node, system, client group or keyword',
       '7:27 unknown node or region "us"',
       '7:43 unknown node or region "ue" ~eu',
       '7:65 unknown node or region "n5" ~n1',
@@ -201,7 +225,7 @@ const malformed: readonly (readonly [
   [
     "a client that crashes",
     `${HEAD}workload: { thinkTime: 10ms }\nfaults: [{ at: 10ms, crash: c1 }, { at: 20ms, pause: c1 }]\n`,
-    ['6:29 "c1" is a client; this can only happen to replicas'],
+    ['6:29 "c1" is a client; this fault applies only to replicas'],
   ],
   [
     "faults after the end",
@@ -213,10 +237,10 @@ const malformed: readonly (readonly [
     `${HEAD}faults:\n  - { at: 1ms, crush: n1 }\n  - { at: 1ms, crash: n1, pause: n2 }\n  - { crash: n1 }\n  - { at: 1ms }\n  - boom\n`,
     [
       '6:16 unknown key "crush" ~crash',
-      '7:34 a fault has either "crash" or "pause", not both',
+      '7:34 a fault must have either "crash" or "pause", not both',
       '8:5 "at" is missing',
       "9:5 a fault needs one of these keys",
-      "10:5 a fault is a map with one of these keys",
+      "10:5 a fault must be a map with one of these keys",
     ],
   ],
   [
@@ -225,7 +249,7 @@ const malformed: readonly (readonly [
     [
       '6:16 unknown key "crush" ~crash',
       '7:23 unknown node "n9" ~n1',
-      '8:29 unknown request "nothing"',
+      '8:36 unknown command "nothing"',
       "9:11 the fault is at 9s, but the run ends at 1s",
     ],
   ],
@@ -247,7 +271,7 @@ const malformed: readonly (readonly [
   [
     "an operation by hand in another workload's form",
     `${HEAD}workload: { thinkTime: 10ms }\nfaults: [{ at: 1ms, operation: c1, do: { delete: x } }, { at: 1ms, operation: c1, do: { delete: [x, 0, 2] } }]\n`,
-    ["6:97 delete has another form for these clients"],
+    ["6:97 delete has a different syntax for these clients"],
   ],
   [
     "operations by hand where there are no clients",
@@ -268,7 +292,7 @@ const malformed: readonly (readonly [
       "7:50 the message is sent at 1ms, not before the fault at 1ms",
       "8:54 the duration must be greater than 0",
       '9:16 there is no link from "n1" to itself',
-      '9:65 unknown kind of message "AppendEntry" ~AppendEntries',
+      '9:65 unknown message type "AppendEntry" ~AppendEntries',
       '10:5 "sent" is missing',
     ],
   ],
@@ -277,19 +301,19 @@ const malformed: readonly (readonly [
     `${HEAD}faults: [{ at: 1ms, every: 0s, crash: n1 }, { at: 1ms, until: 2ms, crash: n1 }, { at: 1ms, every: 1us, crash: n1 }]\n`,
     [
       "5:28 the duration must be greater than 0",
-      '5:56 "until" says when "every" ends, and there is no "every"',
-      "5:81 the plan has more than 32000 faults",
+      '5:56 "until" requires "every", because it ends the repetitions',
+      "5:81 the scenario schedules more than 32000 faults",
     ],
   ],
   [
     "more faults than a plan can have",
     `${HEAD}faults: [{ at: 1ms, every: 1us, crash: n1 }]\n`,
-    ["5:10 the plan has more than 32000 faults"],
+    ["5:10 the scenario schedules more than 32000 faults"],
   ],
   [
     "until without every",
     `${HEAD}faults: [{ at: 1ms, until: 2ms, crash: n1 }]\n`,
-    ['5:21 "until" says when "every" ends, and there is no "every"'],
+    ['5:21 "until" requires "every", because it ends the repetitions'],
   ],
   [
     "a nemesis beyond the end",
@@ -299,7 +323,7 @@ const malformed: readonly (readonly [
   [
     "a nemesis without a pause",
     `${HEAD}nemesis: { every: exponential(99us), quietPeriod: 0 }\n`,
-    ["5:19 the nemesis would draw 10101 faults, more than 10000"],
+    ["5:19 the nemesis would generate 10101 faults, more than 10000"],
   ],
   [
     "a workload that does nothing",
@@ -309,7 +333,7 @@ const malformed: readonly (readonly [
   [
     "a workload of both kinds",
     `${HEAD}workload: { rate: 3/s, thinkTime: 1s }\n`,
-    ["5:24 clients are either open loop (rate) or closed loop (think), not both"],
+    ["5:24 clients must be either open loop (rate) or closed loop (thinkTime), not both"],
   ],
   [
     "a wrong script",
@@ -336,7 +360,7 @@ const malformed: readonly (readonly [
   [
     "params with too many limits",
     `${HEAD}params: { c: { path: network.loss, range: [0, 1], choices: [0] } }\n`,
-    ["5:60 a parameter has a range or choices, not both"],
+    ["5:60 a parameter can have a range or choices, but not both"],
   ],
   [
     "unknown checks and metrics",
@@ -351,11 +375,11 @@ const malformed: readonly (readonly [
     "clients, roles and requests that the program does not have",
     "lightcone: 1\ntitle: T\ncluster: { program: ping }\nrun: { until: 1s }\nworkload: { thinkTime: 10ms }\nnemesis: { kinds: [crash, pause-leader] }\nfaults:\n  - { at: 1ms, crash: [n1, leader] }\n  - { at: 1ms, partition: [[followers], [rest]] }\n  - { at: 1ms, admin: n1, command: transfer-leadership }\n",
     [
-      '5:1 the program "ping" answers no clients, so a workload would get no answer',
+      '5:1 the program "ping" does not serve clients, so it cannot have a workload',
       '6:27 the program "ping" has no roles, so no node is "pause-leader"',
       '8:28 the program "ping" has no roles, so no node is "leader"',
       '9:29 the program "ping" has no roles, so no node is "followers"',
-      '10:29 the program "ping" knows no requests',
+      '10:36 the program "ping" has no admin commands',
     ],
   ],
   [
@@ -367,7 +391,7 @@ const malformed: readonly (readonly [
     "tokens for a store that does not look at them",
     "lightcone: 1\ntitle: T\nrun: { until: 1s }\ncluster: { program: multi-leader }\nworkload: { rate: 9/s, session: token }\n",
     [
-      '5:33 the program "multi-leader" keeps no sessions: with these options its answers may be old, and it looks at no token',
+      '5:33 the program "multi-leader" does not support sessions: with these options, it ignores tokens and may return stale data',
     ],
   ],
   [
@@ -377,13 +401,13 @@ const malformed: readonly (readonly [
       "program: raft, nodeOptions: { n2: { reads: local } }",
     ),
     [
-      '5:64 the program "raft" keeps no sessions: with these options its answers may be old, and it looks at no token',
+      '5:64 the program "raft" does not support sessions: with these options, it ignores tokens and may return stale data',
     ],
   ],
   [
     "a request that the program does not know",
     `${HEAD}faults: [{ at: 1ms, admin: leader, command: transfer-leader }, { at: 2ms, admin: leader, command: transfer-leadership }]\n`,
-    ['5:38 unknown request "transfer-leader" ~transfer-leadership'],
+    ['5:45 unknown command "transfer-leader" ~transfer-leadership'],
   ],
   [
     "partitions whose groups share a node",
@@ -398,8 +422,8 @@ const malformed: readonly (readonly [
     "rest where there is nothing that it could be the rest of",
     `${HEAD}faults: [{ at: 1ms, crash: rest }, { at: 1ms, cut: [n1, rest] }]\n`,
     [
-      '5:28 "rest" means something in the groups of a partition only',
-      '5:57 "rest" means something in the groups of a partition only',
+      '5:28 "rest" is allowed only in the groups of a partition',
+      '5:57 "rest" is allowed only in the groups of a partition',
     ],
   ],
   [
@@ -433,7 +457,7 @@ const malformed: readonly (readonly [
   [
     "an opening that leads to no question",
     `${HEAD}view: { opening: Watch. }\n`,
-    ["5:18 an opening leads to a question: add `predict`"],
+    ["5:18 `view.opening` requires a `predict` question"],
   ],
 ];
 

@@ -50,15 +50,18 @@ describe("a policy in a document", () => {
 
   it.each([
     ["{ preset: aws-skd }", /7:19: unknown preset "aws-skd"\n {2}did you mean "aws-sdk"\?/],
-    ["{ preset: aws-sdk@2 }", /version 2 of aws-sdk is not known here[^]*aws-sdk@3/],
+    ["{ preset: aws-sdk@2 }", /unknown version 2 of aws-sdk[^]*aws-sdk@3/],
     ["{ timeout: 5s, deadline: 1s }", /7:22: no attempt can time out: the deadline of 1s/],
     ["{ retry: {}, budget: { maxTokens: 5, retryCost: 14 } }", /the retry budget never allows a retry/],
     ["{ order: [circuitBreaker, retri] }", /unknown order "retri"\n {2}did you mean "retry"/],
     ["{ retry: { atempts: 3 } }", /unknown key "atempts"\n {2}did you mean "attempts"/],
-    ["{ retry: { jitter: ful } }", /"ful" is neither a range of shares nor a kind[^]*expected: 0%..100%/],
+    [
+      "{ retry: { jitter: ful } }",
+      /"ful" must be a percentage range or a jitter strategy[^]*expected: 0%..100%/,
+    ],
     [
       "{ retry: { jitter: decorrelated, multiplier: linear } }",
-      /7:52: decorrelated jitter multiplies the last wait/,
+      /7:52: decorrelated jitter multiplies the previous backoff/,
     ],
     [
       "{ circuitBreaker: { failureRateThreshold: 0.5 } }",
@@ -71,7 +74,9 @@ describe("a policy in a document", () => {
   it("takes the place of the settings that it has in its own words", () => {
     const beside = "  backoff: 10ms\n  overrides: { c1: { timeout: 1s } }";
     const errors = errorsOf(scenario("{ preset: aws-sdk }", beside));
-    expect(errors).toMatch(/8:3: "backoff" has no effect beside "policy"\n {2}expected: policy.retry.wait/);
-    expect(errors).toMatch(/9:22: "timeout" has no effect beside "policy"/);
+    expect(errors).toMatch(
+      /8:3: "backoff" cannot be combined with "policy"\n {2}expected: policy.retry.initialBackoff/,
+    );
+    expect(errors).toMatch(/9:22: "timeout" cannot be combined with "policy"/);
   });
 });

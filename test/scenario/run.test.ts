@@ -76,9 +76,9 @@ describe("a run", () => {
     const read = "    - { at: 1550ms, client: c1, read: x }\n";
     const explainVerdict = (source: string): string | undefined =>
       resultOf(open(source, [], file)).checks.find(({ name }) => name === "linearizable")?.why;
-    expect(explainVerdict(text)).toMatch(/^read x = 1 by c1 cannot be placed/);
+    expect(explainVerdict(text)).toMatch(/^read x = 1 by c1 cannot be linearized/);
     expect(explainVerdict(text.replace(read, read + read))).toMatch(
-      /^read x = 1 by process \d+ of c1 cannot be placed/,
+      /^read x = 1 by process \d+ of c1 cannot be linearized/,
     );
   });
 
@@ -111,7 +111,9 @@ describe("a run", () => {
     const text = readFileSync(file, "utf8");
     const scenario = open(text, [["cluster.options.backoff", "exponential(50ms)"]], file);
     const untraced = resultOf(scenario);
-    const claim = untraced.claims.find(({ description }) => description === "No slot was chosen.");
+    const claim = untraced.claims.find(
+      ({ description }) => description === "No value is chosen for any slot.",
+    );
     expect(claim).toMatchObject({ verdict: "invalid" });
     const traced = createRun(scenario, { trace: "full" });
     traced.advance();
@@ -170,7 +172,7 @@ run: { until: 1s }
     expect(run.advance()).toBe("budget");
     const result = run.result();
     expect(result).toMatchObject({ verdict: "unknown" });
-    expect(result.budget).toMatch(/^100\d{3} events under way at once for \d+ operations?$/);
+    expect(result.budget).toMatch(/^100\d{3} pending events for \d+ operations?$/);
     const again = createRun(open(DOUBLING));
     let how = again.advance({ maxEvents: 7_777 });
     while (how === "running") how = again.advance({ maxEvents: again.cluster.events + 7_777 });

@@ -384,7 +384,7 @@ run: { until: 20s }`;
 clients:
   c: { calls: q, rate: 100/s, arrivals: constant, maxOperations: 3, mix: { write: 1 }, policy: { retry: { initialBackoff: 1s, jitter: 100% } } }
 run: { until: 10s }`;
-    expect(titles(text)).toEqual(["3 of 3 requests succeeded", "1 send refused"]);
+    expect(titles(text)).toEqual(["3 of 3 requests succeeded", "1 send rejected"]);
   });
 
   it("includes the updates that a store applied twice", () => {

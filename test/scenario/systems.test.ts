@@ -76,7 +76,7 @@ clients: { people: { calls: web, rate: 5/s }, robots: { calls: mail, rate: 5/s }
     run.advance();
     expect(run.result()).toMatchObject({
       verdict: "unknown",
-      checks: [{ why: "web: service keeps no data; mail: service keeps no data" }],
+      checks: [{ why: "web: service stores no data; mail: service stores no data" }],
     });
     expect(resultOf(open(servers)).verdict).toBe("valid");
   });
@@ -142,7 +142,7 @@ describe("a document of several systems is refused", () => {
     [
       "that nobody calls",
       `${store}  spare: { program: raft }\n${people}`,
-      '6: nobody calls the system "spare"',
+      '6: no client or system calls the system "spare"',
     ],
     [
       "with a call to a system that is not there",
@@ -152,12 +152,12 @@ describe("a document of several systems is refused", () => {
     [
       "with one name for two things",
       `${store}clients:\n  store: { calls: store, rate: 1/s }\n`,
-      '7: a second system or group is called "store"',
+      '7: duplicate system or group name "store"',
     ],
     [
       "with clients that the system cannot answer",
       `${store}clients:\n  people: { kind: transactions, calls: store, rate: 1/s }\n`,
-      '7: the program "raft" of "store" does not answer the operations of "transactions"',
+      '7: the program "raft" of "store" does not support the workload "transactions"',
     ],
     [
       "with two kinds of clients at one system",
@@ -167,12 +167,12 @@ describe("a document of several systems is refused", () => {
     [
       "with an invariant of a program that is not there",
       `${store}${people}checks: [primary-backup/log-matching]\n`,
-      '8: "primary-backup/log-matching" is an invariant of the program "primary-backup", which no system here runs: the nearest here is "raft/log-matching"',
+      '8: "primary-backup/log-matching" is an invariant of the program "primary-backup", which no system here runs: the closest match is "raft/log-matching"',
     ],
     [
       "with a leader of nobody knows which",
       `${store}  other: { program: raft }\n${people}  robots: { calls: other, rate: 1/s }\nfaults: [{ at: 1s, crash: leader }]\n`,
-      "10: several systems have a leader: say whose",
+      "10: several systems have a leader: specify the system",
     ],
     [
       "with a misspelt role",
@@ -182,32 +182,32 @@ describe("a document of several systems is refused", () => {
     [
       "beside a single one",
       `${store}cluster: { program: raft }\n`,
-      '4: a document has either "cluster" (one system) or "services" (several), not both',
+      '4: a scenario must have either "cluster" (one system) or "services" (several), but not both',
     ],
     [
       "with the clients of a single one",
       "services:\n  web: { serviceTime: 1ms }\nworkload: { rate: 1/s }\n",
-      '6: beside "services", clients are described by "clients"',
+      '6: with "services", clients must be defined under "clients"',
     ],
     [
       "whose only system watches another",
       "cluster: { program: sentinel }\n",
-      '4: the program "sentinel" works on another system: describe both under "services"',
+      '4: the program "sentinel" calls another system: define both under "services"',
     ],
     [
       "with a monitor of a program that it does not understand",
       `${store}  monitor: { program: sentinel }\n${people}`,
-      '6: the program "sentinel" cannot work on "store", whose program is "raft"',
+      '6: the program "sentinel" cannot call "store", whose program is "raft"',
     ],
     [
       "with a monitor that watches itself",
       "services:\n  store: { program: sentinel }\n",
-      '5: the program "sentinel" cannot work on "store", whose program is "sentinel"',
+      '5: the program "sentinel" cannot call "store", whose program is "sentinel"',
     ],
     [
       "with a directory that names no nodes",
       `${store}clients:\n  people: { calls: store, discovery: store, rate: 1/s }\n`,
-      '7: "store" is no directory: its program "raft" names no node to ask',
+      '7: "store" cannot be used for discovery: its program "raft" does not direct clients to a node',
     ],
     [
       "with more nodes in all than one system may have",

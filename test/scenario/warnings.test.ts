@@ -61,7 +61,7 @@ run: { until: 1s }
 `),
     );
   const refused = [
-    'The workload asks for read, which the program "queue" of "jobs" does not support: each one that gets there fails. Remove read from the operations of `clients.p`.',
+    'The workload uses read, which the program "queue" of "jobs" does not support: each one that gets there fails. Remove read from the operations of `clients.p`.',
   ];
   expect(warnings("s: { program: cache, calls: jobs }")).toEqual(refused);
   expect(warnings("s: { program: load-balancer, calls: shop }, shop: { calls: jobs }")).toEqual(refused);
@@ -187,7 +187,7 @@ clients: { p: { calls: q, rate: 10/s, keys: 100, mix: ${mix} } }
 run: { until: 1s }
 `),
     );
-  const blocked = [expect.stringContaining('which "q" repeats without limit')];
+  const blocked = [expect.stringContaining('which "q" retries without limit')];
   expect(warnings("{ program: queue, consumer: w }")).toEqual(blocked);
   expect(warnings("{ program: stream, consumerGroups: { g: { consumer: w } } }")).toEqual(blocked);
   expect(warnings("{ program: queue, consumer: w, delivery: at-most-once }")).toEqual([]);

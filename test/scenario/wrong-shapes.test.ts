@@ -11,8 +11,8 @@ const parse = (...setting: SettingText) => parseScenario(SOURCE, "a.yaml", { set
 
 it.each([
   ["clients.u.keys", "{ count: 100, zipf: 1.1 }", 'belongs in "popularity"', undefined],
-  ["clients.u.keyDistribution", "{ zipf: 1.1 }", "a popularity is expected", "zipf(1.1)"],
-  ["clients.u.keyDistribution", "{ alpha: 1.1 }", "a popularity is expected", undefined],
+  ["clients.u.keyDistribution", "{ zipf: 1.1 }", "a key distribution is expected", "zipf(1.1)"],
+  ["clients.u.keyDistribution", "{ alpha: 1.1 }", "a key distribution is expected", undefined],
   ["services.pay.serviceTime", "{ uniform: [1ms, 2ms] }", "a distribution is expected", "uniform(1ms, 2ms)"],
   ["services.q.order", "lifo", 'only the "queue" of a service', undefined],
   ["services.q.order", "fifp", "unknown order", "fifo"],

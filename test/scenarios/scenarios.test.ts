@@ -57,8 +57,8 @@ it("there are scenarios", () => {
 });
 
 it.each([
-  ["overload/retry-storm.yaml", "rate", "100/s", "Before the pause every request is answered."],
-  ["overload/retry-storm.yaml", "rate", "200/s", "Before the pause every request is answered."],
+  ["overload/retry-storm.yaml", "rate", "100/s", "Before the pause, every request succeeds."],
+  ["overload/retry-storm.yaml", "rate", "200/s", "Before the pause, every request succeeds."],
 ] as const)("%s with %s=%s keeps the claim: %s", (file, name, value, say) => {
   const run = createRun(open(file, [[name, value]]));
   run.advance();

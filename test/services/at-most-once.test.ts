@@ -136,7 +136,7 @@ faults: [{ at: 3s, ${fault}, for: 2s }]
 run: { until: 15s }`),
     ).summary;
   const { title, detail } = summaryWith("pause: db");
-  expect(title).toMatch(/^\d+ messages given up without a successful response$/);
+  expect(title).toMatch(/^\d+ messages abandoned without a successful response$/);
   expect(detail).toContain("every update has reached the store or still can");
   expect(summaryWith("cut: [w1, db1]").others[0]!.title).toMatch(/^\d+ messages lost$/);
 });

@@ -27,6 +27,6 @@ checks: [linearizable]
     [2030, "read", "ok", undefined],
   ]);
   expect(run.result().checks).toMatchObject([
-    { name: "linearizable", verdict: "inapplicable", why: "service keeps no data" },
+    { name: "linearizable", verdict: "inapplicable", why: "service stores no data" },
   ]);
 });

@@ -229,7 +229,7 @@ describe("a saved tree", () => {
     const change: Change = { do: "set", path: "network.loss", value: "0.1" };
     const many = { name: "many", parent: 0, changes: Array.from({ length: 1_001 }, () => change) };
     expect(await session.restore({ ...saved, branches: [many], shown: 0 })).toMatchObject({
-      error: [{ problem: expect.stringContaining("more changes than can be opened") }],
+      error: [{ problem: expect.stringContaining("too many changes to restore") }],
     });
     const other = await session.restore({ ...saved, engine: "lightcone/0.0.1" });
     expect(other.ok && other.value.notice).toContain("lightcone/0.0.1");

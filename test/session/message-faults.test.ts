@@ -53,7 +53,7 @@ test("a message that is delayed has its new arrival in the frame, and arrives by
   const arrivesUs = before.arrivesUs + 30_000;
   expect(frame.messages.find((message) => isSame(message, before))).toEqual({ ...before, arrivesUs });
   expect(end.timeUs).toBe(arrivesUs);
-  expect(end.text).toMatch(/^[nc]\d hears /);
+  expect(end.text).toMatch(/^[nc]\d receives /);
 });
 
 test("a message that is dropped is doomed in the frame, and ends as dropped where it would have arrived", async () => {

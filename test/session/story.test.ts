@@ -21,16 +21,16 @@ const lineText = ({ timeUs, text }: StoryLine): string => `${timeUs / 1e6} ${tex
 test("a stale read's story has the fault, both leaders, and where the missed write was", async () => {
   expect(await storyOf("consensus/lease-read", "linearizable")).toEqual([
     "0 n1 leads",
-    "0.5 c2 asks: write x 1",
-    "0.512 n1 answers c2: done",
+    "0.5 c2 requests: write x 1",
+    "0.512 n1 responds to c2: done",
     "0.99 clock of n1 runs 90% slow",
     "1 partition n1 c1 | n2 n3 n4 n5 c2",
     "1.165752 n3 leads, too",
-    "1.48 c2 asks: write x 2",
-    "1.488 n3 answers c2: done",
-    "1.55 c1 asks: read x",
+    "1.48 c2 requests: write x 2",
+    "1.488 n3 responds to c2: done",
+    "1.55 c1 requests: read x",
     "1.552 x = 1 at n1; x = 2 at n2 n3 n4 n5",
-    "1.554 n1 answers c1: 1",
+    "1.554 n1 responds to c1: 1",
   ]);
 });
 

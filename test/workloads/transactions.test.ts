@@ -145,7 +145,7 @@ describe("transactions that are spelt out", () => {
     const parsed = parseScenario(documentOf({ script }), "f.yaml");
     expect(parsed).toMatchObject({
       ok: false,
-      error: [{ problem: "transactions of the style list-append do not write registers", found: "w" }],
+      error: [{ problem: "list-append transactions cannot write registers", found: "w" }],
     });
   });
 });

@@ -80,7 +80,7 @@ export function lastOf<T>(list: AppendList<T>): T | undefined {
 
 /** Truncates the list to `length` values. Does nothing if it is no longer than that. */
 export function truncate<T>(list: AppendList<T>, length: number): void {
-  assert(length >= (list.fold?.count ?? 0), "a list is cut back to values that were folded");
+  assert(length >= (list.fold?.count ?? 0), "cannot truncate a list below its folded prefix");
   if (length < list.length) list.length = Math.max(0, length);
 }
 

@@ -11,7 +11,7 @@ const RETAINED_VALUES = 512;
  * because the digests of discarded chunks are cached.
  */
 export function foldList(list: AppendList<unknown>, count: number, result: unknown): void {
-  assert(count <= list.length, "more values are folded than the list has");
+  assert(count <= list.length, "cannot fold more values than the list contains");
   const known = list.fold?.chunks ?? 0;
   const folded = Math.max(known, Math.floor((count - RETAINED_VALUES) / CHUNK_SIZE));
   if (list.spineShared) list.chunks = list.chunks.slice();

@@ -12,12 +12,12 @@ interface FaultParts {
 const FORMATTERS: Readonly<Record<string, (told: FaultParts) => string>> = {
   "clock-step": ({ whom, rest, tail }) => `clock of ${whom} steps ${rest}${tail}`,
   "clock-drift": ({ whom, rest, tail }) =>
-    `clock of ${whom} ${rest === "none" ? "keeps time" : `runs ${rest}`}${tail}`,
-  "slow-node": ({ whom, rest, tail }) => `slow processor ${whom} ${rest}${tail}`,
+    `clock of ${whom} ${rest === "none" ? "stops drifting" : `runs ${rest}`}${tail}`,
+  "slow-node": ({ whom, rest, tail }) => `slow CPU ${whom} ${rest}${tail}`,
   "disk-stall": ({ whom, tail }) => `disk of ${whom} stalls${tail}`,
   "disk-slow": ({ whom, rest, tail }) => `slow disk ${whom} ${rest}${tail}`,
   "disk-lose-writes": ({ whom, tail }) => `disk of ${whom} loses writes${tail}`,
-  reseed: ({ whom }) => `luck of seed ${whom}`,
+  reseed: ({ whom }) => `switch to seed ${whom}`,
   "drop-message": ({ whom, tail }) => `drop ${whom}${tail}`,
   "delay-message": ({ whom, rest, tail }) => `delay ${whom} ${rest}${tail}`,
 };

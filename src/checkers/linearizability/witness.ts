@@ -122,25 +122,26 @@ function describeCulprit(
   budget: Budget,
 ): string {
   if (culprit.type === "fail" && !isObservedMismatch(culprit)) {
-    return `certainly did not take effect, but without it the operations before cannot be explained`;
+    return `definitely failed, but the earlier operations cannot be explained unless it took effect`;
   }
   const wrong = model.blame?.(culprit, operations);
   if (wrong !== undefined) return wrong;
   if (operations.length > maxExplainedOperations(model))
-    return `cannot be placed: no order of the ${formatOperationCount(operations.length - 1)} on ${culprit.key ?? model.noun} agrees with it`;
+    return `cannot be linearized: no order of the ${formatOperationCount(operations.length - 1)} on ${culprit.key ?? model.noun} is consistent with it`;
   const { findUseful: _, ...whole } = model;
   const partition = toPartition(culprit.key, historyPrefix(operations, prefix.entries), whole);
   const others = formatOperationCount(partition.completed.length + partition.open.length - 1);
   const object = culprit.key ?? model.noun;
   const states = findStates(partition, model, budget);
-  if (states === undefined) return `cannot be placed: no order of the ${others} before it agrees with it`;
-  if (others === "0 operations") return `cannot be placed: ${object} is ${states[0] ?? "?"} at first`;
+  if (states === undefined)
+    return `cannot be linearized: no order of the ${others} before it is consistent with it`;
+  if (others === "0 operations") return `cannot be linearized: ${object} is initially ${states[0] ?? "?"}`;
   const every =
     others === "1 operation" ? "the only operation before it" : `every order of the ${others} before it`;
   const stateList = states.join(" or ");
   if (states.length > 3 && stateList.length > MAX_STATE_LIST_LENGTH)
-    return `cannot be placed: ${every} leaves ${object} in one of ${states.length} states, none of which agrees with it`;
-  return `cannot be placed: ${every} leaves ${object} = ${stateList}`;
+    return `cannot be linearized: ${every} leaves ${object} in one of ${states.length} states, none of which is consistent with it`;
+  return `cannot be linearized: ${every} leaves ${object} = ${stateList}`;
 }
 
 /**

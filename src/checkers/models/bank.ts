@@ -30,7 +30,7 @@ function createBank(
 ): Model<Total> {
   return {
     name,
-    about: `transfer {from, to, amount}, read all balances: their sum stays, ${balanceRule}`,
+    about: `transfer {from, to, amount}, read all balances: their sum is constant, ${balanceRule}`,
     noun: "the bank",
     operations: [...READS, "transfer"],
     misfit: findMismatch,
@@ -54,7 +54,7 @@ function createBank(
     describe: (total) =>
       total.amount === undefined
         ? "not known"
-        : `${total.amount} in all${hasOverdraft ? "" : ", no account below 0"}`,
+        : `${total.amount} in total${hasOverdraft ? "" : ", no account below 0"}`,
     blame: (operation, operations) =>
       isRead(operation) ? blame(operation, amount ?? totalOf(operations), hasOverdraft) : undefined,
     isObserver: (operation) => !isRead(operation) || amount !== undefined,
@@ -81,7 +81,7 @@ function totalOf(operations: readonly Operation[]): number | undefined {
 function blame({ output }: Operation, total: number | undefined, hasOverdraft: boolean): string | undefined {
   const balances = balancesOf(output);
   const sum = sumOf(balances);
-  if (total !== undefined && sum !== total) return `adds up to ${sum}, and the bank holds ${total} in all`;
+  if (total !== undefined && sum !== total) return `adds up to ${sum}, but the bank's total is ${total}`;
   const isBelow = !hasOverdraft && balances.some((one) => typeof one === "number" && one < 0);
   return isBelow ? "has an account below 0" : undefined;
 }
@@ -133,16 +133,20 @@ function findMismatch(operation: Operation): ModelMismatch | undefined {
     if (typeof output === "object" && output !== null) {
       const found = balancesOf(output).find((one) => !isBalance(one));
       if (found === undefined) return undefined;
-      return { part: "output", problem: "a balance is a whole number", found, accepted: ["150 for 1.50"] };
+      return { part: "output", problem: "a balance must be an integer", found, accepted: ["150 for 1.50"] };
     }
-    return { part: "output", problem: "a read returns all balances", accepted: ["{0 10, 1 90}", "[10 90]"] };
+    return {
+      part: "output",
+      problem: "a read must return all balances",
+      accepted: ["{0 10, 1 90}", "[10 90]"],
+    };
   }
   const transfer = (typeof input === "object" && input !== null ? input : {}) as { [name: string]: Value };
   // EDN writes the names as keywords.
   if (typeof (transfer["amount"] ?? transfer[":amount"]) === "number") return undefined;
   return {
     part: "input",
-    problem: "a transfer says from where, to where and how much",
+    problem: "a transfer must have a source, a destination and an amount",
     accepted: ["{:from 0, :to 1, :amount 5}", '{"from":0,"to":1,"amount":5}'],
   };
 }

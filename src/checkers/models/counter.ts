@@ -69,7 +69,7 @@ function findMismatch(operation: Operation): ModelMismatch | undefined {
   if (isRead(operation))
     return type !== "ok" || isNumber(output)
       ? undefined
-      : { part: "output", problem: "a read of a counter returns a number", accepted: ["7", "nil for 0"] };
+      : { part: "output", problem: "a read of a counter must return a number", accepted: ["7", "nil for 0"] };
   if (Number.isSafeInteger(input) || (f !== "add" && input === null)) return undefined;
   // A sum of fractions depends on the order of the additions and on the store's rounding.
   if (typeof input === "number")

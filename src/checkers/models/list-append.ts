@@ -55,7 +55,7 @@ function findMismatch(operation: Operation): ModelMismatch | undefined {
     return undefined;
   return {
     part: "output",
-    problem: "a read returns the list",
+    problem: "a read must return a list",
     accepted: ["[1, 2]", "nil for an empty list"],
   };
 }

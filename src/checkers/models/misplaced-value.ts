@@ -13,13 +13,13 @@ export function findMisplacedValue(
   if (type === "ok" && kind.isRead && input !== null && toCanonicalJson(input) !== toCanonicalJson(output))
     return {
       part: "input",
-      problem: `a ${f} takes no value, and the object is named by \`key\``,
+      problem: `a ${f} takes no value (use \`key\` to name the object), so its input must be null`,
       accepted: ["null"],
     };
   if (type === "ok" && kind.isWrite && input === null && output !== null)
     return {
       part: "output",
-      problem: `this ${f} was invoked with nothing, and it does not end with a value`,
+      problem: `this ${f} was invoked without a value, so it must complete with null`,
       accepted: ["the written value in the invocation", "null"],
     };
   if (f !== "cas" || (Array.isArray(input) && input.length === 2)) return undefined;

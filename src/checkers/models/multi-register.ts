@@ -98,13 +98,15 @@ function findMismatch({ f, type, input, output }: Operation): ModelMismatch | un
     if (isValid) return undefined;
     return {
       part,
-      problem: "a transaction is a list of micro-operations",
+      problem: "a transaction must be a list of micro-operations",
       accepted: ["[[:r :x 1] [:w :y 2]]"],
     };
   }
   if (READS.includes(f)) {
     if (type !== "ok" || isMap(output)) return undefined;
-    return { part: "output", problem: "a read returns registers by name", accepted };
+    return { part: "output", problem: "a read must return a map of registers to values", accepted };
   }
-  return isMap(input) ? undefined : { part: "input", problem: "a write takes registers by name", accepted };
+  return isMap(input)
+    ? undefined
+    : { part: "input", problem: "a write takes a map of registers to values", accepted };
 }

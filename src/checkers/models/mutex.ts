@@ -9,7 +9,7 @@ const ACQUIRES = ["acquire", "lock"];
  */
 export const mutex: Model<boolean> = {
   name: "mutex",
-  about: "acquire and release a lock that only one may hold (also lock, unlock)",
+  about: "acquire and release an exclusive lock (also lock, unlock)",
   noun: "the lock",
   operations: [...ACQUIRES, "release", "unlock"],
   misfit: () => undefined,

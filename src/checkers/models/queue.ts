@@ -39,11 +39,15 @@ export function isEmptyDequeue({ f, type, output }: Operation): boolean {
 export function findQueueMismatch(operation: Operation): ModelMismatch | undefined {
   const { f, type, output } = operation;
   if (f === "drain" && type === "ok" && output !== null && !Array.isArray(output))
-    return { part: "output", problem: "a drain returns the elements", accepted: ["[1 2]", "nil for none"] };
+    return {
+      part: "output",
+      problem: "a drain must return the elements",
+      accepted: ["[1 2]", "nil for none"],
+    };
   if (operation.f !== "enqueue" || operation.input !== null) return undefined;
   return {
     part: "input",
-    problem: "nil cannot be enqueued, for it means an empty queue",
+    problem: "nil means an empty queue, so an enqueued element must be another value",
     accepted: ["any value but nil"],
   };
 }

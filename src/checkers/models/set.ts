@@ -47,7 +47,7 @@ function findMismatch(operation: Operation): ModelMismatch | undefined {
     return undefined;
   return {
     part: "output",
-    problem: "a read returns the elements",
+    problem: "a read must return the elements",
     accepted: ["[1, 2]", "#{1 2}", "nil for an empty set"],
   };
 }
@@ -76,7 +76,7 @@ function blame(read: Operation, operations: readonly Operation[]): string | unde
   if (missing.size > 0)
     return `lacks ${joinTruncated([...missing], ", ")}, which ${missing.size === 1 ? "was" : "were"} added before it began`;
   return unexplained.size > 0
-    ? `has ${joinTruncated([...unexplained], ", ")}, which nobody had added`
+    ? `has ${joinTruncated([...unexplained], ", ")}, which no operation had added`
     : undefined;
 }
 

@@ -42,11 +42,11 @@ export function checkPramBySearch(
   const process = findUnexplainedProcess(operations, model, budget);
   if (budget.exceeded !== undefined) return undefined;
   if (process === undefined)
-    return { verdict: "valid", why: "For each process an order was found that explains its own answers." };
+    return { verdict: "valid", why: "For each process, there is an order that explains its results." };
   const caller = callerOf(operations.find((one) => one.process === process)!);
   return {
     verdict: "invalid",
-    why: `No order of what all have changed explains what ${caller} was answered.`,
+    why: `No order of the updates explains the results that ${caller} received.`,
   };
 }
 
@@ -67,7 +67,7 @@ export function checkCausalBySearch(
   if (wrong !== undefined)
     return {
       verdict: "invalid",
-      why: `${describeOperation(wrong)} ${model.blame!(wrong, operations)}, whatever it has seen.`,
+      why: `${describeOperation(wrong)} ${model.blame!(wrong, operations)}, regardless of which operations it observed.`,
       stranger: wrong,
     };
   if (operations.length > MAX_CAUSAL_OPERATIONS || model.under !== undefined) return undefined;
@@ -75,10 +75,10 @@ export function checkCausalBySearch(
   const found = new CausalitySearch(operations, model, level, budget).run();
   if (found === "running") return undefined;
   return found === "found"
-    ? { verdict: "valid", why: "For each operation a past was found that explains its answer." }
+    ? { verdict: "valid", why: "Each operation has a causal past that explains its result." }
     : {
         verdict: "invalid",
-        why: "Whatever each operation may have seen, that does not explain every answer.",
+        why: "No choice of causal pasts explains every result.",
       };
 }
 
@@ -93,7 +93,7 @@ export function checkByContent(
   if (elementOf !== undefined && name.startsWith("causal")) {
     const stranger = findThinAirDequeue(operations, elementOf);
     if (stranger === undefined) return undefined;
-    const why = `${toCanonicalJson(stranger.output)} was taken out of the queue, and never put in.`;
+    const why = `${toCanonicalJson(stranger.output)} was dequeued but never enqueued.`;
     return { verdict: "invalid", why, stranger, pattern: "ThinAirRead" };
   }
   if (amountOf === undefined) return undefined;
@@ -104,8 +104,11 @@ export function checkByContent(
   const isSatisfiable = isCounterConsistent(operations, counter, setFinders[name]!, new Budget(options));
   if (isSatisfiable === undefined) return undefined;
   return isSatisfiable
-    ? { verdict: "valid", why: "What was read is the sum of adds that each read may have seen." }
-    : { verdict: "invalid", why: "Whichever adds this level lets the reads see, their sums are others." };
+    ? { verdict: "valid", why: "Each read returned the sum of a set of adds that it may have observed." }
+    : {
+        verdict: "invalid",
+        why: "The values read do not match the sums of any adds that this level allows the reads to observe.",
+      };
 }
 
 /** Returns a dequeue of an element that was never enqueued. */

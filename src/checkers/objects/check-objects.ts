@@ -66,7 +66,7 @@ export function checkObjectLevels(
 }
 
 const FAILED_CAS_EXPLANATION =
-  "All that was read and written can be put in orders that keep the order of each process, but in none of them was every cas that was refused rightly refused.";
+  "The reads and writes have orders that preserve process order, but none of these orders explains every failed cas.";
 
 /** For histories with at least this many operations, the cheap levels are checked before stronger ones. */
 const LONG_HISTORY_OPERATIONS = 50_000;
@@ -249,7 +249,7 @@ class ObjectChecker {
     }
     return {
       verdict: "unknown",
-      why: `Whether the ${this.#operations.length} operations can be put in one order is not known: ${describeExceeded(budget.exceeded!)}.`,
+      why: `Whether the ${this.#operations.length} operations have a valid total order is unknown: ${describeExceeded(budget.exceeded!)}.`,
       budget: budget.exceeded!,
     };
   }
@@ -270,17 +270,20 @@ class ObjectChecker {
     const named = operations.map((operation) => this.#nameOf(operation)).join("; ");
     return {
       verdict: "invalid",
-      why: operations.length <= MAX_LISTED_OPERATIONS ? `${why} So it is with these alone: ${named}.` : why,
+      why:
+        operations.length <= MAX_LISTED_OPERATIONS
+          ? `${why} These operations alone cause the violation: ${named}.`
+          : why,
       witness: { operations, relations: orderRelations(operations, false) },
     };
   }
 
   #orderFound(): string {
-    return `One order of the ${formatOperationCount(this.#operations.length)} was found that keeps the order of each process and explains every answer.`;
+    return `An order of the ${formatOperationCount(this.#operations.length)} preserves process order and explains every result.`;
   }
 
   #noOrder(): string {
-    return `Every order of the ${formatOperationCount(this.#operations.length)} that keeps the order of each process was tried, and none explains every answer.`;
+    return `Every order of the ${formatOperationCount(this.#operations.length)} that preserves process order was tried, and none explains every result.`;
   }
 
   #checkWithReadsFrom(readings: ReadCandidates, name: string, find: FindViolation): LevelResult {
@@ -291,19 +294,19 @@ class ObjectChecker {
       case "valid":
         return {
           verdict: "valid",
-          why: `Nothing in the ${size} contradicts ${name}${tried.isCertain ? "" : ", for one way to tell who read from whom where a value was written twice"}.`,
+          why: `Nothing in the ${size} contradicts ${name}${tried.isCertain ? "" : ", under one assignment of reads to writes (some values were written more than once)"}.`,
         };
       case "invalid":
         return this.#explain(tried.history, tried.violation, find, budget);
       case "exhausted":
         return this.#withWitness(
-          `Some values were written more than once, and each of the ${tried.ways} ways to tell who read them from whom contradicts ${name}.`,
+          `Some values were written more than once, and each of the ${tried.ways} assignments of reads to writes contradicts ${name}.`,
           name,
         );
       case "unknown":
         return {
           verdict: "unknown",
-          why: `Whether the ${size} satisfy ${name} is not known: ${describeExceeded(budget.exceeded!)}.`,
+          why: `Whether the ${size} satisfy ${name} is unknown: ${describeExceeded(budget.exceeded!)}.`,
           budget: budget.exceeded!,
         };
     }

@@ -39,7 +39,7 @@ export class Explanation {
       operations: this.#involved(path),
       arrows: this.#arrows(path),
       explain: (name) =>
-        `${name(reader)} misses ${name(write)}, which must come before it: what it shows goes on from the initial value without it.${this.#reasons(path, name)}`,
+        `${name(reader)} misses ${name(write)}, which must come before it: its result derives from the initial value without that write.${this.#reasons(path, name)}`,
     };
   }
 
@@ -52,7 +52,7 @@ export class Explanation {
       arrows: this.#arrows(path),
       explain: (name) => {
         const cycle = path.map(({ from }) => from).filter((from) => this.#isOperation(from));
-        return `No order explains what was read: it would have to go in a circle, ${joinTruncated(cycle.map(name), ", then ")}, and back to the first.${this.#reasons(path, name)}`;
+        return `No order explains the reads, because the required order is a cycle: ${joinTruncated(cycle.map(name), ", then ")}, and back to the first.${this.#reasons(path, name)}`;
       },
     };
   }

@@ -31,7 +31,7 @@ export function explainLinearizable(
     case "valid":
       return {
         verdict: "valid",
-        why: `The ${size} can be put in order, each at one moment between its invocation and its completion.`,
+        why: `The ${size} can be ordered so that each takes effect atomically between its invocation and its completion.`,
       };
     case "unknown":
       return unknown(result, size);
@@ -52,7 +52,7 @@ export function explainLinearizable(
 function unknown({ budget }: LinearizableResult, size: string): LevelResult {
   return {
     verdict: "unknown",
-    why: `Whether the ${size} can be put in order is not known: ${describeExceeded(budget!)}.`,
+    why: `Whether the ${size} are linearizable is unknown: ${describeExceeded(budget!)}.`,
     budget: budget!,
   };
 }
@@ -61,7 +61,7 @@ function explainWitness({ because, key, culprit, isShortest }: Witness): string 
   // A failed culprit has no result to explain. The violation is that other operations depend on it.
   if (culprit.type === "fail" && !isObservedMismatch(culprit)) return `${because}.`;
   const on = key === undefined ? "" : ` on ${key}`;
-  const without = isShortest ? ` Leave the ${culprit.f} out, and one does.` : "";
+  const without = isShortest ? ` Without the ${culprit.f}, a valid order exists.` : "";
   return `${because}. No order of the operations${on} explains this ${culprit.f}.${without}`;
 }
 

@@ -36,7 +36,7 @@ export function findReadCandidates(
 ): ReadCandidates | UnknownReadsFrom {
   const { texts } = model;
   if (texts === undefined)
-    return { why: `Who read from whom cannot be told from what ${model.noun} answered.` };
+    return { why: `The reads-from relation cannot be inferred from the results of ${model.noun}.` };
   const siblings = operations.find(hasSiblings);
   if (siblings !== undefined) return { why: describeSiblings(siblings) };
   const isUseful = findUseful(operations, model);
@@ -52,7 +52,7 @@ export function findReadCandidates(
     const found = text === undefined ? undefined : decomposers[layout.key[index]!]!.versionsOf(text);
     if (text !== undefined && found === undefined)
       return {
-        why: `What ${describeOperation(counted[index]!)} returned can be put together in too many ways.`,
+        why: `Too many combinations of writes can explain the result of ${describeOperation(counted[index]!)}.`,
       };
     candidates.push(found);
   }
@@ -118,7 +118,7 @@ export function hasSiblings({ output }: Operation): boolean {
 }
 
 export function describeSiblings(read: Operation): string {
-  return `${describeOperation(read)} returned several values at once, siblings, of which a register has only one.`;
+  return `${describeOperation(read)} returned several values (siblings), but a register holds only one.`;
 }
 
 /**

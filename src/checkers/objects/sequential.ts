@@ -65,7 +65,7 @@ function noOrder({ layout }: ObservedHistory): Violation {
     operations: Array.from(layout.operations.keys()),
     arrows: [],
     explain: (name) =>
-      `Every order of these operations that keeps each process's own was tried, and none gives the answers that were given: ${joinTruncated(Array.from(layout.operations.keys(), name), "; ")}.`,
+      `Every order of these operations that preserves process order was tried, and none produces the observed results: ${joinTruncated(Array.from(layout.operations.keys(), name), "; ")}.`,
   };
 }
 

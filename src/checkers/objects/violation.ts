@@ -34,6 +34,7 @@ export function findThinAir({ reads }: ObservedHistory): Violation | undefined {
     pattern: "ThinAirRead",
     operations: [read],
     arrows: [],
-    explain: (name) => `What ${name(read)} found was never written, or only by operations that failed.`,
+    explain: (name) =>
+      `${name(read)} returned a value that was never written, or was written only by failed operations.`,
   };
 }

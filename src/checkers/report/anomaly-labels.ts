@@ -1,9 +1,9 @@
 /** Descriptions of Adya's anomalies (Weak Consistency, MIT 1999). */
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
   G0: "a write cycle: transactions overwrote each other",
-  G1a: "an aborted read: what was read was never committed",
-  G1b: "an intermediate read: its writer wrote over it before the commit",
-  G1c: "circular information flow: transactions depend on what each other wrote",
+  G1a: "an aborted read: a transaction read a value that was never committed",
+  G1b: "an intermediate read: a transaction read a value that its writer overwrote before committing",
+  G1c: "circular information flow: transactions depend on each other's writes",
   "G-single":
     "a cycle with one anti-dependency: one write was missed, and what came after it was seen or overwritten",
   "G2-item":

@@ -88,7 +88,7 @@ export function levelsFor(
 ): Result<readonly string[], InputError[]> {
   if (family === "transactions" && staleBy !== undefined) return err([STALENESS_NOT_APPLICABLE]);
   if (staleBy !== undefined && !isRegisterLike(model)) {
-    const problem = `staleness is defined for registers, and the model is ${model.name}`;
+    const problem = `staleness is defined for registers, but the model is ${model.name}`;
     return err([{ ...STALENESS_NOT_APPLICABLE, problem }]);
   }
   return parseLevelList(level ?? DEFAULT_LEVELS[family], family);
@@ -98,7 +98,7 @@ const STALENESS_NOT_APPLICABLE: InputError = {
   file: "--max-staleness",
   line: 0,
   column: 0,
-  problem: "the staleness of reads is measured for single operations only, and these are transactions",
+  problem: "the staleness of reads is measured for single operations only, but this history has transactions",
 };
 
 /**

@@ -12,7 +12,7 @@ export function guessModel(operations: readonly Operation[]): {
   const names = Array.from(new Set(seen.map(({ f }) => f)));
   const name = names.includes(TRANSACTION) ? modelOfTransactions(seen) : modelOfObjects(seen, new Set(names));
   const shown = names.length === 0 ? "no operations" : names.slice(0, 6).join(", ");
-  return { name, why: `The model was guessed from the operations (${shown}): ${name}.` };
+  return { name, why: `The model was inferred from the operations (${shown}): ${name}.` };
 }
 
 function modelOfTransactions(operations: readonly Operation[]): string {

@@ -36,7 +36,7 @@ export function findHints(
     const count = operations.length - rest.length;
     const which = count === 1 ? "1 cas that failed" : `${count} cas that failed`;
     hints.push(
-      `The verdict rests on ${which} without an error, taken as the answer that another value was held. A cas that failed for another reason needs an error.`,
+      `The verdict depends on ${which} without an error, interpreted as a mismatch with the expected value. A cas that failed for another reason needs an error.`,
     );
   }
   return hints;

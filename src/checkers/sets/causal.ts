@@ -155,7 +155,7 @@ class CausalSweep {
       operations: path,
       arrows: [{ from: missing, to: read, kind: "causal" }],
       explain: (name) =>
-        `${name(read)} lacks ${name(missing)}, which is in its causal past${between.length === 0 ? ": its own process had made it" : `, by way of ${between.map(name).join(" and ")}`}.`,
+        `${name(read)} lacks ${name(missing)}, which is in its causal past${between.length === 0 ? ": its own process issued it" : `, via ${between.map(name).join(" and ")}`}.`,
     };
   }
 
@@ -179,7 +179,7 @@ class CausalSweep {
       operations: cycle,
       arrows: [],
       explain: (name) =>
-        `Each of these saw, directly or through the next, what was added only after it: ${cycle.map(name).join("; ")}. A cause would come after its effect.`,
+        `Each of these operations observed, directly or transitively, an add that comes after it: ${cycle.map(name).join("; ")}. The causal order has a cycle.`,
     };
   }
 }

@@ -74,18 +74,18 @@ export class SetChecker {
     if (violation === "unknown")
       return {
         verdict: "unknown",
-        why: `Some elements were added more than once, and there are too many ways to tell whose adds the ${size} saw.`,
+        why: `Some elements were added more than once, and there are too many possible assignments of reads to adds in the ${size}.`,
       };
     if (violation !== undefined) return this.#explain(history, violation, find, budget);
     if (budget.exceeded !== undefined)
       return {
         verdict: "unknown",
-        why: `Whether the reads of the ${size} can be explained is not known: ${describeExceeded(budget.exceeded)}.`,
+        why: `Whether the reads of the ${size} can be explained is unknown: ${describeExceeded(budget.exceeded)}.`,
         budget: budget.exceeded,
       };
     return {
       verdict: "valid",
-      why: `Every read of the ${size} holds the adds that it has to, and no others.`,
+      why: `Every read of the ${size} contains the required adds and no others.`,
     };
   }
 
@@ -119,7 +119,8 @@ function findThinAir(history: SetHistory): Violation | undefined {
     pattern: "ThinAirRead",
     operations: [read],
     arrows: [],
-    explain: (name) => `${name(read)} holds what was never added, or only by operations that failed.`,
+    explain: (name) =>
+      `${name(read)} contains an element that was never added, or was added only by failed operations.`,
   };
 }
 

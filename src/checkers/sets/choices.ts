@@ -78,6 +78,6 @@ function toExhausted({ layout }: SetHistory, assignmentCount: number): Violation
     operations: Array.from(layout.operations.keys()),
     arrows: [],
     explain: () =>
-      `Some elements were added more than once, and none of the ${assignmentCount} ways to tell whose adds were seen explains every read.`,
+      `Some elements were added more than once, and none of the ${assignmentCount} assignments of reads to adds explains every read.`,
   };
 }

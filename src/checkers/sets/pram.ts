@@ -48,7 +48,8 @@ function toFuture(read: number, add: number): Violation {
     pattern: "CyclicPRAM",
     operations: [read, add],
     arrows: [],
-    explain: (name) => `${name(read)} holds what its own process added only after it, with ${name(add)}.`,
+    explain: (name) =>
+      `${name(read)} contains an element that its own process added only later, with ${name(add)}.`,
   };
 }
 
@@ -72,13 +73,13 @@ function toMissing(history: SetHistory, read: number, missing: number, choose: C
       operations: [missing, newest, earlier, read],
       arrows: [],
       explain: (name) =>
-        `${name(read)} lacks ${name(missing)}, which its process has to know of: ${newest === missing ? `it had ${name(earlier)}` : `with ${name(earlier)} it has seen ${name(newest)}, which was made after it`}.`,
+        `${name(read)} lacks ${name(missing)}, which must be visible to its process: ${newest === missing ? `it observed ${name(earlier)}` : `${name(earlier)} observed ${name(newest)}, which was issued after it`}.`,
     };
   }
   return {
     pattern: "WritePRAMRead",
     operations: [missing, read],
     arrows: [],
-    explain: (name) => `${name(read)} lacks ${name(missing)}, which the same process had made before.`,
+    explain: (name) => `${name(read)} lacks ${name(missing)}, which the same process issued earlier.`,
   };
 }

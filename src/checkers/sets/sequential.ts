@@ -128,7 +128,7 @@ class GreedyScheduler {
       operations: all,
       arrows: [],
       explain: (name) =>
-        `No one order has room for all of these: ${joinTruncated(all.map(name), "; ")}. Each must come after another of them, by the order of its process or by what was read.`,
+        `No total order is consistent with all of these operations: ${joinTruncated(all.map(name), "; ")}. Each must come after another of them, because of process order or the values read.`,
     };
   }
 

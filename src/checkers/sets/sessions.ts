@@ -22,7 +22,8 @@ export function findReadYourWritesViolation(history: SetHistory, budget: Budget)
         pattern: "read-your-writes",
         operations: [missing, read],
         arrows: [],
-        explain: (name) => `After its own ${name(missing)} the same process has ${name(read)}, without it.`,
+        explain: (name) =>
+          `After its own ${name(missing)}, the same process observed ${name(read)}, without it.`,
       };
     if (!budget.spend(limit + 1)) return undefined;
   }
@@ -53,7 +54,7 @@ function toLost(before: number, read: number, add: number): Violation {
     operations: add < 0 ? [before, read] : [add, before, read],
     arrows: [],
     explain: (name) =>
-      `After ${name(before)} the same process has ${name(read)}: ${add < 0 ? "an element" : name(add)} is gone.`,
+      `After ${name(before)}, the same process observed ${name(read)}: ${add < 0 ? "an element" : name(add)} is gone.`,
   };
 }
 
@@ -90,7 +91,7 @@ function toSkipped(read: number, missing: number, later: number): Violation {
     operations: [missing, later, read],
     arrows: [],
     explain: (name) =>
-      `${name(missing)} and then ${name(later)} were made by one process. ${name(read)} holds the later one without the earlier.`,
+      `${name(missing)} and then ${name(later)} were issued by the same process. ${name(read)} contains the later add but not the earlier one.`,
   };
 }
 
@@ -131,7 +132,7 @@ function toWritesFollowReadsViolation(
     operations: [...(add < 0 ? [] : [add]), earlierRead, dependentAdd, read],
     arrows: [],
     explain: (name) =>
-      `After ${name(earlierRead)} the same process made ${name(dependentAdd)}. ${name(read)} holds that${add < 0 ? ", and not all that it had read" : ` without ${name(add)}`}.`,
+      `After ${name(earlierRead)}, the same process issued ${name(dependentAdd)}. ${name(read)} contains that add${add < 0 ? " but not everything that the process had read" : ` without ${name(add)}`}.`,
   };
 }
 

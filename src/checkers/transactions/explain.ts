@@ -122,7 +122,7 @@ export function formatDependency(
     case KIND.rw:
       return formatOverwrite(inference, from, to, a, b);
     case KIND.process:
-      return `${callerName(inference.transactions[from]!)} made ${a} before ${b}`;
+      return `${callerName(inference.transactions[from]!)} ran ${a} before ${b}`;
     default:
       return `${a} had ended before ${b} began`;
   }
@@ -158,7 +158,7 @@ function formatWriteOrder(
   const [a, b] = [nameOf(from), nameOf(to)];
   const before = findLater(inference, inference.writes[from]!, to);
   const after = inference.writes[to]!.find(({ key }) => key === before?.key);
-  if (before === undefined || after === undefined) return `${b} wrote over what ${a} had written`;
+  if (before === undefined || after === undefined) return `${b} overwrote what ${a} had written`;
   const key = inference.keys[before.key]!;
   const [old, fresh] = [describeValue(before.value), describeValue(after.value)];
   if (inference.style === "rw-register")
@@ -173,9 +173,9 @@ function formatWriteOrder(
 function formatOverwrite(inference: Inference, from: number, to: number, a: string, b: string): string {
   const read = findLater(inference, inference.reads[from]!, to);
   const written = inference.writes[to]!.find(({ key }) => key === read?.key);
-  if (read === undefined || written === undefined) return `${b} wrote over what ${a} had read`;
+  if (read === undefined || written === undefined) return `${b} overwrote what ${a} had read`;
   const key = inference.keys[read.key]!;
   const value = describeValue(written.value);
   if (inference.style === "list-append") return `${a} read ${key} without ${b}'s append of ${value}`;
-  return `${a} read ${key} = ${describeValue(read.value)}, and ${b} wrote ${value} over it`;
+  return `${a} read ${key} = ${describeValue(read.value)}, and ${b} overwrote it with ${value}`;
 }

@@ -60,7 +60,7 @@ export class Findings {
       "read-committed",
       [reader, writer],
       ([t1, t2]) =>
-        `${t1} read ${describeValue(value)} under ${key}, which ${t2} wrote, and ${t2} aborted (G1a, an aborted read).`,
+        `${t1} read ${describeValue(value)} from ${key}, which ${t2} wrote, and ${t2} aborted (G1a, an aborted read).`,
       [[1, 0, "wr"]],
     );
   }
@@ -72,7 +72,7 @@ export class Findings {
       "read-committed",
       [reader, writer],
       ([t1, t2]) =>
-        `${t1} read ${describeValue(value)} as the last under ${key}, but ${t2}, which wrote it, wrote to ${key} again before it ended (G1b, an intermediate read).`,
+        `${t1} read ${describeValue(value)} as the last write to ${key}, but ${t2}, which wrote it, wrote to ${key} again before it ended (G1b, an intermediate read).`,
       [[1, 0, "wr"]],
     );
   }
@@ -83,7 +83,7 @@ export class Findings {
       "garbage-read",
       "read-committed",
       [reader],
-      ([t1]) => `${t1} read ${describeValue(value)} under ${key}, which no transaction wrote.`,
+      ([t1]) => `${t1} read ${describeValue(value)} from ${key}, which no transaction wrote.`,
     );
   }
 
@@ -93,7 +93,7 @@ export class Findings {
       "future-read",
       "read-committed",
       [reader],
-      ([t1]) => `${t1} read ${describeValue(value)} under ${key} before it wrote that itself.`,
+      ([t1]) => `${t1} read ${describeValue(value)} from ${key} before writing that value itself.`,
     );
   }
 
@@ -104,7 +104,7 @@ export class Findings {
       "read-atomic",
       [reader],
       ([t1]) =>
-        `${t1} read ${describeValue(read)} under ${key}, although by what it had itself read and written before that should have been ${expected} (internal inconsistency).`,
+        `${t1} read ${describeValue(read)} from ${key}, but its own earlier reads and writes require ${expected} (internal inconsistency).`,
     );
   }
 }

@@ -76,8 +76,7 @@ export function checkFindings({ inference }: CheckState, breaks: Finding["breaks
 /** Checks PL-1 or PL-2 by looking for a cycle of the edge kinds in `mask`. */
 export function checkCycles(state: CheckState, mask: number): LevelResult {
   const cyclic = checkEdgeKinds(state, mask, "none");
-  const kinds =
-    mask === KIND.ww ? "The order of writes has" : "Who wrote over and who read what others wrote has";
+  const kinds = mask === KIND.ww ? "The order of writes has" : "The graph of write and read dependencies has";
   return cyclic ?? valid(`${kinds} no cycle among ${formatTransactionCount(state.inference)}.`);
 }
 
@@ -100,7 +99,7 @@ export function checkReadAtomic(state: CheckState): LevelResult {
 export function checkMonotonicAtomicView(state: CheckState): LevelResult {
   return (
     checkVisibility(state, "monotonic") ??
-    validVisibility(state, "with all that it wrote once something of it was seen")
+    validVisibility(state, "including all writes of a transaction once it has observed one")
   );
 }
 
@@ -133,7 +132,7 @@ export function checkTransactionalCausality(state: CheckState): LevelResult {
   const plain = outcome === "valid" ? outcome : findVisibilityCycle(inference, "transitive", spend);
   budget.absorb(childBudget);
   if (outcome === "running") return unknown(state, childBudget);
-  if (outcome === "valid") return validVisibility(state, "and all that came before those");
+  if (outcome === "valid") return validVisibility(state, "and their causal predecessors");
   return plain === "valid" || plain === "running"
     ? invalid(state, outcome, "sessions", "G-single-process")
     : invalid(state, plain, "none", "G-single");
@@ -141,7 +140,7 @@ export function checkTransactionalCausality(state: CheckState): LevelResult {
 
 function validVisibility({ inference }: CheckState, seen: string): LevelResult {
   return valid(
-    `Some order of commits explains all reads of ${formatTransactionCount(inference)} when each sees those that it read from, ${seen}.`,
+    `Some commit order explains all reads of ${formatTransactionCount(inference)} when each observes the transactions that it read from, ${seen}.`,
   );
 }
 
@@ -164,7 +163,7 @@ export function checkTotalOrder(state: CheckState, level: OrderLevel): LevelResu
   if (cycle !== undefined) return invalid(state, cycle, form.time);
   if (inference.style === "list-append" && (!form.isExclusive || hasOneTail(inference)))
     return valid(
-      `What ${formatTransactionCount(inference)} read and wrote gives their order, and it has no cycle that ${level} forbids.`,
+      `The reads and writes of ${formatTransactionCount(inference)} determine their order, which has no cycle that ${level} forbids.`,
     );
   return searchOrder(state, level, form);
 }

@@ -154,7 +154,7 @@ class Saturator {
         kind: KIND.rw,
         because: () => [...because(), first.writer],
         tell: (names) =>
-          `${names(other)} read ${names(first.writer)}'s write of ${key}, and ${names(second.writer)} wrote over that, for ${this.#formatOrder(first, second, reader, arrows, names)}`,
+          `${names(other)} read ${names(first.writer)}'s write of ${key}, and ${names(second.writer)} overwrote it, because ${this.#formatOrder(first, second, reader, arrows, names)}`,
       }));
     }
   }

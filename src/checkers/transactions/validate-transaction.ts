@@ -38,7 +38,7 @@ type Problem = Omit<ModelMismatch, "part">;
 
 function findValueMismatch(value: Value, style: TransactionStyle, isResult: boolean): Problem | undefined {
   if (!isList(value)) {
-    return { problem: "a transaction is a list of micro-operations", accepted: [EXAMPLES[style]] };
+    return { problem: "a transaction must be a list of micro-operations", accepted: [EXAMPLES[style]] };
   }
   for (const [index, step] of value.entries()) {
     const mismatch = findStepMismatch(step, style, isResult);
@@ -52,18 +52,22 @@ function findStepMismatch(step: Value, style: TransactionStyle, isResult: boolea
   const names = ["r", WRITES[style]];
   if (!isList(step) || step.length !== 3) {
     const accepted = [`["r", key, value]`, `["${WRITES[style]}", key, value]`];
-    return { problem: "it is a name, a key and a value", accepted, found: step };
+    return { problem: "it must be a name, a key and a value", accepted, found: step };
   }
   const [f, , value] = step as readonly [Value, Value, Value];
   if (typeof f !== "string" || !names.includes(f)) {
-    return { problem: `a ${style} history has reads and writes`, accepted: names, found: f };
+    return { problem: `in a ${style} history, it must be a read or a write`, accepted: names, found: f };
   }
   if (f === "w" && value === null) {
-    return { problem: "what is written is told from the initial nil", accepted: ["a value"], found: step };
+    return {
+      problem: "nil is the initial value, so a write requires another value",
+      accepted: ["a value"],
+      found: step,
+    };
   }
   if (f === "r" && isResult && style === "list-append" && value !== null && !isList(value)) {
     return {
-      problem: "a read returns the list",
+      problem: "a read must return a list",
       accepted: ["[1, 2]", "nil for an empty list"],
       found: value,
     };

@@ -130,6 +130,6 @@ function describe(
 
 function settingText(set: readonly SettingText[]): string {
   return set.length === 0
-    ? "as it is"
+    ? "unmodified"
     : set.map(([name, value]) => formatSettingLabel(name, value)).join(", ");
 }

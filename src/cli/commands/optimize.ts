@@ -169,7 +169,7 @@ function describe(
     "",
     `  ${formatOptimizeResult(result, settingText)}`,
     "",
-    `  objective  ${constraint}, in ${formatPercent(probability)} of the runs`,
+    `  constraint ${constraint}, in ${formatPercent(probability)} of the runs`,
     `  cost       ${minimize}${costUnit === "" ? "" : ` (${costUnit})`}`,
     `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
     ...(parseSearchCondition(constraint).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),

@@ -18,8 +18,8 @@ export interface Comparison {
 
 export function compareWithSaved(saved: SavedFingerprint, computed: string): Comparison {
   const { fingerprint, engine } = saved;
-  if (computed === fingerprint) return { saved, verdict: "valid", text: "it is the run that was saved" };
-  const differs = `this is another run than the one that was saved: ${computed} here, ${fingerprint} there`;
+  if (computed === fingerprint) return { saved, verdict: "valid", text: "matches the saved run" };
+  const differs = `this run differs from the saved run: ${computed} now, ${fingerprint} saved`;
   if (engine !== ENGINE)
     return {
       saved,

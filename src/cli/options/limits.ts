@@ -36,7 +36,7 @@ export function readLimits(
     const end = formatDuration(scenario.untilUs);
     errors.push({
       ...placeOf("--until"),
-      problem: `the scenario ends at ${end}; run.until would have to be set to go on (--set run.until=${until!})`,
+      problem: `the scenario ends at ${end}; to run longer, increase run.until (--set run.until=${until!})`,
       found: until!,
       accepted: [`a time up to ${end}`],
     });

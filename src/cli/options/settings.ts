@@ -26,7 +26,7 @@ export function parseVariation(text: string): readonly [string, readonly string[
   return [path, read.value];
 }
 
-const VARIED_FORMS = `expected such as ${VALUES_FORMS.map((form) => `name=${form.replace(/ /g, "")}`).join(" ")}`;
+const VARIED_FORMS = `expected a form such as ${VALUES_FORMS.map((form) => `name=${form.replace(/ /g, "")}`).join(" ")}`;
 
 /** A parameter that varies, and its values as they were written. */
 export function parseVaried(text: string): readonly [path: string, values: string] {

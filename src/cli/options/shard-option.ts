@@ -17,7 +17,5 @@ function parseShard(text: string): Shard {
   const [, number, of] = (/^(\d+)\/(\d+)$/.exec(text.trim()) ?? []).map(Number);
   if (number !== undefined && of !== undefined && number >= 1 && number <= of && of <= MOST_SHARDS)
     return { number, of };
-  throw new InvalidArgumentError(
-    `expected a part of all, from 1/1 to ${MOST_SHARDS}/${MOST_SHARDS}, such as 3/10`,
-  );
+  throw new InvalidArgumentError(`expected a shard from 1/1 to ${MOST_SHARDS}/${MOST_SHARDS}, such as 3/10`);
 }

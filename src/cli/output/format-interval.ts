@@ -88,7 +88,7 @@ function excludedText({ runs, missing }: MeanOfRuns, all: number): string[] {
     count === 0 ? [] : [`${thousands(count)} of ${thousands(all)} runs ${what}`];
   const excluded = [...of(missing, "gave no value"), ...of(all - runs - missing, "stopped early")];
   if (excluded.length === 0) return [];
-  return [runs === 0 ? `no run gave a number: ${excluded.join(", ")}` : `left out: ${excluded.join(", ")}`];
+  return [runs === 0 ? `no run gave a value: ${excluded.join(", ")}` : `left out: ${excluded.join(", ")}`];
 }
 
 /** The sentence for runs that exhausted a budget. */

@@ -54,8 +54,8 @@ export async function connect(url: string, name: string, ending: Ending): Promis
     if (error instanceof StoppedAtStartup) throw error;
     redis.disconnect();
     const found = reason === "" ? (error as Error).message : reason;
-    const accepted = ["the address of a Redis that runs; `redis-server` starts one"];
-    const problem = `no Redis answers at ${placeOf(url)}`;
+    const accepted = ["the URL of a running Redis server; `redis-server` starts one"];
+    const problem = `cannot connect to Redis at ${placeOf(url)}`;
     return err({ file: "--redis", line: 0, column: 0, problem, found, accepted });
   }
 }
@@ -107,7 +107,7 @@ export async function awaitStartup(
 export function tellLosses(redis: Redis, url: string): void {
   let isAway = false;
   const onChange = (now: boolean): void => {
-    if (now !== isAway) tell(`Redis at ${placeOf(url)} is ${now ? "away" : "back"}`, true);
+    if (now !== isAway) tell(`Redis at ${placeOf(url)} is ${now ? "unreachable" : "reachable again"}`, true);
     isAway = now;
   };
   redis.on("close", () => onChange(true));

@@ -156,7 +156,7 @@ class Pool implements Executor {
     const found = this.#first.compare(name, answer);
     if (found === "different") {
       const runs = answer.ok && answer.value[0] !== undefined ? runsFrom(answer.value[0]) : "runs";
-      this.#fail(problemOf(`two workers gave different results of the ${runs} (${name})`));
+      this.#fail(problemOf(`two workers returned different results for the ${runs} (${name})`));
     }
     this.#open.get(name)?.resolve(answer);
     this.#open.delete(name);
@@ -181,7 +181,7 @@ class Pool implements Executor {
 }
 
 function runsFrom({ set, seed }: Pick<SweepJob, "set" | "seed">): string {
-  return `runs from ${[...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ")} on`;
+  return `runs starting at ${[...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ")}`;
 }
 
 function problemOf(problem: string): OutsideError {

@@ -6,5 +6,5 @@ export function redisOption(description: string): Option {
 
 function parseAddress(text: string): string {
   if (URL.canParse(text) && /^rediss?:\/\/[^/]/.test(text)) return text;
-  throw new InvalidArgumentError("expected an address such as redis://127.0.0.1 or redis://host:6379");
+  throw new InvalidArgumentError("expected a URL such as redis://127.0.0.1 or redis://host:6379");
 }

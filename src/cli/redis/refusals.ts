@@ -16,7 +16,7 @@ export class Refusals {
   async look(): Promise<void> {
     const sweeps = await countPresent(this.#redis, "sweep");
     for (const engine of sweeps.keys()) {
-      if (!this.#told.has(engine)) tell(`refused: a sweep of ${engine}; this worker is of ${ENGINE}`, true);
+      if (!this.#told.has(engine)) tell(`rejected a sweep from ${engine}; this worker runs ${ENGINE}`, true);
       this.#told.add(engine);
     }
   }

@@ -30,7 +30,7 @@ export class Silence {
   /** Redis has answered. */
   heard(): void {
     this.#heardMs = performance.now();
-    if (this.#isTold) tell(`Redis at ${this.#place} answers again: the sweep goes on`, true);
+    if (this.#isTold) tell(`Redis at ${this.#place} is responding again; resuming the sweep`, true);
     this.#isTold = false;
   }
 
@@ -45,7 +45,7 @@ export class Silence {
     this.#isTold = true;
     const most = `${GONE_AFTER_MS / 1_000} s`;
     tell(
-      `Redis at ${this.#place} does not answer. What was computed is kept. The sweep goes on when it is back, or ends after ${most}.`,
+      `Redis at ${this.#place} is not responding. Completed runs are preserved. The sweep resumes when Redis recovers, or stops after ${most}.`,
       true,
     );
   }

@@ -30,11 +30,13 @@ export class Staff {
     const text = [
       ...others.map(
         ([engine, count]) =>
-          `${pluralize(count, "worker")} of ${engine} cannot take part: this sweep is of ${ENGINE}`,
+          `${pluralize(count, "worker")} of ${engine} cannot be used: this sweep requires ${ENGINE}`,
       ),
       ...(this.#count > 0
         ? []
-        : [`no worker of ${ENGINE} is there yet; start some: npx lightcone worker --redis ${this.#place}`]),
+        : [
+            `no worker of ${ENGINE} is connected yet; start one with: npx lightcone worker --redis ${this.#place}`,
+          ]),
     ].join("\n");
     // Workers that Redis has lost with everybody else are back a moment later.
     if ((this.#seen ?? text) === text && text !== this.#told) {

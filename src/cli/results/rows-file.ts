@@ -241,13 +241,13 @@ export class RowsWriter {
 }
 
 function sharedFile(file: string): OutsideError {
-  const problem = "another sweep writes to this file at the same time";
+  const problem = "another sweep is writing to this file";
   return new OutsideError({
     file: "--out",
     line: 0,
     column: 0,
     problem,
     found: file,
-    accepted: ["another name for each"],
+    accepted: ["a different file name for each sweep"],
   });
 }

@@ -37,7 +37,7 @@ export function differencesOf(one: RowsHead, other: RowsHead): string[] {
     JSON.stringify(a) === JSON.stringify(b) ? [] : [`${what} ${textOf(a)} instead of ${textOf(b)}`];
   return [
     ...told("engine", one.engine, other.engine),
-    ...(one.source.text === other.source.text ? [] : ["another text of the scenario"]),
+    ...(one.source.text === other.source.text ? [] : ["different scenario text"]),
     ...told("--set", one.question.set, other.question.set),
     ...told("--vary", one.question.vary, other.question.vary),
     ...told("--metric", one.question.metric, other.question.metric),

@@ -61,10 +61,12 @@ function findForeign(readers: readonly RowsReader[]): InputError[] {
   const [first] = readers;
   const { engine } = first!.head;
   if (engine !== ENGINE)
-    return [problemOf(first!, `written by ${engine}; this is ${ENGINE}, which may count otherwise`)];
+    return [
+      problemOf(first!, `written by ${engine}; this is ${ENGINE}, which may compute different results`),
+    ];
   return readers.flatMap((reader) => {
     const differences = differencesOf(reader.head, first!.head);
-    const problem = `this is no part of the sweep of ${first!.file}: ${differences.join(", ")}`;
+    const problem = `this shard is not from the same sweep as ${first!.file}: ${differences.join(", ")}`;
     return differences.length === 0 ? [] : [problemOf(reader, problem)];
   });
 }
@@ -74,7 +76,7 @@ function findMissing(groups: readonly (readonly RowsReader[])[]): InputError[] {
   if (missing.length === 0) return [];
   const named = missing.slice(0, MOST_NAMED).map((number) => `${number}/${groups.length}`);
   const more = missing.length > named.length ? [`${missing.length - named.length} more`] : [];
-  const problem = `${pluralize(missing.length, "part")} of the sweep ${missing.length === 1 ? "is" : "are"} missing`;
+  const problem = `${pluralize(missing.length, "shard")} of the sweep ${missing.length === 1 ? "is" : "are"} missing`;
   return [
     { file: "merge", line: 0, column: 0, problem, found: `no --shard ${[...named, ...more].join(", ")}` },
   ];
@@ -95,7 +97,10 @@ function findWrongRow(readers: readonly RowsReader[]): InputError[] {
       );
       if (other !== undefined)
         return [
-          problemOf(other, `this and ${first.file} have different results of the run with ${formatRun(job)}`),
+          problemOf(
+            other,
+            `this and ${first.file} have different results for the run with ${formatRun(job)}`,
+          ),
         ];
     }
   for (const reader of readers) reader.expectEnd();
@@ -105,8 +110,8 @@ function findWrongRow(readers: readonly RowsReader[]): InputError[] {
       problemOf(
         reader,
         reader.rows === all
-          ? `this part is not complete: it has its ${pluralize(all, "run")}, but the closing line "]}" is missing`
-          : `this part is not complete: it has ${thousands(reader.rows)} of ${pluralize(all, "run")}`,
+          ? `this shard is incomplete: it has its ${pluralize(all, "run")}, but the closing line "]}" is missing`
+          : `this shard is incomplete: it has ${thousands(reader.rows)} of ${pluralize(all, "run")}`,
       ),
     );
 }

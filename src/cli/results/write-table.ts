@@ -19,7 +19,7 @@ const ENDINGS = [".csv", ".json", ".parquet"];
 export function checkTableName(out: string): InputError | undefined {
   if (ENDINGS.some((ending) => out.endsWith(ending))) return undefined;
   const accepted = [`a name that ends in ${ENDINGS.join(", ")}`];
-  const problem = "the rows are written as CSV, JSON or Parquet";
+  const problem = "the output must be a CSV, JSON or Parquet file";
   return { file: "--out", line: 0, column: 0, problem, found: out, accepted };
 }
 

@@ -70,7 +70,7 @@ export function runCampaign(
     const { data, run } = isReactive
       ? runReactiveTrial(context, states)
       : runPlannedTrial(context, branchPoints, rare);
-    if (run === undefined) throw new Error(`a trial is no scenario: ${JSON.stringify(data)}`);
+    if (run === undefined) throw new Error(`a trial is not a valid scenario: ${JSON.stringify(data)}`);
     events += run.result.events - (rare?.checkpoint.events ?? 0);
     tried = mergeCoverage(tried, trialCoverage(run));
     if (trial === 1) meetings = faultMessagePairs(run.cluster);

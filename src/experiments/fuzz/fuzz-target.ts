@@ -140,9 +140,9 @@ export function highestClientIn(kept: RawScenario): number {
  */
 function skippedChecks({ violations, checks, document }: Scenario): FuzzTarget["spared"] {
   return checks.flatMap((name): FuzzTarget["spared"] => {
-    if (violations.includes(name)) return [[name, "the document expects its violation"]];
+    if (violations.includes(name)) return [[name, "the scenario expects its violation"]];
     if (document.checks !== undefined || name.includes("/") || name === "convergence") return [];
-    return [[name, "the document does not name it under `checks`"]];
+    return [[name, "the scenario does not list it under `checks`"]];
   });
 }
 

@@ -156,7 +156,7 @@ export function propertiesToFuzz({
 }: FuzzTarget): Result<readonly string[], string> {
   const properties = [...demanded, ...(workload === undefined ? [] : [PROGRESS])];
   if (properties.length > 0) return ok(properties);
-  const skipped = spared.map(([check, why]) => `${check} is not judged: ${why}`);
+  const skipped = spared.map(([check, why]) => `${check} is not checked: ${why}`);
   return err(["there is no property to check; list one under `checks`", ...skipped].join("; "));
 }
 

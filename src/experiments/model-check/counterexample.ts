@@ -21,7 +21,7 @@ export function formatCounterexample(
   const hasOperations = steps.some(({ event }) => search.cells.events.all[event]!.do === "operation");
   return formatYaml({
     lightcone: 1,
-    title: `${scenario.title.slice(0, 180)}: counter-example`,
+    title: `${scenario.title.slice(0, 180)}: counterexample`,
     ...(scenario.concept === "" ? {} : { concept: scenario.concept }),
     summary: what,
     ...Object.fromEntries(

@@ -173,7 +173,7 @@ export class ModelChecker {
         const condition = this.#conditions.get(property);
         if (kind === "invariant" && broken?.name === name) this.#violate(property, state, broken.message!);
         if (kind === "always" && !condition!.holds(state))
-          this.#violate(property, state, `there is a state without ${name}`);
+          this.#violate(property, state, `a reachable state does not satisfy ${name}`);
         if (kind === "sometimes" && condition!.holds(state)) {
           property.finding = "holds";
           property.steps = pathTo(this.search, table.parents, state).length;
@@ -229,7 +229,7 @@ export class ModelChecker {
         continue;
       }
       if (kind === "eventually" && isTruncated) {
-        property.why = "the bounds keep nodes from going on; leave out timeouts, terms and entries";
+        property.why = "the bounds prevent progress; remove maxTimeouts, maxTerms and maxEntries";
         continue;
       }
       const violation =
@@ -237,7 +237,7 @@ export class ModelChecker {
           ? findLivenessViolation(this.search, this.#conditions.get(property)!)
           : undefined;
       if (violation !== undefined) {
-        const why = "it may never hold: no message and no time-out leads to it any more";
+        const why = "it may never hold: no sequence of messages and timeouts can reach it";
         this.#violate(property, violation.state, why, violation.parents);
       } else if (isCertain) property.finding = "holds";
     }

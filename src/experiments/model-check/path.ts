@@ -40,5 +40,5 @@ function stepTo(search: Search, vector: Int32Array, next: number): PathStep {
       return { node, event: event!, isCopy: cost === Cost.duplicate, sent: cells.messagesIn(list!) };
     }
   }
-  throw new Error("a state is not reached from the one before it");
+  throw new Error("a state is not reachable from its predecessor");
 }

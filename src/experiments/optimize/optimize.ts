@@ -401,8 +401,8 @@ function formatConclusion(result: OptimizeResult, formatSetting: (set: SweepSet)
   const scope = formatScope(result);
   if (kind === "none")
     return tried.some(({ longRuns }) => longRuns?.contradiction === "fails-later")
-      ? `No combination both meets the objective${scope} and keeps meeting it in longer runs.`
-      : `No combination meets the objective${scope}.`;
+      ? `No combination both meets the constraint${scope} and keeps meeting it in longer runs.`
+      : `No combination meets the constraint${scope}.`;
   if (best === undefined) {
     const undecided = tried.find(
       (one) => one.verdict === "undecided" || (one.verdict !== "fails" && one.undecided > 0),
@@ -414,14 +414,14 @@ function formatConclusion(result: OptimizeResult, formatSetting: (set: SweepSet)
   if (Number.isNaN(cost))
     return "Inconclusive: the runs give no value for the cost, or they end in a transient that can still change it (a growing backlog, a draining reserve or a filling cache). Use a longer run.until, or limit the time span of the cost.";
   if (cost === Infinity)
-    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost was shown to meet the objective. Add capacity, or use a lower percentile as the cost.`;
+    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost was shown to meet the constraint. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
   if (verdict !== "holds")
     return `Perhaps ${found}${scope === "" ? "" : `,${scope}`}: it passed in ${passed} of ${runs} runs, too few to be sure.`;
   const confirmation = scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`;
   return kind === "found"
     ? `The cheapest${scope}: ${found}.${confirmation}`
-    : `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${pluralize(result.rivals, "cheaper combination")}.${confirmation}`;
+    : `Inconclusive: ${found}, meets the constraint${scope}, but the runs do not rule out ${pluralize(result.rivals, "cheaper combination")}.${confirmation}`;
 }
 
 /** Returns the caveats of a measured cost, in parentheses after a space, or an empty string if there are none. */

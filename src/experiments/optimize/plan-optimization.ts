@@ -42,7 +42,10 @@ export function planOptimization(
   const { vary, constraint, probability, confidence = CONFIDENCE, maxRuns: mostRuns } = options;
   if (countCombinations(vary) > MOST_SETTINGS)
     return err([
-      problemOf("--vary", `that would be ${countCombinations(vary)} combinations; at most ${MOST_SETTINGS}`),
+      problemOf(
+        "--vary",
+        `this gives ${countCombinations(vary)} combinations; the maximum is ${MOST_SETTINGS}`,
+      ),
     ]);
   const cost = parseCost(
     options.minimize,

@@ -73,7 +73,7 @@ const NOTED_REACTIONS: Readonly<Record<string, { description: string; perNote: n
 /** By measure: the event that it counts, which adds load when the system is slow. */
 const FEEDBACK_MEASURES: Readonly<Record<string, string>> = {
   retries: "a retry by",
-  repeated: "a repeated request at",
+  repeated: "a retried request at",
   redelivered: "a redelivery by",
 };
 

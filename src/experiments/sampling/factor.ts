@@ -37,9 +37,10 @@ export function parseFactorValues(path: string, text: string): Result<Factor, st
       : err(`a value of ${path} is given twice`);
   }
   const range = parseRange(inside ?? text);
-  if (!range.ok) return err(`${range.error}, and a list needs two values`);
+  if (!range.ok) return err(`${range.error}, and a list requires at least two values`);
   const isLogarithmic = inside !== undefined;
-  if (isLogarithmic && range.value.low <= 0) return err(`a logarithm needs values above 0, not "${inside}"`);
+  if (isLogarithmic && range.value.low <= 0)
+    return err(`a logarithmic range requires values greater than 0, not "${inside}"`);
   return ok({ path, kind: "range", range: range.value, isLogarithmic, isWhole: false });
 }
 

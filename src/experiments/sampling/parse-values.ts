@@ -34,7 +34,8 @@ function parseSeries(text: string, isLogarithmic: boolean, inside: string): Resu
     );
   const range = parseRange(ends);
   if (!range.ok) return err(`${range.error}; ranges look like ${RANGE_FORMS.join(", ")}`);
-  if (isLogarithmic && range.value.low <= 0) return err(`a logarithm needs values above 0, not "${ends}"`);
+  if (isLogarithmic && range.value.low <= 0)
+    return err(`a logarithmic range requires values greater than 0, not "${ends}"`);
   return ok(
     Array.from({ length: steps }, (_, index) => {
       const fraction = index / (steps - 1);

@@ -80,7 +80,7 @@ function describeRefusal(
 ): readonly InputError[] {
   const told = errors.map((error) => ({ ...error, file: placeOf(error.file, question) }));
   if (refused === tried) return told;
-  const problem = `${groupDigits(refused)} of ${groupDigits(tried)} combinations that were read cannot be run`;
+  const problem = `${groupDigits(refused)} of ${groupDigits(tried)} combinations checked are invalid`;
   const examples = accepted.map((set) => set.map((pair) => pair.join("=")).join(" "));
   return [...told, { file: "--vary", line: 0, column: 0, problem, accepted: examples }];
 }
@@ -119,7 +119,7 @@ function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputE
   const errors: InputError[] = [];
   const count = countCombinations(vary);
   const tooMany = (number: number, what: string, most: number): void => {
-    const problem = `that would be ${groupDigits(number)} ${what}; at most ${groupDigits(most)}`;
+    const problem = `this gives ${groupDigits(number)} ${what}; the maximum is ${groupDigits(most)}`;
     errors.push({
       ...optionLocation("--vary"),
       problem,
@@ -150,7 +150,7 @@ function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputE
   )
     errors.push({
       ...optionLocation("--baseline"),
-      problem: "combinations are compared with a value that varies",
+      problem: "the baseline must be one of the varied values",
       found: baseline.join("="),
       accepted: vary.flatMap(([path, values]) => values.map((value) => `${path}=${value}`)),
     });

@@ -43,7 +43,7 @@ export function planThreshold(
 
 function noCondition(metric: string): InputError {
   const problem = `"${metric}" is a metric, not a condition`;
-  const accepted = [`a comparison such as "metric(${metric}) < 50"`, "a metric that is 1 or 0"];
+  const accepted = [`a comparison such as "metric(${metric}) < 50"`, "a boolean metric"];
   return { file: "--condition", line: 0, column: 0, problem, accepted };
 }
 

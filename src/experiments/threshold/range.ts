@@ -27,7 +27,9 @@ export function parseRange(text: string): Result<ValueRange, string> {
     scale <= 1
       ? { low: Number(from[1]), high: Number(to[1]) / scale, unit: from[2] === "" ? unit : from[2]! }
       : { low: Number(from[1]) * scale, high: Number(to[1]), unit };
-  return range.low < range.high ? ok(range) : err(`the range "${text}" runs backwards`);
+  return range.low < range.high
+    ? ok(range)
+    : err(`the range "${text}" must go from a lower to a higher value`);
 }
 
 /** Returns the ratio of two time units, or undefined for other units. */

@@ -39,10 +39,7 @@ export class ByteReader {
     const start = this.offset;
     const count = this.integer(what);
     if (typeof count === "number" && count * size <= this.#view.byteLength - this.offset) return count;
-    throw new HistorySyntaxError(
-      start,
-      `the file ends inside ${what}, of which it says that there are ${count}`,
-    );
+    throw new HistorySyntaxError(start, `the file ends inside ${what}, whose declared length is ${count}`);
   }
 
   /** Reads a length-prefixed UTF-8 string. */

@@ -25,7 +25,7 @@ function readForm(cursor: Cursor, depth: number): Value {
   const { text, offset } = cursor;
   switch (text[offset]) {
     case undefined:
-      throw new HistorySyntaxError(offset, "the file ends where a value should stand");
+      throw new HistorySyntaxError(offset, "the file ends where a value is expected");
     case '"':
       return readString(cursor);
     case "[":
@@ -41,7 +41,9 @@ function readForm(cursor: Cursor, depth: number): Value {
     case "]":
     case ")":
     case "}":
-      throw new HistorySyntaxError(offset, `${text[offset]} closes nothing`, { found: text[offset] });
+      throw new HistorySyntaxError(offset, `${text[offset]} has no matching opening bracket`, {
+        found: text[offset],
+      });
     default:
       return readAtom(cursor);
   }
@@ -194,7 +196,7 @@ function readDispatch(cursor: Cursor, depth: number): Value {
   skipTag(cursor, depth);
   if (cursor.offset === before) {
     const found = excerpt(cursor.text, before);
-    throw new HistorySyntaxError(before, `${found} is nothing that EDN has`, {
+    throw new HistorySyntaxError(before, `${found} is not valid EDN`, {
       found,
       accepted: ["#{…}", "#tag form", "#_ form"],
     });
@@ -262,7 +264,7 @@ function readEscape(text: string, offset: number): { character: string; length: 
   const octal = /^\\([0-3]?[0-7]{1,2})/.exec(text.slice(offset, offset + 4));
   if (octal !== null)
     return { character: String.fromCharCode(parseInt(octal[1]!, 8)), length: octal[0].length };
-  throw new HistorySyntaxError(offset, "an escape that EDN does not have", {
+  throw new HistorySyntaxError(offset, "invalid EDN escape sequence", {
     found: text.slice(offset, offset + 2),
     accepted: ['\\" \\\\ \\b \\f \\n \\r \\t \\uXXXX'],
   });
@@ -285,7 +287,7 @@ function readCharacter(cursor: Cursor): string {
   if (Object.hasOwn(CHARACTERS, name)) return CHARACTERS[name]!;
   if (/^u[0-9a-fA-F]{4}$/.test(name)) return String.fromCharCode(parseInt(name.slice(1), 16));
   if (Array.from(name).length === 1) return name;
-  throw new HistorySyntaxError(cursor.offset - match.length, `${match} is no character`, {
+  throw new HistorySyntaxError(cursor.offset - match.length, `${match} is not a valid character`, {
     found: match,
     accepted: ["\\a", "\\newline", "\\u0041"],
   });
@@ -304,7 +306,7 @@ function readAtom(cursor: Cursor): Value {
   if (atom === "true") return true;
   if (atom === "false") return false;
   if (/^[^\p{Cc}:@`~^\\]+$/u.test(atom)) return atom;
-  throw new HistorySyntaxError(start, `${excerpt(atom, 0)} is nothing that EDN has`, {
+  throw new HistorySyntaxError(start, `${excerpt(atom, 0)} is not valid EDN`, {
     found: excerpt(atom, 0),
     accepted: ["nil", "true", "false", "a number", ":keyword", '"text"', "[…]", "{…}"],
   });
@@ -332,7 +334,7 @@ function readNumber(atom: string, start: number): Value {
   if (radix !== null) return bigValue(radix[1]!, radix[2] === undefined ? `0o${radix[3]!}` : `0x${radix[2]}`);
   if (/^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?M?$/.test(atom)) return decimalValue(atom.replace(/M$/, ""));
   if (/^[+-]?\d+\/\d+$/.test(atom)) return atom;
-  throw new HistorySyntaxError(start, `${excerpt(atom, 0)} is no number`, {
+  throw new HistorySyntaxError(start, `${excerpt(atom, 0)} is not a valid number`, {
     found: excerpt(atom, 0),
     accepted: ["12", "-3", "1.5e3", "7N", "2.5M"],
   });

@@ -49,7 +49,7 @@ function readEntry(cursor: Cursor, onEntry: (entry: RawEntry) => void): void {
   skipTag(cursor);
   if (cursor.text[cursor.offset] !== "{") {
     const found = excerpt(cursor.text, start);
-    throw new HistorySyntaxError(start, "an entry is a map in braces", {
+    throw new HistorySyntaxError(start, "an entry must be a map in braces", {
       found,
       accepted: ["{:process 0, :type :invoke, :f :read, :value nil}"],
     });

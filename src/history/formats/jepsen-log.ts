@@ -53,7 +53,7 @@ function readLine(
     return readOperation(line, bodyAt, start, onEntry) ? "operation" : "message";
   }
   if (!OPERATION.test(line) && (isInMessage || isMessage(line, logger !== null))) return "message";
-  throw new HistorySyntaxError(start, "this line is neither an operation nor a message of a log", {
+  throw new HistorySyntaxError(start, "this line is neither an operation nor a log message", {
     found: line.length > 60 ? `${line.slice(0, 57)}…` : line,
     accepted: ["INFO  jepsen.util - 0\t:invoke\t:read\tnil"],
   });

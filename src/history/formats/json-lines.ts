@@ -61,7 +61,7 @@ function readArrayOfEntries(cursor: Cursor, onEntry: (entry: RawEntry) => void):
   cursor.offset++;
   skipJsonSpace(cursor);
   if (cursor.offset < cursor.text.length) {
-    throw new HistorySyntaxError(cursor.offset, "something follows the array that holds the history");
+    throw new HistorySyntaxError(cursor.offset, "unexpected data after the history array");
   }
 }
 
@@ -87,7 +87,7 @@ function unterminatedArray(start: number): HistorySyntaxError {
 function readEntry(cursor: Cursor, onEntry: (entry: RawEntry) => void): void {
   if (cursor.text[cursor.offset] !== "{") {
     const found = excerpt(cursor.text, cursor.offset);
-    throw new HistorySyntaxError(cursor.offset, "an entry is an object in braces", {
+    throw new HistorySyntaxError(cursor.offset, "an entry must be an object in braces", {
       found,
       accepted: ['{"type":"invoke","process":0,"f":"read","value":null}'],
     });

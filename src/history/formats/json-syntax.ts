@@ -165,7 +165,7 @@ function readEscape(text: string, offset: number): string {
   } else if (Object.hasOwn(ESCAPES, letter)) {
     return ESCAPES[letter]!;
   }
-  throw new HistorySyntaxError(offset, "an escape that JSON does not have", {
+  throw new HistorySyntaxError(offset, "invalid JSON escape sequence", {
     found: text.slice(offset, offset + 2),
     accepted: ['\\" \\\\ \\/ \\b \\f \\n \\r \\t \\uXXXX'],
   });
@@ -191,9 +191,9 @@ function readNumber(cursor: Cursor): Value {
 
 function expectedValueError(cursor: Cursor): HistorySyntaxError {
   if (cursor.offset >= cursor.text.length)
-    return new HistorySyntaxError(cursor.offset, "the file ends where a value should stand");
+    return new HistorySyntaxError(cursor.offset, "the file ends where a value is expected");
   const found = excerpt(cursor.text, cursor.offset);
-  return new HistorySyntaxError(cursor.offset, `${found} is no JSON value`, {
+  return new HistorySyntaxError(cursor.offset, `${found} is not a JSON value`, {
     found,
     accepted: ['"text"', "a number", "true", "false", "null", "[…]", "{…}"],
   });

@@ -13,7 +13,7 @@ export function parseJsonText(text: string, file: string): Result<Value, InputEr
     const value = parseJsonValue(cursor);
     skipJsonSpace(cursor);
     if (cursor.offset === text.length) return ok(value);
-    throw new HistorySyntaxError(cursor.offset, "something stands behind the end of the JSON value");
+    throw new HistorySyntaxError(cursor.offset, "unexpected data after the JSON value");
   } catch (problem) {
     if (!(problem instanceof HistorySyntaxError)) throw problem;
     return err(errorAt(createSourceLocator(file, text), problem.offset, problem.message, problem.details));

@@ -16,7 +16,7 @@ export function walkObject(cursor: Cursor, what: string, onField: (name: string)
     const name = parseJsonValue(cursor);
     skipJsonSpace(cursor);
     if (typeof name !== "string" || cursor.text[cursor.offset] !== ":")
-      throw new HistorySyntaxError(offset, "a field is a name in double quotes, a colon and a value");
+      throw new HistorySyntaxError(offset, "a field must be a name in double quotes, a colon and a value");
     cursor.offset++;
     skipJsonSpace(cursor);
     onField(name);
@@ -34,7 +34,7 @@ function walk(cursor: Cursor, { open, close, what }: Brackets, onEach: () => voi
   const start = cursor.offset;
   if (cursor.text[start] !== open) {
     const found = excerpt(cursor.text, start);
-    throw new HistorySyntaxError(start, `${what} begins with ${open}, not ${found}`, {
+    throw new HistorySyntaxError(start, `${what} must begin with ${open}, not ${found}`, {
       found,
       accepted: [open],
     });

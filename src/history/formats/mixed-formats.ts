@@ -20,8 +20,8 @@ export function findFormatChange(
   const before = titleOf(lineAt(text, text.search(/\S/)));
   const here = titleOf(lineAt(text, start));
   if (start === 0 || before === undefined || here === undefined || here === before) return undefined;
-  const problem = `from here on this file is in another format: ${here}, after ${before}`;
-  return { problem, start, details: { accepted: ["one format in a file"] } };
+  const problem = `the format of the file changes here: ${here}, after ${before}`;
+  return { problem, start, details: { accepted: ["one format per file"] } };
 }
 
 function titleOf(line: string): string | undefined {

@@ -39,7 +39,7 @@ function checkCompletion(
     const ended =
       before === undefined ? "" : `: its ${before.f} ended as ${before.type} in line ${before.line}`;
     return {
-      problem: `${entry.type} of ${entry.f} by ${callerName(entry)}, which has no operation open${ended}`,
+      problem: `${entry.type} of ${entry.f} by ${callerName(entry)}, which has no open operation${ended}`,
       accepted: ["an invoke of the same process before it"],
     };
   }

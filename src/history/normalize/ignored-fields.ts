@@ -33,7 +33,7 @@ export class IgnoredFieldTracker {
   /** Returns a note listing the ignored fields, or undefined if there were none. */
   describe(): string | undefined {
     if (this.#names.size === 0) return undefined;
-    return `Fields that are not read: ${formatList(Array.from(this.#names, (name) => `\`${shorten(name)}\``))}.`;
+    return `Ignored fields: ${formatList(Array.from(this.#names, (name) => `\`${shorten(name)}\``))}.`;
   }
 
   #watchObject(field: OtherField, locator: SourceLocator): InputError | undefined {
@@ -41,7 +41,7 @@ export class IgnoredFieldTracker {
     if (before.name !== field.name || toCanonicalJson(before.value) === toCanonicalJson(field.value))
       return undefined;
     const both = `${shorten(toCanonicalJson(before.value))} and ${shorten(toCanonicalJson(field.value))}`;
-    const problem = `\`${field.name}\` is not read, and it names several objects, such as ${both}`;
+    const problem = `\`${field.name}\` is ignored, but it identifies several objects, such as ${both}`;
     return errorAt(locator, field.offset, problem, { found: field.name, nearest: "key", accepted: ["key"] });
   }
 
@@ -49,7 +49,7 @@ export class IgnoredFieldTracker {
     const before = this.#latest;
     this.#latest = field;
     if (before?.name !== field.name || !isBefore(field.value, before.value)) return undefined;
-    const problem = `\`${field.name}\` is not read, and by it the lines are not in the order in which things happened`;
+    const problem = `\`${field.name}\` is ignored, but it shows that the lines are not in chronological order`;
     const accepted = ["time (nanoseconds)", "timeUs (microseconds)", "lines in order"];
     return errorAt(locator, field.offset, problem, { found: field.name, accepted });
   }

@@ -64,7 +64,7 @@ function notAPairError(file: string, entry: LocatedEntry): InputError {
     file,
     line: entry.line,
     column: entry.column,
-    problem: `the value of this ${entry.f} is no pair of key and value, but ${found}`,
+    problem: `the value of this ${entry.f} must be a [key value] pair, not ${found}`,
     found,
     accepted: ["[key value]"],
   };

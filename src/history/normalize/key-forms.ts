@@ -20,7 +20,7 @@ export class KeyForms {
     for (const key of steps.keys) this.#seen.add(key);
     for (const key of this.#seen)
       if (typeof key === "number" && this.#seen.has(String(key)))
-        return `The keys ${key} and "${key}" count as one, as does every number in quotes.`;
+        return `The keys ${key} and "${key}" are treated as the same key, as is every number and its quoted form.`;
     return undefined;
   }
 }

@@ -13,7 +13,7 @@ export function missingFieldError(
   accepted: readonly string[],
 ): InputError {
   if (raw.others.some((other) => other.name === "valid?"))
-    return errorAt(locator, raw.offset, "this is what Jepsen found (results.edn), not what it recorded", {
+    return errorAt(locator, raw.offset, "this is a Jepsen analysis (results.edn), not a history", {
       accepted: ["history.edn", "history.txt", "jepsen.log"],
     });
   const wrapper = raw.others.find(({ value }) => holdsEntries(value));
@@ -21,17 +21,17 @@ export function missingFieldError(
     return errorAt(
       locator,
       wrapper.offset,
-      `the entries stand inside of \`${wrapper.name}\` here, and not alone`,
+      `the entries must be at the top level, not nested in \`${wrapper.name}\``,
       {
         found: wrapper.name,
-        accepted: ["the array of entries without what is around it", "one entry a line"],
+        accepted: ["a top-level array of entries", "one entry per line"],
       },
     );
   const names = raw.others.map((other) => other.name);
   const near =
     names.find((other) => nearestName(other, [name]) !== undefined) ??
     names.find((other) => isFieldAlias(name, other));
-  const problem = `this entry has no \`${name}\`${near === undefined ? "" : `, but a \`${near}\``}`;
+  const problem = `this entry has no \`${name}\`${near === undefined ? "" : `, but has \`${near}\``}`;
   return errorAt(locator, raw.offset, problem, {
     ...(near === undefined ? {} : { found: near, nearest: name }),
     accepted,

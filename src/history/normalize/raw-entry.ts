@@ -98,7 +98,7 @@ export function toEntry(raw: RawEntry, locator: SourceLocator): LocatedEntry | I
   const timeUs = readTimeUs(raw, locator);
   if (typeof timeUs === "object") return timeUs;
   if (raw.fields.value === undefined && needsValue(type, f))
-    return missingFieldError(raw, locator, "value", ["null for nothing", "any other value"]);
+    return missingFieldError(raw, locator, "value", ["null for no value", "any other value"]);
   const index = raw.others.find(({ name }) => name === "index")?.value;
   const error = raw.fields.error ?? undefined;
   const value = readValue(raw, f);
@@ -147,7 +147,7 @@ function readProcess(raw: RawEntry, locator: SourceLocator): number | string | I
   const text = Number.isInteger(process) ? toCanonicalJson(process) : process;
   const name = typeof text === "string" ? withoutColon(text) : "";
   if (name === "")
-    return invalidFieldError(raw, locator, "process", "a process is an integer or a name", accepted);
+    return invalidFieldError(raw, locator, "process", "a process must be an integer or a name", accepted);
   const isNumber = /^(?:0|-?[1-9]\d*)$/.test(name) && Number.isSafeInteger(Number(name));
   return isNumber ? Number(name) : name;
 }
@@ -164,7 +164,7 @@ function readType(raw: RawEntry, locator: SourceLocator): EntryType | InputError
   if (type === undefined && isTransaction(raw)) return "ok";
   if (type === undefined) return missingFieldError(raw, locator, "type", ENTRY_TYPES);
   if (typeof type !== "string")
-    return invalidFieldError(raw, locator, "type", "the type of an entry is a name", ENTRY_TYPES);
+    return invalidFieldError(raw, locator, "type", "the type of an entry must be a name", ENTRY_TYPES);
   const known = entryTypeOf(type);
   if (known !== undefined) return known;
   const name = withoutColon(type);
@@ -182,7 +182,7 @@ function readName(raw: RawEntry, locator: SourceLocator): string | InputError {
   if ((f ?? null) === null && isTransaction(raw)) return TRANSACTION;
   if (f === undefined) return missingFieldError(raw, locator, "f", accepted);
   if (typeof f !== "string" || withoutColon(f) === "") {
-    return invalidFieldError(raw, locator, "f", "the operation's name is not a name", accepted);
+    return invalidFieldError(raw, locator, "f", "the operation must be a name", accepted);
   }
   const name = withoutColon(f);
   return name === BROADCAST ? "add" : name;
@@ -214,7 +214,7 @@ function readKey(raw: RawEntry, locator: SourceLocator): string | undefined | In
   const { key } = raw.fields;
   if (key === undefined || key === null) return undefined;
   if (!isKey(key))
-    return invalidFieldError(raw, locator, "key", "a key is text or a number", ["text", "a number"]);
+    return invalidFieldError(raw, locator, "key", "a key must be text or a number", ["text", "a number"]);
   return toKeyString(key);
 }
 
@@ -227,7 +227,7 @@ function readTimeUs(raw: RawEntry, locator: SourceLocator): number | undefined |
   const { time, timeUs } = raw.fields;
   if (typeof timeUs === "number" && Number.isFinite(timeUs)) return timeUs;
   if (timeUs !== undefined && timeUs !== null) {
-    return invalidFieldError(raw, locator, "timeUs", "a time is a number of microseconds", ["a number"]);
+    return invalidFieldError(raw, locator, "timeUs", "a time must be a number of microseconds", ["a number"]);
   }
   if (time === undefined || time === null) return undefined;
   if (typeof time === "number" && Number.isFinite(time)) return time / 1000;
@@ -237,7 +237,7 @@ function readTimeUs(raw: RawEntry, locator: SourceLocator): number | undefined |
   const date = typeof time === "string" ? parseIsoDateUs(time) : undefined;
   return (
     date ??
-    invalidFieldError(raw, locator, "time", "a time is a number of nanoseconds, or a date", [
+    invalidFieldError(raw, locator, "time", "a time must be a number of nanoseconds, or a date", [
       "a number",
       "a date",
     ])

@@ -24,7 +24,7 @@ export function orderByTime(file: string, entries: LocatedEntry[]): TimeOrder {
   if (back === undefined) return { entries, isReordered: false, errors: [] };
   const untimed = entries.find(({ timeUs }) => timeUs === undefined);
   if (untimed !== undefined) {
-    const problem = `this entry's time is before that of line ${back.before.line}, and line ${untimed.line} has no time: nothing tells the order of the entries`;
+    const problem = `this entry's time is before that of line ${back.before.line}, and line ${untimed.line} has no time, so the order of the entries is unknown`;
     const accepted = ["a time in every entry", "entries in the order in which they happened"];
     return { entries, isReordered: false, errors: [errorOf(file, back.entry, problem, accepted)] };
   }
@@ -38,8 +38,8 @@ export function checkProcessTimestamps(file: string, entries: readonly LocatedEn
   for (const entry of entries) {
     const before = latest.get(entry.process);
     if (before !== undefined && entry.timeUs! < before.timeUs!) {
-      const problem = `the time of this ${entry.type} is before that of the ${before.type} in line ${before.line}, which the same process made earlier`;
-      errors.push(errorOf(file, entry, problem, ["times that do not go back within a process"]));
+      const problem = `the time of this ${entry.type} is before that of the ${before.type} in line ${before.line}, an earlier entry of the same process`;
+      errors.push(errorOf(file, entry, problem, ["nondecreasing times within each process"]));
     }
     latest.set(entry.process, entry);
   }

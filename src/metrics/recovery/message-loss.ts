@@ -57,7 +57,7 @@ function checkDiscards(system: SystemEvidence, evidence: RecoveryEvidence): Find
   const { after, blocks, baselineMean } = summarizeDropRate(system, evidence);
   const name = formatSystem(system);
   const cause = describeLossCauses(system, evidence);
-  const signal = `the rate at which ${name} discards or refuses messages`;
+  const signal = `the rate at which ${name} discards or rejects messages`;
   if (baselineMean > 0) return { ...checkLossFraction(system, evidence), signal };
   if (mean(blocks.slice(-BLOCKS / 2)) === 0) {
     const last = after.findLastIndex((count) => count > 0) + 1;

@@ -59,10 +59,10 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
     };
   },
   assumptions: [
-    "The client does not take part: the node that it asks coordinates for it, and keeps a copy itself.",
-    "A register has no compare-and-set: that would be consensus (Herlihy 1991).",
-    "A write that its coordinator may have begun is not begun by another node: its client is told to look elsewhere, and in the end knows nothing.",
-    "The members never change.",
+    "The client does not run the protocol: the node that it contacts acts as coordinator and is also a replica.",
+    "A register has no compare-and-set: that would require consensus (Herlihy 1991).",
+    "A write that its coordinator may have started is never restarted by another node: the client is redirected, and the outcome is ultimately unknown.",
+    "Membership never changes.",
   ],
 };
 

@@ -20,7 +20,7 @@ export function describe({ copies, calls }: AbdState, names: NodeNames): NodeDes
         ({ request, phase, answered }) =>
           [
             `${request.f} ${describeRequest(request)}`,
-            `${phase} phase, answered by ${answered.map(names).join(", ") || "nobody yet"}`,
+            `${phase} phase, responses from ${answered.map(names).join(", ") || "no node yet"}`,
           ] as const,
       ),
     ],

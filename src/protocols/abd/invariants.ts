@@ -18,7 +18,7 @@ function changedCopies({ copies }: AbdState, seen: Seen[number]): Iterable<reado
 
 const monotonicTags: Invariant<AbdState, Seen> = {
   name: "monotonic-tags",
-  says: "The tag of a node's copy never goes back while the node is up.",
+  says: "The tag of a node's copy never decreases while the node is up.",
   source: "Attiya, Bar-Noy & Dolev 1995, §3; Lynch & Shvartsman 1997, Lemma 5.1",
   ghost: (nodes) => Array.from({ length: nodes }, () => new PersistentMap()),
   check(ghost, state, node, names) {
@@ -43,7 +43,7 @@ interface Values {
 
 const uniqueTags: Invariant<AbdState, Values> = {
   name: "unique-tags",
-  says: "Whoever holds a tag of a key holds the same value under it.",
+  says: "All nodes that hold the same tag for a key hold the same value.",
   source: "Lynch & Shvartsman 1997, §5: tags are unique",
   ghost: (nodes) => ({ byTag: new PersistentMap(), seen: monotonicTags.ghost(nodes, nodes) }),
   check({ byTag, seen }, state, node, names) {
@@ -55,7 +55,7 @@ const uniqueTags: Invariant<AbdState, Values> = {
       const first = byTag.get(tag);
       if (first === undefined) byTag.set(tag, text);
       else if (first !== text)
-        return `${names(node)} holds ${text} under a tag of ${key} that was ${first} before`;
+        return `${names(node)} holds ${text} for a tag of ${key} that previously had the value ${first}`;
     }
     return undefined;
   },

@@ -74,11 +74,11 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   invariants: [causalOrder, logMatching],
   assumptions: [
     "Every replica holds every key.",
-    "Logs of writes are never cut short.",
-    "A client without a token is taken to have seen all that its replica shows; one that moves leaves that behind.",
-    "A write without a token that is sent to two replicas counts twice.",
-    "The disk keeps what it has acknowledged.",
-    "With conflicts: arrival a replica that restarts may show another one of concurrent writes than before.",
+    "Write logs are never truncated.",
+    "A client without a token is assumed to have seen everything visible at its replica; it loses that context when it switches replicas.",
+    "A write without a token that is sent to two replicas is applied twice.",
+    "The disk never loses a write that it has acknowledged.",
+    "With `conflicts: arrival`, a replica may pick a different winner among concurrent writes after a restart.",
   ],
 };
 

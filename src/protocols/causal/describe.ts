@@ -65,7 +65,7 @@ function formatWait({ origin, number }: Missing, origins: OriginNames): string {
 function keyRows({ store }: CausalState): Row[] {
   const rows: Row[] = [];
   for (const [key, { value, stamp }] of store) {
-    if (rows.length === MAX_KEYS) return [...rows, ["…", `${store.size} keys in all`]];
+    if (rows.length === MAX_KEYS) return [...rows, ["…", `${store.size} keys in total`]];
     rows.push([`key ${key}`, `${toCanonicalJson(value)}, stamp ${stamp.counter}`]);
   }
   return rows;

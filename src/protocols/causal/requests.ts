@@ -111,7 +111,7 @@ function wait(state: CausalState, client: NodeId, request: ClientRequest, ctx: C
   const { origin, number } = firstMissing(state, seenBy(request))!;
   ctx.note(
     "session-waits",
-    `lets ${ctx.nameOf(client)} wait: it has seen write ${number} of ${ctx.nameOf(ctx.replicas[origin]!)}`,
+    `blocks ${ctx.nameOf(client)}, which has already seen write ${number} of ${ctx.nameOf(ctx.replicas[origin]!)}`,
   );
 }
 

@@ -65,12 +65,12 @@ export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
       "no read reached a server other than the tail",
   }),
   assumptions: [
-    "The first replica is the master and stores nothing; the paper's never fails, this one is a single node that can, and while it is away the leases end and nobody answers.",
-    "A server has failed when the master did not hear it in time. The paper's servers stop for good; here one that was only unreachable may go on, so nobody speaks for the chain without a lease, which holds while clocks differ in rate by less than a fifth.",
-    "The master sees nodes, not links: where a link between two neighbours is cut, updates stop.",
-    "A server that comes back is the tail at once and answers when it has caught up; the paper lets the old tail answer meanwhile.",
-    "Each server carries out the command itself; in the paper the head computes the result and passes that on.",
-    "The log is never compacted, client sessions never expire.",
+    "The first replica is the master and stores no data. In the paper, the master never fails. Here it is a single node, and while it is unavailable, the leases expire and no server responds.",
+    "The master considers a server failed when its heartbeats time out. The paper assumes fail-stop servers. Here an unreachable server may keep running, so a server needs a lease to respond. Leases are safe while clock rates differ by less than 20%.",
+    "The master monitors nodes, not links: if the link between two neighbors is cut, updates stop.",
+    "A server that rejoins becomes the tail immediately and responds once it has caught up. In the paper, the old tail responds until then.",
+    "Each server executes the command itself. In the paper, the head computes the result and forwards it.",
+    "The log is never compacted, and client sessions never expire.",
   ],
 };
 

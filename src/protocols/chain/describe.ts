@@ -56,7 +56,7 @@ function formatChain({ number, members }: Configuration, names: NodeNames): stri
 export function describeMessage(message: AnyMessage, names: NodeNames): string {
   switch (message.kind) {
     case "Heartbeat":
-      return message.since === 0 ? "would join" : message.isCurrent ? "is there" : "is there, not current";
+      return message.since === 0 ? "join request" : message.isCurrent ? "alive" : "alive, not caught up";
     case "ChainIs":
       return `chain ${formatChain(message.configuration, names)}`;
     case "Update":
@@ -64,7 +64,7 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "UpdateReply":
       return message.success
         ? `has ${message.index}, tail ${message.acknowledged}`
-        : `ship from ${message.index}`;
+        : `resend from ${message.index}`;
     case "Forward":
       return `${message.request.f} ${describeRequest(message.request)} for ${names(message.client)}`;
     case "Request":
@@ -84,5 +84,5 @@ function describeUpdate({ configuration, prevIndex, entries }: Update): string {
 export function describeCell(_cell: string, value: unknown, names: NodeNames): string {
   const stored = value as Configuration | StoredMember;
   if (!("configuration" in stored)) return formatChain(stored, names);
-  return `${formatChain(stored.configuration, names)}${stored.isCurrent ? "" : ", not current"}`;
+  return `${formatChain(stored.configuration, names)}${stored.isCurrent ? "" : ", not caught up"}`;
 }

@@ -52,7 +52,7 @@ export function onFailureTimeout(state: MasterState, node: NodeId, ctx: Context)
     return;
   }
   state.current = others;
-  reconfigure(state, withoutMember(state.configuration, node), `${ctx.nameOf(node)} is taken out`, ctx);
+  reconfigure(state, withoutMember(state.configuration, node), `${ctx.nameOf(node)} is removed`, ctx);
 }
 
 /** Switches to a new configuration, which is published once it is durable. */

@@ -64,8 +64,8 @@ export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
   moments: ["backwards"],
   invariants: [clockCondition, hybridBound],
   assumptions: [
-    "Every message also carries what happened before it, for the looker-on; no clock reads that.",
-    "A node that restarts begins as a new one: a real one keeps its logical clock on disk.",
+    "Every message also carries its causal history, for observation only; no clock reads it.",
+    "A node that restarts loses its state; a real node would persist its logical clock.",
   ],
   usesTimeOfDay: () => true,
 };
@@ -154,6 +154,7 @@ function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: T
   if (isOrdered) state.ordered++;
   else state.unordered++;
   const pair = `event ${state.events} (${clock.text(state.stamp)}) and event ${entryOf(sent.past, ctx.replicas.indexOf(from))} of ${ctx.nameOf(from)} (${clock.text(sent.stamp)})`;
-  if (isOrdered) ctx.note("ordered", `${pair} are concurrent, and stamped one ${order} the other`);
-  else ctx.note("concurrent", `${pair} are concurrent, and their stamps say so`);
+  if (isOrdered)
+    ctx.note("ordered", `${pair} are concurrent, but their timestamps order the first ${order} the second`);
+  else ctx.note("concurrent", `${pair} are concurrent, and their timestamps show it`);
 }

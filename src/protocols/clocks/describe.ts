@@ -6,22 +6,21 @@ import type { ClocksState } from "./state.ts";
 export function describe(state: ClocksState, names: NodeNames): NodeDescription {
   const clock = CLOCKS[state.options.clock];
   const { stamp, received, from, past, ordered, unordered, backwards } = state;
-  const what =
-    received === null ? "its own" : `received from ${names(from)}, sent at ${clock.text(received)}`;
+  const what = received === null ? "local" : `received from ${names(from)}, sent at ${clock.text(received)}`;
   return {
     rows: [
       ["clock", state.options.clock],
       ["stamp", clock.text(stamp)],
-      ["bytes of a stamp", String(clock.sizeBytes(stamp))],
+      ["timestamp size in bytes", String(clock.sizeBytes(stamp))],
       ["physical clock", formatClockTime(state.physicalUs)],
       ["events", String(state.events)],
       ["last event", state.events === 0 ? "none yet" : what],
       [
-        "its causal past",
+        "causal past",
         past.map((count, index) => `${names(state.replicas[index]!)} ${count}`).join(", ") || "nothing",
       ],
-      ["concurrent pairs met", String(ordered + unordered)],
-      ["of these, stamped in order", String(ordered)],
+      ["concurrent pairs seen", String(ordered + unordered)],
+      ["of these, ordered by timestamp", String(ordered)],
       ["received before sent", String(backwards)],
     ],
   };

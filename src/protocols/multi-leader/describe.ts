@@ -25,7 +25,7 @@ export function describe(state: MultiLeaderState, names: NodeNames): NodeDescrip
     options.replication === "operation"
       ? [
           ["delivered", formatCounts(deliveredOf(state), names)],
-          ["waiting for earlier ones", String(byOperation.waiting.length)],
+          ["waiting for earlier updates", String(byOperation.waiting.length)],
         ]
       : [
           ["version", String(byState.version)],

@@ -24,7 +24,10 @@ export function onClockReport(state: MultiLeaderState, from: NodeId, { clock }: 
   state.leads?.set(from, { theirsUs: clock.localUs - ctx.localTime(), oursUs: clock.leadUs });
   const isAhead = isTooFarAhead(state, ctx);
   if (isAhead !== wasAhead)
-    ctx.note("clock-limit", isAhead ? "its clock is too far ahead: takes no writes" : "takes writes again");
+    ctx.note(
+      "clock-limit",
+      isAhead ? "its clock is too far ahead: stops accepting writes" : "accepts writes again",
+    );
 }
 
 /** Returns a replica to redirect writes to, or undefined if this replica's clock is within `maxSkew`. */

@@ -53,10 +53,10 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   refuses: ["cas"],
   answers: ({ crdt }) => WORKLOADS[crdt],
   assumptions: [
-    "Replicas keep every update and every tombstone for ever.",
+    "Replicas keep every update and every tombstone forever.",
     "A client's sessions never expire.",
-    "A client repeats an update at another replica when the first does not answer in time. It may then count twice, unless operation-based replication had already delivered it there.",
-    "A message of contents holds whole contents of the keys that changed, however large they are.",
+    "A client retries an update at another replica when the first one times out. The update may then be applied twice, unless operation-based replication had already delivered it there.",
+    "With state-based replication, a message carries the full state of each changed key, regardless of its size.",
   ],
   readsWallClock: ({ crdt, clock }) => crdt === "lww-register" && clock !== "lamport",
   usesTimeOfDay: ({ crdt, clock }) => crdt === "lww-register" && clock !== "lamport",

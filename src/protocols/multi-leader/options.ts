@@ -56,7 +56,7 @@ function skewProblems({ crdt, clock, maxSkewUs }: MultiLeaderOptions): readonly 
   return [
     {
       option: "maxSkew",
-      problem: `${subject} uses no time of day, so there is no skew to limit`,
+      problem: `${subject} does not use wall-clock time, so there is no skew to limit`,
       found: formatDuration(maxSkewUs),
       accepted: ["crdt: lww-register with clock: physical or hybrid"],
     },
@@ -66,5 +66,12 @@ function skewProblems({ crdt, clock, maxSkewUs }: MultiLeaderOptions): readonly 
 function bugProblems({ crdt, bug }: MultiLeaderOptions): readonly OptionProblem[] {
   if (bug === "none" || dataTypesWith(bug).includes(crdt)) return [];
   const accepted = BUGS.filter((one) => one === "none" || dataTypesWith(one).includes(crdt));
-  return [{ option: "bug", problem: `${bug} is no mistake of the data type ${crdt}`, found: bug, accepted }];
+  return [
+    {
+      option: "bug",
+      problem: `the bug ${bug} does not apply to the data type ${crdt}`,
+      found: bug,
+      accepted,
+    },
+  ];
 }

@@ -12,8 +12,8 @@ const MAX_CELLS = 12;
 export function describe(state: PaxosState, names: NodeNames): NodeDescription {
   const { phase, promised, promisedBy, proposals, pending, log, round } = state;
   const phaseRows: Readonly<Record<PaxosState["phase"], string>> = {
-    idle: "none of its own",
-    preparing: `1: promised by ${promisedBy.map(names).join(", ") || "nobody yet"}`,
+    idle: "not proposing",
+    preparing: `1: promised by ${promisedBy.map(names).join(", ") || "no node yet"}`,
     leading: `2: ${proposals.size} not chosen yet`,
   };
   return {
@@ -22,7 +22,7 @@ export function describe(state: PaxosState, names: NodeNames): NodeDescription {
       ["promised", formatBallot(promised, names)],
       ["phase", phaseRows[phase]],
       ["learned", `slots 1 to ${log.length}`],
-      ...(pending.length > 0 ? [["wait", `${pending.length} requests`] as const] : []),
+      ...(pending.length > 0 ? [["pending", `${pending.length} requests`] as const] : []),
       ["highest round", String(round)],
     ],
     log: cells(state),
@@ -67,7 +67,7 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "Prepare":
       return `${formatBallot(message.ballot, names)}, slots from ${message.from}`;
     case "Promise":
-      return `${formatBallot(message.ballot, names)}, ${message.accepted.length} votes before`;
+      return `${formatBallot(message.ballot, names)}, ${message.accepted.length} earlier votes`;
     case "Accept":
       return `${formatBallot(message.ballot, names)}, slot ${message.slot}: ${formatCommand(message.command)}`;
     case "AcceptReply":

@@ -13,7 +13,7 @@ interface Logs {
 
 const agreement: Invariant<PaxosState, Logs> = {
   name: "agreement",
-  says: "Only a single command is chosen for a slot: whoever has learned of one has learned of the same.",
+  says: "Only a single command is chosen for a slot: all nodes that learn a command for it learn the same one.",
   source: "Lamport, Paxos Made Simple, §2.1",
   ghost: (nodes) => ({ first: createAppendList(), seen: new Array<number>(nodes).fill(0) }),
   check({ first, seen }, { log }, node, names) {
@@ -21,7 +21,7 @@ const agreement: Invariant<PaxosState, Logs> = {
       const command = valueAt(log, index)!;
       if (index >= first.length) pushTo(first, command);
       else if (!isSameCommand(valueAt(first, index)!, command))
-        return `${names(node)} has learned of another command in slot ${index + 1} than the first that was carried out there`;
+        return `${names(node)} learned a command in slot ${index + 1} that differs from the first one executed in that slot`;
     }
     seen[node] = log.length;
     return undefined;
@@ -34,13 +34,13 @@ const agreement: Invariant<PaxosState, Logs> = {
 /** Tracks the highest promise that each node has sent, across crashes. A promise must be durable before it is sent. */
 const promiseDurability: Invariant<PaxosState, { readonly spoken: Ballot[] }> = {
   name: "promise-durability",
-  says: "What an acceptor has promised, to a proposer that heard of it, it has not forgotten.",
+  says: "An acceptor never forgets a promise that a proposer has received.",
   source: "Lamport, Paxos Made Simple, §2.2, P1a",
   ghost: (nodes) => ({ spoken: new Array<Ballot>(nodes).fill(NO_BALLOT) }),
   check({ spoken }, state, node, names) {
     // The promise has been sent once no message is waiting for the disk.
     if (isLower(state.promised, spoken[node]!))
-      return `${names(node)} has promised ballot ${spoken[node]!.round}, and knows of ${state.promised.round} only`;
+      return `${names(node)} has promised ballot ${spoken[node]!.round}, but remembers only ballot ${state.promised.round}`;
     if (state.outbox.length === 0) spoken[node] = state.promised;
     return undefined;
   },

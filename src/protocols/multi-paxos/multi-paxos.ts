@@ -61,11 +61,11 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   notes: ["role", "elected", "prepare", "commit"],
   invariants,
   assumptions: [
-    "The members never change (§3 does it through the log).",
+    "Membership never changes (§3 reconfigures through the log).",
     "The log is never compacted, and client sessions never expire.",
-    "The paper leaves open how a distinguished proposer is found: here by heartbeats and random timeouts.",
+    "The paper does not specify how to elect the distinguished proposer; this model uses heartbeats and randomized timeouts.",
     "Reads are commands in the log.",
-    "A node that missed what was chosen learns of it with the next heartbeat, or with the next command where anyone proposes.",
+    "A node that missed a chosen command learns it from the next heartbeat or, with `proposers: any`, from the next command.",
   ],
   readsWallClock: () => false,
   untriggeredOptions: ({ observed }, neverFired) => ({

@@ -85,7 +85,7 @@ export function onPromise(state: PaxosState, from: NodeId, message: Promise, ctx
 function lead(state: PaxosState, ctx: Context): void {
   state.phase = "leading";
   state.leader = ctx.self;
-  ctx.note("elected", `passes phase 1 with ballot ${state.round}`, state.ballot.round);
+  ctx.note("elected", `completes phase 1 with ballot ${state.round}`, state.ballot.round);
   noteRole(state, ctx);
   const first = state.chosenUpTo + 1;
   state.nextSlot = first;

@@ -11,7 +11,7 @@ import { armFailover } from "./timers.ts";
 /** Handles the primary's log entries on a backup. */
 export function onAppend(state: PrimaryBackupState, from: NodeId, message: Append, ctx: Context): void {
   if (message.epoch < state.epoch && !acceptsEarlierEpoch(state)) {
-    ctx.note("fenced", `refuses ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
+    ctx.note("fenced", `rejects ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
     // The sender may since have become primary of this epoch. Reply with round 0, so that a round from its earlier
     // epoch confirms nothing.
     reply(state, from, { ...message, round: 0 }, { epoch: state.epoch, success: false, index: 0 }, ctx);

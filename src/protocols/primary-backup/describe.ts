@@ -24,7 +24,7 @@ export function describe(state: PrimaryBackupState, names: NodeNames): NodeDescr
 
 function primaryRows(state: PrimaryBackupState, names: NodeNames): Row[] {
   if (state.role !== "primary") return [];
-  const rows: Row[] = [["waits for", `its own disk and ${neededAcks(state)} of the backups'`]];
+  const rows: Row[] = [["waits for", `its own disk and ${neededAcks(state)} of the backups`]];
   state.progress.forEach(({ match, next, isSkipped }, node) => {
     rows.push([names(node), `has ${match}, next ${next}${isSkipped ? ", silent: not waited for" : ""}`]);
   });
@@ -42,11 +42,11 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "Append":
       return describeAppend(message);
     case "AppendReply":
-      return `epoch ${message.epoch}, ${message.success ? `has ${message.index}` : message.index === 0 ? "refused: earlier epoch" : `ship from ${message.index}`}`;
+      return `epoch ${message.epoch}, ${message.success ? `has ${message.index}` : message.index === 0 ? "rejected: stale epoch" : `resend from ${message.index}`}`;
     case "Takeover":
       return `epoch ${message.epoch}, log to ${message.lastIndex}/${message.lastEpoch}`;
     case "TakeoverReply":
-      return `epoch ${message.epoch}, ${message.granted ? "promised" : "refused"}`;
+      return `epoch ${message.epoch}, ${message.granted ? "promised" : "rejected"}`;
     case "Request":
     case "Response":
       return describeClientMessage(message, names);

@@ -88,7 +88,7 @@ export function primaryBackupProblems(
   if (acks !== undefined && acks >= replicas.length) {
     problems.push({
       option: "acks",
-      problem: `${replicas.length} replicas have ${replicas.length - 1} backups`,
+      problem: `\`acks\` must not exceed the number of backups: ${replicas.length - 1} with ${replicas.length} replicas`,
       found: String(acks),
       accepted: [`at most ${replicas.length - 1}`],
     });

@@ -78,12 +78,12 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   tokens: () => "kept",
   invariants,
   assumptions: [
-    "The members never change, the log is never compacted, client sessions never expire.",
-    "Synchronous waits for every backup: while one is unreachable no write is answered, unless the option `unreachable` lets it drop out.",
-    "Fencing is a promise of a majority of the replicas; there is no lock service and nobody cuts the old primary's power.",
-    "An asynchronous primary asks nobody before it answers, so fencing stops it only once it hears of the later epoch.",
-    "Without fencing a backup obeys whichever primary it hears, and two primaries that hear each other keep the later epoch's log.",
-    "A client does not compare epochs itself; the token of its session carries the latest one to the node that it asks.",
+    "Membership never changes, the log is never compacted, and client sessions never expire.",
+    "Synchronous replication waits for every backup: while one is unreachable, no write is acknowledged, unless `unreachable: skip` is set.",
+    "Fencing relies on promises from a majority of the replicas; there is no lock service, and the old primary is not powered off.",
+    "An asynchronous primary responds without contacting a backup, so fencing stops it only once it learns of the later epoch.",
+    "Without fencing, a backup follows any primary that contacts it, and two primaries that reach each other keep the later epoch's log.",
+    "A client does not compare epochs itself; its session token carries the latest epoch to the node that it contacts.",
   ],
   readsWallClock: ({ unreachable }) => unreachable !== "block",
   untriggeredOptions: (state, neverFired, nowUs) => {

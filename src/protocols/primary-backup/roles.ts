@@ -66,7 +66,7 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
   const hasChanged = state.role !== "backup";
   if (state.role === "primary") {
     const next = ownerOf(state.epoch, state.replicas);
-    ctx.note("step-down", `gives way to epoch ${state.epoch} of ${ctx.nameOf(next)}`, state.epoch);
+    ctx.note("step-down", `steps down for epoch ${state.epoch} of ${ctx.nameOf(next)}`, state.epoch);
     ctx.cancelTimer("heartbeat");
     if (state.options.fencing) state.awaitsSuccessor = true;
     state.progress = [];

@@ -23,7 +23,7 @@ export function describe(state: QuorumState, names: NodeNames): NodeDescription 
 
 export function describeCell(cell: string, value: unknown): string {
   if (typeof value === "number") return String(value);
-  if (value === null) return `${cell}: ${cell.startsWith(HINT_CELL) ? "handed over" : "forgotten"}`;
+  if (value === null) return `${cell}: ${cell.startsWith(HINT_CELL) ? "handed off" : "purged"}`;
   return formatValues(value as Copy);
 }
 
@@ -41,7 +41,7 @@ function hintRows(state: QuorumState, names: NodeNames): Row[] {
 function keyRows(state: QuorumState, names: NodeNames): Row[] {
   const rows: Row[] = [];
   for (const [key, copy] of state.copies) {
-    if (rows.length === MAX_KEYS) return [...rows, ["…", `${state.copies.size} keys in all`]];
+    if (rows.length === MAX_KEYS) return [...rows, ["…", `${state.copies.size} keys in total`]];
     rows.push([`key ${key}`, formatCopy(copy, state, names)]);
   }
   return rows;

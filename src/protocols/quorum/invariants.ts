@@ -11,7 +11,7 @@ interface Held {
 /** Holds only between restarts, because a restart loses versions that were not yet durable. */
 const monotonicVersions: Invariant<QuorumState, Held> = {
   name: "monotonic-versions",
-  says: "What a replica holds of a key is never replaced by something that does not know as much, but for a deletion that it forgets.",
+  says: "A replica never replaces its copy of a key with one that does not supersede it, except when it purges a tombstone.",
   source: "DeCandia et al. 2007, §4.4",
   ghost: (nodes) => ({ byNode: Array.from({ length: nodes }, () => new PersistentMap<string, Copy>()) }),
   check({ byNode }, { changedKey, copies }, node) {
@@ -24,7 +24,7 @@ const monotonicVersions: Invariant<QuorumState, Held> = {
     }
     byNode[node]!.set(changedKey, copy);
     if (before === undefined || subsumes(copy, before)) return undefined;
-    return `an older version of ${changedKey} took the place of a newer one`;
+    return `an older version of ${changedKey} replaced a newer one`;
   },
   onRestart: ({ byNode }, node) => byNode[node]!.clear(),
 };

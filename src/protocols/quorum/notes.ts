@@ -4,11 +4,7 @@ import type { Copy } from "./copies.ts";
 /** Annotates a write that created siblings because its client had not seen all of the coordinator's versions. */
 export function noteSiblings(key: string, { versions }: Copy, ctx: Context): void {
   if (versions.length === 1) return;
-  ctx.note(
-    "conflict",
-    `${key}: a write stands beside others, keeps ${formatValues(versions)}`,
-    versions.length,
-  );
+  ctx.note("conflict", `${key}: a write creates a sibling, keeps ${formatValues(versions)}`, versions.length);
 }
 
 /** Annotates the merge of two concurrent writes on this replica. */

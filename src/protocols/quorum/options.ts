@@ -119,7 +119,7 @@ export function quorumProblems(
   if (n > replicas.length) {
     problems.push({
       option: "n",
-      problem: `${n} copies need ${n} nodes, and there are ${replicas.length}`,
+      problem: `${n} replicas per key require ${n} nodes, but the cluster has ${replicas.length}`,
       found: String(n),
       accepted: [`1 to ${replicas.length}`],
     });
@@ -140,7 +140,7 @@ export function quorumProblems(
   if (placement === "ring" && virtualNodes > maxPoints) {
     problems.push({
       option: "virtualNodes",
-      problem: `${replicas.length} nodes with ${virtualNodes} points each make too large a ring`,
+      problem: `${replicas.length} nodes with ${virtualNodes} virtual nodes each exceed the maximum ring size`,
       found: String(virtualNodes),
       accepted: maxPoints === 0 ? ["placement: first"] : [`1 to ${maxPoints}`, "placement: first"],
     });
@@ -148,7 +148,7 @@ export function quorumProblems(
   if (conflicts === "siblings" && versions !== "vector") {
     problems.push({
       option: "conflicts",
-      problem: `${versions} timestamps order all versions, so none are ever siblings`,
+      problem: `${versions} timestamps order all versions, so siblings require \`versions: vector\``,
       found: conflicts,
       accepted: ["lww", "siblings with versions: vector"],
     });
@@ -158,7 +158,7 @@ export function quorumProblems(
       option: "tombstoneTtl",
       problem: `${versions} timestamps do not say how long ago a key was deleted`,
       found: formatDuration(tombstoneTtlUs),
-      accepted: ["versions: physical", "no tombstones: deletions are remembered for ever"],
+      accepted: ["versions: physical", "no tombstoneTtl: tombstones are kept forever"],
     });
   }
   return problems;

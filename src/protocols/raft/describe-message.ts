@@ -10,13 +10,13 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "AppendEntriesReply":
       return describeAppendEntriesReply(message);
     case "RequestVote":
-      return `term ${message.term}, log to ${message.lastLogIndex}/${message.lastLogTerm}${message.isTransfer ? ", at the leader's wish" : ""}`;
+      return `term ${message.term}, log to ${message.lastLogIndex}/${message.lastLogTerm}${message.isTransfer ? ", leadership transfer" : ""}`;
     case "RequestVoteReply":
-      return `term ${message.term}, ${message.granted ? "granted" : "refused"}`;
+      return `term ${message.term}, ${message.granted ? "granted" : "rejected"}`;
     case "RequestPreVote":
       return `for term ${message.term}, log to ${message.lastLogIndex}/${message.lastLogTerm}`;
     case "RequestPreVoteReply":
-      return `for term ${message.forTerm}, ${message.granted ? "would vote" : "would not"}`;
+      return `for term ${message.forTerm}, ${message.granted ? "would vote" : "would not vote"}`;
     case "TimeoutNow":
       return `term ${message.term}`;
     case "Request":
@@ -48,8 +48,8 @@ function describeAppendEntries({
 function describeAppendEntriesReply(message: AppendEntriesReply): string {
   const { term, success, matchIndex, conflictTerm, conflictIndex } = message;
   if (success) return `term ${term}, match ${matchIndex}`;
-  if (conflictIndex === 0) return `term ${term}, refused: earlier term`;
+  if (conflictIndex === 0) return `term ${term}, rejected: stale term`;
   return conflictTerm === 0
-    ? `term ${term}, refused: log ends before ${conflictIndex}`
-    : `term ${term}, refused: term ${conflictTerm} from ${conflictIndex}`;
+    ? `term ${term}, rejected: log ends before ${conflictIndex}`
+    : `term ${term}, rejected: term ${conflictTerm} from ${conflictIndex}`;
 }

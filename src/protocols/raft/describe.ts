@@ -54,14 +54,14 @@ function leaderRows(state: RaftState, names: NodeNames): Row[] {
   if (reading.waiting.length > 0)
     rows.push(["reads waiting", `${reading.waiting.length}, round ${reading.round}`]);
   if (options.reads === "lease") rows.push(["lease until", `${reading.leaseEndUs / 1000} ms on its clock`]);
-  if (transferTo !== NO_NODE) rows.push(["hands over to", names(transferTo)]);
+  if (transferTo !== NO_NODE) rows.push(["transferring to", names(transferTo)]);
   return rows;
 }
 
 function keyRows({ machine }: RaftState): Row[] {
   const rows: Row[] = [];
   for (const [key, value] of machine.store) {
-    if (rows.length === MAX_KEYS) return [...rows, ["…", `${machine.store.size} keys in all`]];
+    if (rows.length === MAX_KEYS) return [...rows, ["…", `${machine.store.size} keys in total`]];
     rows.push([`key ${key}`, toCanonicalJson(value)]);
   }
   return rows;

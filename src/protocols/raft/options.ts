@@ -75,7 +75,7 @@ const percentOfTimeout = z
     });
     return z.NEVER;
   })
-  .meta({ type: "string", pattern: PERCENTAGE.source, title: "a share", forms: ["50%"] });
+  .meta({ type: "string", pattern: PERCENTAGE.source, title: "a percentage", forms: ["50%"] });
 
 /** Schema of the `raft` options in a scenario. */
 export const raftOptions = z
@@ -162,7 +162,7 @@ export function raftProblems(options: RaftOptions, replicas: readonly string[]):
   if (initialLog.length > replicas.length) {
     problems.push({
       option: "initialLog",
-      problem: `${initialLog.length} logs for ${replicas.length} replicas`,
+      problem: `\`initialLog\` lists ${initialLog.length} logs, but there are only ${replicas.length} replicas`,
       found: `${initialLog.length} numbers`,
       accepted: [`at most ${replicas.length} numbers`],
     });
@@ -171,9 +171,9 @@ export function raftProblems(options: RaftOptions, replicas: readonly string[]):
   if (entries > MAX_INITIAL_ENTRIES) {
     problems.push({
       option: "initialLog",
-      problem: `the logs have ${entries} entries together`,
+      problem: `the logs have ${entries} entries in total`,
       found: `${entries} entries`,
-      accepted: [`at most ${MAX_INITIAL_ENTRIES} entries together`],
+      accepted: [`at most ${MAX_INITIAL_ENTRIES} entries in total`],
     });
   }
   if (initialLeader === undefined) return problems;
@@ -188,7 +188,7 @@ export function raftProblems(options: RaftOptions, replicas: readonly string[]):
   } else if (initialLog.some((length) => length > (initialLog[index] ?? 0))) {
     problems.push({
       option: "initialLog",
-      problem: `${initialLeader} leads the term in which all entries were made, so no log can be longer than its own`,
+      problem: `${initialLeader} must have the longest log, because it leads the term in which all entries were created`,
       found: initialLog.join(", "),
       accepted: [`the longest log at ${initialLeader}`],
     });
@@ -201,13 +201,13 @@ function tickProblems({ tickUs, heartbeatIntervalUs, electionTimeoutUs }: RaftOp
   const counted = [heartbeatIntervalUs, ...electionTimeoutUs];
   const partial = tickUs === undefined ? undefined : counted.find((us) => us % tickUs !== 0);
   if (tickUs === undefined || partial === undefined) return [];
-  const which = partial === heartbeatIntervalUs ? "the heartbeat" : "an election timeout";
+  const which = partial === heartbeatIntervalUs ? "the heartbeat interval" : "an election timeout";
   return [
     {
       option: "tick",
       problem: `${which} of ${formatDuration(partial)} is not a whole number of ticks`,
       found: formatDuration(tickUs),
-      accepted: [`${formatDuration(counted.reduce(greatestCommonDivisor))}, or a part of it`],
+      accepted: [`${formatDuration(counted.reduce(greatestCommonDivisor))}, or a divisor of it`],
     },
   ];
 }

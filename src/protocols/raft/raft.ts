@@ -64,12 +64,12 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   invariants,
   checkAll,
   assumptions: [
-    "The members of the cluster never change (§6).",
+    "Cluster membership never changes (§6).",
     "Logs are never compacted into log snapshots (§7).",
     "Client sessions never expire.",
     "currentTerm and votedFor are written together, atomically.",
-    "Handling an event takes no processor time unless the node is slow.",
-    "A node decides by its own clock whether it still hears the leader. This clock may drift and be stepped.",
+    "Handling an event takes no CPU time unless the node is slow.",
+    "A node uses its own clock to decide whether the leader is still active. This clock may drift and be stepped.",
   ],
   readsWallClock: ({ tickUs, preVote, checkQuorum, reads }) =>
     tickUs !== undefined || preVote || checkQuorum || reads === "lease",

@@ -40,7 +40,7 @@ export function redisProblems(
   if (minReplicas >= replicas.length)
     problems.push({
       option: "minReplicas",
-      problem: `${replicas.length} nodes have ${replicas.length - 1} replicas, so no write would be taken`,
+      problem: `${replicas.length} nodes have ${replicas.length - 1} replicas, so every write would be rejected`,
       found: String(minReplicas),
       accepted: [`at most ${replicas.length - 1}`],
     });

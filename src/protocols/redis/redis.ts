@@ -66,10 +66,10 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
   moments: ["discards"],
   tokens: () => "ignored",
   assumptions: [
-    "Persistence is off: a node of redis that restarts has lost everything.",
-    "A node of redis keeps the commands of its whole life for replicas that come back, not a backlog of limited size.",
-    "Retries are not recognised: a write that is sent twice is carried out twice.",
-    "After a pause, a node of redis handles messages in order of arrival. Real Redis may accept all waiting writes before it notices that a replica has left.",
+    "Persistence is off: a Redis node loses all data when it restarts.",
+    "A Redis node keeps every command since it started for replicas that reconnect, rather than a bounded backlog.",
+    "Retries are not deduplicated: a write that is sent twice is executed twice.",
+    "After a pause, a Redis node handles messages in order of arrival. Real Redis may accept all waiting writes before it notices that a replica has left.",
   ],
   readsWallClock: ({ minReplicas, maxLagUs }) => minReplicas > 0 && maxLagUs > 0,
   untriggeredOptions: ({ hasRejectedWrite }) => ({
@@ -152,8 +152,8 @@ function describe(state: RedisState, names: NodeNames): NodeDescription {
     role,
     term: epoch,
     rows: [
-      ["copies", isPrimary(state) ? "nobody: it is the primary" : names(primary)],
-      ["writes carried out", String(log.length)],
+      ["replica of", isPrimary(state) ? "none: it is the primary" : names(primary)],
+      ["writes applied", String(log.length)],
       ...copies.map(({ node, offset }): [string, string] => [names(node), `has ${offset}`]),
       ...keyRows(data),
     ],
@@ -169,7 +169,7 @@ export function describeMessage(message: RedisMessage, names: NodeNames): string
     case "InfoReply":
       return `primary is ${names(message.primary)}, ${message.offset} writes`;
     case "ReplicaOf":
-      return `copy ${names(message.primary)}, configuration ${message.epoch}`;
+      return `replicate ${names(message.primary)}, configuration ${message.epoch}`;
     case "Close":
     case "Ping":
     case "Pong":

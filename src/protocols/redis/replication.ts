@@ -112,7 +112,7 @@ export function onReplicaOf(state: RedisState, { primary, epoch }: ReplicaOf, ct
   if (isPrimary(state)) {
     state.before = { history: state.history, offset: state.log.length };
     state.history = randomReplicationId(ctx);
-    ctx.note("elected", `is made primary, configuration ${epoch}`, epoch);
+    ctx.note("elected", `is promoted to primary, configuration ${epoch}`, epoch);
   } else {
     sendSync(state, ctx);
   }

@@ -29,5 +29,5 @@ export function logRow(log: DurableLog): Row {
 /** Returns inspector rows for the store's keys and values, up to a limit. */
 export function keyRows(store: KeyValue): Row[] {
   const rows = take(store, MAX_KEYS).map(([key, value]): Row => [`key ${key}`, toCanonicalJson(value)]);
-  return store.size > MAX_KEYS ? [...rows, ["…", `${store.size} keys in all`]] : rows;
+  return store.size > MAX_KEYS ? [...rows, ["…", `${store.size} keys in total`]] : rows;
 }

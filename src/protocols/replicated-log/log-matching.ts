@@ -56,7 +56,7 @@ export function createLogMatching<S, E>(
         const prevTerm = index === 1 ? 0 : reader.termOf(reader.entryAt(state, index - 1));
         const seen = seenBefore(ghost, index, { entry, prevTerm }, reader);
         if (seen === undefined || (seen.prevTerm === prevTerm && reader.isSame(seen.entry, entry))) continue;
-        return `${names(node)} has another entry at ${index} of term ${term}, or other entries before it, than a log seen before`;
+        return `${names(node)} has a log that differs from an earlier log at or before entry ${index} of term ${term}`;
       }
       return undefined;
     },

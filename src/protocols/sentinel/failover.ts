@@ -37,7 +37,7 @@ export function manageFailover(state: SentinelState, ctx: Context): void {
     state.failover = { step: "ask", epoch: state.epoch, startedUs: nowUs, replica: NO_NODE };
     state.waitsUntilUs = nowUs + 2 * state.options.failoverTimeoutUs;
     const primary = ctx.nameOf(state.primary);
-    ctx.note("odown", `${quorumOf(state)} watchers agree that ${primary} is down`, state.epoch);
+    ctx.note("odown", `${quorumOf(state)} sentinels agree that ${primary} is down`, state.epoch);
     querySentinels(state, true, ctx);
   }
   if (state.failover !== undefined) advanceFailover(state, state.failover, nowUs, ctx);
@@ -136,7 +136,7 @@ function bestReplica({ watched, primary }: SentinelState): NodeId {
 
 function abortFailover(state: SentinelState, ctx: Context): void {
   state.failover = undefined;
-  ctx.note("aborted", "gives up the failover");
+  ctx.note("aborted", "aborts the failover");
 }
 
 /**
@@ -162,7 +162,7 @@ export function onHello(state: SentinelState, hello: Hello, ctx: Context): void 
   state.epoch = Math.max(state.epoch, hello.epoch);
   if (hello.configuration <= state.configuration) return;
   adopt(state, hello.primary, hello.configuration, ctx);
-  ctx.note("leader-heard", `hears of ${ctx.nameOf(hello.primary)}`, hello.configuration);
+  ctx.note("leader-heard", `learns that ${ctx.nameOf(hello.primary)} is the primary`, hello.configuration);
 }
 
 export function adopt(state: SentinelState, primary: NodeId, configuration: number, ctx: Context): void {

@@ -44,7 +44,7 @@ export function sentinelProblems(
   return [
     {
       option: "quorum",
-      problem: `there are only ${nodes.length} watchers`,
+      problem: `\`quorum\` must not exceed the number of sentinels (${nodes.length})`,
       found: String(quorum),
       accepted: [`1 to ${nodes.length}`],
     },

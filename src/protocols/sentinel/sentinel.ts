@@ -41,9 +41,9 @@ export const sentinel: Program<SentinelState, SentinelMessage, SentinelOptions> 
     failoverTimeout: hasFailover !== true && hasMisconfiguredReplica !== true && "no failover attempted",
   }),
   assumptions: [
-    "A sentinel that restarts has forgotten its vote and who was primary.",
+    "A sentinel that restarts forgets its vote and which node was the primary.",
     "Sentinels know each other and all nodes of the store from the start.",
-    "The replica with most data is promoted; priorities and stale replicas are not looked at.",
+    "The replica with the most data is promoted; priorities and staleness are ignored.",
   ],
 };
 
@@ -91,8 +91,8 @@ function describe(state: SentinelState, names: NodeNames): NodeDescription {
   return {
     brief: isPrimaryDown(state) ? `lost ${names(primary)}` : `→ ${names(primary)}`,
     rows: [
-      ["names", `${names(primary)}, configuration ${configuration}`],
-      ["takes for down", down.length === 0 ? "nobody" : down.join(" ")],
+      ["primary", `${names(primary)}, configuration ${configuration}`],
+      ["considered down", down.length === 0 ? "none" : down.join(" ")],
       ["epoch", String(epoch)],
       ...(failover === undefined ? [] : [["failover", failover.step] as const]),
     ],
@@ -110,7 +110,7 @@ function describeMessage(message: SentinelMessage, names: NodeNames): string {
     case "Subscribe":
       return "who is the primary?";
     case "Named":
-      return `ask ${names(message.node)}`;
+      return `primary is ${names(message.node)}`;
     default:
       return describeManagement(message, names);
   }

@@ -51,7 +51,7 @@ function checkSubjectivelyDown(
   if (isDown !== instance.isDown)
     ctx.note(
       isDown ? "sdown" : "alive",
-      `takes ${ctx.nameOf(instance.node)} for ${isDown ? "down" : "alive"}`,
+      `marks ${ctx.nameOf(instance.node)} as ${isDown ? "down" : "alive"}`,
     );
   instance.isDown = isDown;
 }
@@ -91,7 +91,8 @@ export function onReport(state: SentinelState, from: NodeId, report: InfoReply, 
   if (!isPrimary) state.observed.hasMisconfiguredReplica = true;
   const waitUs = isPrimary ? DEMOTION_DELAY_US : state.options.failoverTimeoutUs;
   if (nowUs - instance.roleSinceUs <= waitUs || isPrimaryDown(state)) return;
-  if (isPrimary) ctx.note("demoted", `makes ${ctx.nameOf(from)} a replica: it still called itself primary`);
+  if (isPrimary)
+    ctx.note("demoted", `makes ${ctx.nameOf(from)} a replica: it still claimed to be the primary`);
   ctx.send<ReplicaOf>(from, {
     kind: "ReplicaOf",
     primary: state.primary,

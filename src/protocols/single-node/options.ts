@@ -57,6 +57,6 @@ export function singleNodeProblems({
   snapshotEvery,
 }: SingleNodeOptions): readonly OptionProblem[] {
   if (snapshotEvery === undefined || replayTime !== undefined) return [];
-  const problem = "snapshots have no effect without `replayTime`: a restart takes no time";
+  const problem = "`snapshotEvery` has no effect without `replayTime`: a restart takes no time";
   return [{ option: "snapshotEvery", problem, found: String(snapshotEvery), accepted: ["replayTime: 1ms"] }];
 }

@@ -130,13 +130,13 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   measures: {
     unpublished: {
       kind: "gauge",
-      says: "unpublished changes, unless their round is on time",
+      says: "unpublished changes, unless their polling round is on time",
       role: "backlog",
     },
-    timely: { kind: "counter", says: "successful responses that it was waiting for", canChange: hasOutbox },
+    timely: { kind: "counter", says: "successful responses received in time", canChange: hasOutbox },
     late: {
       kind: "counter",
-      says: "successful responses that it no longer waited for",
+      says: "successful responses received after the request was abandoned",
       canChange: hasOutbox,
     },
   },
@@ -161,7 +161,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   assumptions: [
     "The log is never compacted. Without `replayTime`, a restarted node replays it instantly.",
     "Client sessions never expire.",
-    "The replicas but the first keep nothing.",
+    "Only the first replica stores data.",
   ],
   readsWallClock: ({ idempotency }) => idempotency !== undefined,
   untriggeredOptions({ self, server, hasDeduplicated }) {

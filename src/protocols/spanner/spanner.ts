@@ -66,11 +66,11 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
   invariants: [monotonicTimestamps, onePreparedWriter, preparedAfterPromise] as readonly Invariant[],
   assumptions: [
     "Each shard is one node with one disk: there is no Paxos group behind it, so a crash makes its keys unavailable.",
-    "The uncertainty of clocks is a constant; TrueTime's grows between synchronizations.",
-    "The shard of the first key that a transaction writes coordinates it, and prepares like the others; whoever else is asked passes the request on.",
-    "A client sends its whole transaction at once, and the coordinator takes its steps one after the other.",
-    "A read-only transaction reads at TT.now().latest, also when it reads one shard only.",
-    "Versions older than 10 s are dropped, the log is never cut, and client sessions never expire.",
+    "Clock uncertainty is constant; TrueTime's grows between synchronizations.",
+    "The shard of the first key that a transaction writes coordinates it, and prepares like the others; any other shard forwards the request to it.",
+    "A client sends its whole transaction at once, and the coordinator executes its steps sequentially.",
+    "A read-only transaction reads at TT.now().latest, even if it reads only one shard.",
+    "Versions older than 10 s are dropped, the log is never compacted, and client sessions never expire.",
   ],
   usesTimeOfDay: () => true,
   untriggeredOptions: ({ observed }, neverFired) => ({

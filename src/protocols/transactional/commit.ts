@@ -21,7 +21,7 @@ export const LOG_FILE = "endings";
 /** Commits a transaction that has executed all of its steps. A read-only transaction needs no log record. */
 export function commit(state: TransactionalState, transaction: Transaction, ctx: Context): readonly Grant[] {
   const conflict = conflictOf(state, transaction);
-  if (conflict !== undefined) return abort(state, transaction, `${conflict} was written meanwhile`, ctx);
+  if (conflict !== undefined) return abort(state, transaction, `${conflict} was written concurrently`, ctx);
   if (transaction.writes.size === 0) {
     respondToClient(state, transaction, ctx);
     return removeTransaction(state, transaction);

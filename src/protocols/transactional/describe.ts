@@ -11,7 +11,7 @@ const MAX_ROWS = 12;
 /** Describes a node for the inspector: its committed versions, active transactions and locks. */
 export function describe(state: TransactionalState): NodeDescription {
   if (!state.isPrimary)
-    return { role: "spare", term: 0, rows: [["data", "none: passes requests on to the primary"]] };
+    return { role: "spare", term: 0, rows: [["data", "none: forwards requests to the primary"]] };
   const keys = take(state.versions, MAX_ROWS).map(([key, versions]): Row => [
     `key ${key}`,
     describeVersions(versions),

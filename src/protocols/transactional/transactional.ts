@@ -56,10 +56,10 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
   answers: () => ["key-value", "write-then-read", "transactions"],
   invariants: [firstCommitterWins, commitDurability] as readonly Invariant[],
   assumptions: [
-    "The first replica holds all data; nothing is replicated, and the others only pass requests on to it.",
-    "A client sends its whole transaction at once; the node takes its steps one by one.",
-    "Keys are locked one by one: there are no searches, so there are no phantoms.",
-    "The log of endings is never cut, and client sessions never expire.",
+    "The first replica holds all data; nothing is replicated, and the others only forward requests to it.",
+    "A client sends its whole transaction at once; the node executes its steps sequentially.",
+    "Keys are locked individually: there are no predicate reads, so there are no phantoms.",
+    "The log of transaction outcomes is never compacted, and client sessions never expire.",
   ],
   readsWallClock: () => false,
   untriggeredOptions: ({ hasOverlap, options, observed }) => {

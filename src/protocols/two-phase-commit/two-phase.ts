@@ -67,8 +67,8 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
     coordinatorTimeout: neverFired("timeout"),
   }),
   assumptions: [
-    "There is one transaction, and each resource manager begins its part by itself.",
-    "Messages that are lost on the way are not repeated; a node that restarts asks or tells again.",
+    "There is one transaction, and each resource manager starts its part on its own.",
+    "Lost messages are not retransmitted; a node that restarts resends its query or decision.",
   ],
 };
 

@@ -10,9 +10,9 @@ const flag = z.boolean();
 
 const JITTERS = ["0%..100%", "80%..120%", "100%", "exponential", "decorrelated"];
 /** A jitter type, or a range of factors such as `50%..100%`. Factors may exceed 1. */
-const jitter = field("a range of shares, or a kind of jitter", JITTERS, parseJitter);
+const jitter = field("a percentage range or a jitter strategy", JITTERS, parseJitter);
 /** A number of calls such as `100`, or a duration such as `10s`. */
-const windowSize = field("a number of calls, or a time", ["100", "10s"], parseWindowSize);
+const windowSize = field("a number of calls or a duration", ["100", "10s"], parseWindowSize);
 const bulkheadFields = z
   .strictObject({
     maxConcurrent: wholeNumber(1).describe("Maximum number of concurrent requests."),
@@ -261,7 +261,7 @@ function parseJitter(text: string | number): Result<Jitter, QuantityError> {
   const parts = String(text).split("..").map(parseFraction);
   const [low = Number.NaN, high = low] = parts;
   if (parts.length <= 2 && low <= high) return ok([low, high]);
-  return err({ problem: `"${text}" is neither a range of shares nor a kind of jitter`, accepted: JITTERS });
+  return err({ problem: `"${text}" must be a percentage range or a jitter strategy`, accepted: JITTERS });
 }
 
 function parseWindowSize(
@@ -270,5 +270,5 @@ function parseWindowSize(
   if (typeof text === "number" && Number.isInteger(text) && text >= 1) return ok({ calls: text });
   const us = parseDuration(text);
   if (us.ok && us.value > 0) return ok({ us: us.value });
-  return err({ problem: `"${text}" is neither a number of calls nor a time`, accepted: ["100", "10s"] });
+  return err({ problem: `"${text}" must be a number of calls or a duration`, accepted: ["100", "10s"] });
 }

@@ -53,7 +53,7 @@ export function resolveRateLimit({
 
 /** Returns an error message if the rate limit is invalid. */
 export function validateRateLimit({ algorithm, calls, perUs }: RateLimitPolicy): string | undefined {
-  if (calls === Infinity) return "a limit needs its `rate`";
+  if (calls === Infinity) return "`rateLimit` requires `rate`";
   if (algorithm === "token-bucket" || Number.isInteger(calls)) return undefined;
   const factor = [2, 4, 5, 10, 100, 1000].find((one) => Number.isInteger(calls * one));
   const example = factor === undefined ? "7/5s" : `${calls * factor}/${formatDuration(perUs * factor)}`;

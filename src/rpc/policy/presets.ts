@@ -179,7 +179,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     policy: { retry: { ...cockatielRetry, jitter: "0%..100%" } },
   },
   "cockatiel-consecutive": {
-    library: "cockatiel's ConsecutiveBreaker, of 5 failures",
+    library: "cockatiel's ConsecutiveBreaker, 5 failures",
     versions: cockatielVersions,
     policy: { circuitBreaker: { ...cockatielBreaker, consecutiveFailures: 5 } },
   },

@@ -193,37 +193,37 @@ export function validatePolicy(own: PolicyConfig, all: PolicyConfig): PolicyErro
   reportIf(
     own.timeout !== undefined && own.deadline !== undefined && own.timeout > own.deadline,
     ["timeout"],
-    `no attempt can time out: the deadline of ${formatDuration(deadlineUs)} is before the time-out of ${formatDuration(timeoutUs)}`,
+    `no attempt can time out: the deadline of ${formatDuration(deadlineUs)} is shorter than the timeout of ${formatDuration(timeoutUs)}`,
   );
   reportIf(
     own.retryBudget !== undefined && retry === undefined,
     ["retryBudget"],
-    "a budget pays for retries, and this policy has none: it needs `retry`",
+    "`retryBudget` requires `retry`",
   );
   reportIf(
     own.retry?.jitter === "decorrelated" && retry?.multiplier === 0,
     ["retry", "multiplier"],
-    "decorrelated jitter multiplies the last wait: it needs a factor that is a number",
+    "decorrelated jitter multiplies the previous backoff, so `multiplier` must be a number",
   );
   reportIf(
     retry?.compoundJitter === true && retry.multiplier === 0,
     ["retry", "multiplier"],
-    "`compoundJitter` multiplies the previous wait, so `multiplier` must be a number",
+    "`compoundJitter` multiplies the previous backoff, so `multiplier` must be a number",
   );
   reportIf(
     retryBudget?.threshold === 1,
     ["retryBudget", "threshold"],
-    "the retry budget never allows a retry: it cannot hold more than 100% of its tokens",
+    "the retry budget never allows a retry: `threshold` must be less than 100%",
   );
   reportIf(
     retryBudget !== undefined && retryBudget.retryCost > retryBudget.maxTokens,
     ["retryBudget"],
-    `the retry budget never allows a retry: a retry costs ${retryBudget?.retryCost}, and there are ${retryBudget?.maxTokens} tokens at most`,
+    `the retry budget never allows a retry: \`retryCost\` (${retryBudget?.retryCost}) must not exceed \`maxTokens\` (${retryBudget?.maxTokens})`,
   );
   reportIf(
     circuitBreaker?.windowKind === "calls" && circuitBreaker.minCalls > circuitBreaker.size,
     ["circuitBreaker"],
-    `this breaker never opens: it needs ${circuitBreaker?.minCalls} calls (\`minCalls\`), and looks at the last ${circuitBreaker?.size}`,
+    `this breaker never opens: \`minCalls\` (${circuitBreaker?.minCalls}) must not exceed \`window\` (${circuitBreaker?.size})`,
   );
   reportIf(
     circuitBreaker?.windowKind === "calls" &&
@@ -235,7 +235,7 @@ export function validatePolicy(own: PolicyConfig, all: PolicyConfig): PolicyErro
   reportIf(
     circuitBreaker?.isRate === true && circuitBreaker.threshold === 1 && !circuitBreaker.inclusiveThreshold,
     ["circuitBreaker"],
-    "this breaker never opens: more than 100% of the calls cannot fail",
+    "this breaker never opens: the failure rate cannot exceed a `failureRateThreshold` of 100%",
   );
   reportIf(
     hedging !== undefined && hedging.delayUs >= deadlineUs,
@@ -247,7 +247,7 @@ export function validatePolicy(own: PolicyConfig, all: PolicyConfig): PolicyErro
   reportIf(
     own.bulkhead !== undefined && bulkhead?.maxConcurrent === Infinity,
     ["bulkhead"],
-    "a bulkhead needs its `maxConcurrent`",
+    "`bulkhead` requires `maxConcurrent`",
   );
   return [...found, ...validateOrder(own.order, hedging !== undefined)];
 }
@@ -258,13 +258,13 @@ function validateOrder(named: readonly Layer[] | undefined, hasHedges: boolean):
   const duplicate = named.find((layer, index) => named.indexOf(layer) !== index);
   const problem =
     duplicate !== undefined
-      ? `"${duplicate}" stands twice in the order`
+      ? `"${duplicate}" must appear only once in \`order\``
       : order[0] !== "deadline"
-        ? "the deadline is for the whole call: it comes first"
+        ? "`deadline` must come first, because it applies to the whole call"
         : hasHedges && order.indexOf("hedging") !== order.indexOf("retry") + 1
-          ? "hedges stand directly within retries"
+          ? "`hedging` must come directly after `retry`"
           : order.indexOf("timeout") < order.indexOf("retry")
-            ? "the time-out is for one attempt, within retries; for all of them use `deadline`"
+            ? "`timeout` applies to one attempt and must come after `retry`; use `deadline` to limit the whole call"
             : undefined;
   return problem === undefined ? [] : [{ path: ["order"], problem }];
 }

@@ -126,7 +126,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
     case "delay-message": {
       const kinds = affectMessages(cluster, fault);
       const nodes = idsOf([...resolveNodes(cluster, fault.from), ...resolveNodes(cluster, fault.to)]);
-      if (kinds.length === 0) return { nodes, missed: "no such message is on its way" };
+      if (kinds.length === 0) return { nodes, missed: "no such message is in flight" };
       return { nodes, words: kinds.join(" ") === fault.type ? undefined : kinds.join(" ") };
     }
     case "deliver": {
@@ -148,7 +148,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
   }
 }
 
-const NOTHING_PENDING = "there is nothing that waits for it";
+const NOTHING_PENDING = "no matching event is pending";
 const NOT_APPLIED = "the node was down or paused, and did not restart or resume with these settings";
 
 /**
@@ -218,7 +218,7 @@ function selectorsOf(fault: LinkFault): readonly string[] {
 /** Returns the reason why a selector matches nothing. */
 function explainNoMatch(cluster: Cluster, selector: readonly string[]): string {
   return selector.includes("leader") && resolveNodes(cluster, ["leader"]).length === 0
-    ? "nobody leads"
+    ? "there is no leader"
     : "there is no such node or link";
 }
 

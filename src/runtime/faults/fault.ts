@@ -185,7 +185,7 @@ function describeAction(fault: Fault): string {
     case "disk-slow":
       return `disk-slow ${formatSelector(fault.nodes)}${formatSlowdown(fault.factor, fault.addUs)}`;
     case "slow-node":
-      return `slow-link-node ${formatSelector(fault.nodes)}${formatSlowdown(fault.factor, fault.costUs)}`;
+      return `slow-node ${formatSelector(fault.nodes)}${formatSlowdown(fault.factor, fault.costUs)}`;
     case "admin":
       return `admin ${formatSelector(fault.nodes)} ${fault.request}${fault.target.length > 0 ? ` (${formatSelector(fault.target)})` : ""}`;
     case "reconfigure":

@@ -7,13 +7,13 @@ import type { Note } from "../recording/recorder.ts";
 /** Faults that matter only if the run later does something specific, with the reason to report if it does not. */
 export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
   pause: "the node had nothing to do while it was paused, or another fault had stopped it",
-  load: "the clients were paused, and did not resume while it was in force",
+  load: "the clients were paused, and did not resume while the fault was active",
   "clock-step": "the node did not act on its wall clock afterward, or the step is 0",
   "clock-drift":
     "the node did not act on its wall clock or set a timer on it, or the drift changed too little to matter",
   "disk-stall": "the node did not sync its disk during the stall, or an earlier stall outlasted it",
   "disk-slow": "no sync became slower: there was none, or `factor` multiplies a `disk.fsyncLatency` of 0",
-  "disk-lose-writes": "the node did not crash with writes that its disk had failed to keep",
+  "disk-lose-writes": "the node did not crash with writes that its disk had failed to persist",
   "slow-node":
     "nothing became slower: the node was idle, paused or down, or `factor` multiplies a `serviceTime` and `cpuPerEvent` of 0",
 };

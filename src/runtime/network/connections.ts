@@ -42,11 +42,11 @@ export const loadConnections = (): Promise<boolean> => Promise.resolve(false);
 
 /** Returns the model assumptions that the web app lists for a run with connections. */
 export const connectionAssumptions = (): readonly string[] => [
-  "Messages between nodes that have connections arrive in order; a lost one is sent again after a time-out that doubles. Others may overtake each other unless the link is fifo.",
-  "Dialling a connection takes no round trip of its own. There is no routing, congestion control or flow control.",
-  "While one direction of a link is cut, nothing passes over its connection in the other either.",
-  "A process answers a message as soon as it takes it. A connection is given up only when something sent is not answered.",
-  "The operating system of a crashed node goes on: it refuses, and tells whoever was connected. For a loss of power, isolate the node before it crashes.",
+  "Messages on a connection arrive in order, and a lost message is retransmitted after a timeout that doubles each time. Other messages may be reordered unless the link is FIFO.",
+  "Opening a connection takes no extra round trip. There is no routing, congestion control or flow control.",
+  "While one direction of a link is cut, its connection is blocked in both directions.",
+  "A process acknowledges a message as soon as it receives it. A connection times out only if a sent message is not acknowledged.",
+  "The operating system of a crashed node keeps running: it refuses new connections and notifies connected peers. To model a power failure, isolate the node before it crashes.",
 ];
 
 /** Sends a message over the connection to its receiver, and dials one if there is none. */

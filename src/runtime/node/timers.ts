@@ -176,7 +176,7 @@ export function removeSlot(slots: number[], slot: number): void {
 function invalidTimerError({ program }: Node, name: string, key: number): Error {
   const isDeclared = program.timers.includes(name);
   const problem = isDeclared
-    ? `with the key ${key}, which is not 0 ≤ key < 2^31`
+    ? `with the key ${key}, which must satisfy 0 ≤ key < 2^31`
     : "without declaring it in `timers`";
   return new BugError(`program ${program.name} sets the timer "${name}" ${problem}`);
 }

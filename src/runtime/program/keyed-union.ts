@@ -37,13 +37,13 @@ type Chosen = { readonly variant: z.ZodObject } | { readonly problem: string; re
 
 function chooseVariant(what: string, variants: Variants, raw: unknown): Chosen {
   if (typeof raw !== "object" || raw === null || Array.isArray(raw)) {
-    return { problem: `${what} is a map with one of these keys`, path: [] };
+    return { problem: `${what} must be a map with one of these keys`, path: [] };
   }
   const present = Object.keys(raw).filter((key) => Object.hasOwn(variants, key));
   if (present.length === 1) return { variant: variants[present[0]!]! };
   if (present.length > 1) {
     return {
-      problem: `${what} has either "${present[0]}" or "${present[1]}", not both`,
+      problem: `${what} must have either "${present[0]}" or "${present[1]}", not both`,
       path: [present[1]!],
     };
   }

@@ -122,7 +122,7 @@ export const claimEvaluators: Readonly<
   },
   leader({ times }, { view }) {
     if (replicasBySystem(view, hasLeader).length > 1)
-      return { unknown: "several systems have leaders. Use role(…) to ask about one node" };
+      return { unknown: "several systems have leaders. Use role(…) to query one node" };
     const leader = leaderAt(view.notes, times.at ?? Infinity);
     return { value: leader === undefined ? null : view.cluster.nameOf(leader.node) };
   },

@@ -48,7 +48,7 @@ const all = {
   },
   violated: {
     form: "violated(raft/log-matching)",
-    says: "True when the check found the property broken.",
+    says: "True if the check found a violation.",
     args: ["check"],
     times: [],
     kindOf: () => "boolean",
@@ -56,15 +56,15 @@ const all = {
   metric: {
     form: "metric(latency p99 of c1 from 2s to 6s)",
     says:
-      "A metric, written as under `metrics`; none where the run gives no number. `metric(latency p99, client=c1, from=2s, " +
-      "to=6s)` is the same.",
+      "A metric, written as under `metrics`; none if it has no value in this run. `metric(latency p99, client=c1, from=2s, " +
+      "to=6s)` is equivalent.",
     args: ["metric"],
     times: ["from", "to"],
     kindOf: ([name]) => KIND_OF_UNIT[knownMetric(name!)!.unit],
   },
   leader: {
     form: "leader(at=3s)",
-    says: "The node that is up and leads in the highest term, or none; at the end unless a time is given. Unknown if several systems have leaders.",
+    says: "The running leader with the highest term, or none. Default time: the end of the run. Unknown if several systems have leaders.",
     args: [],
     times: ["at"],
     kindOf: () => "node",
@@ -72,7 +72,7 @@ const all = {
   },
   leaders: {
     form: "leaders(at=3s)",
-    says: "The number of nodes that are up and believe that they lead.",
+    says: "The number of running nodes that consider themselves the leader.",
     args: [],
     times: ["at"],
     kindOf: () => "number",
@@ -88,7 +88,7 @@ const all = {
   },
   term: {
     form: "term(n1, at=3s)",
-    says: "A node's term, or what corresponds to it in its program: an epoch, a ballot.",
+    says: "A node's term, or its program's equivalent, such as an epoch or ballot.",
     args: ["replica"],
     times: ["at"],
     kindOf: () => "number",
@@ -96,7 +96,7 @@ const all = {
   },
   candidates: {
     form: "candidates(1)",
-    says: "The number of nodes that stood for election in a term.",
+    says: "The number of candidates in a term.",
     args: ["ordinal"],
     times: [],
     kindOf: () => "number",
@@ -104,7 +104,7 @@ const all = {
   },
   outcome: {
     form: "outcome(c1, 2)",
-    says: "The outcome of a client's operation, counted from 1 in order of invocation: ok, fail or info; none if it was never begun.",
+    says: "The outcome of a client's operation, counted from 1 in order of invocation: ok, fail or info; none if it was never invoked.",
     args: ["client", "ordinal"],
     times: [],
     kindOf: () => "outcome",
@@ -118,7 +118,7 @@ const all = {
   },
   count: {
     form: "count(elected, from=2s, to=6s)",
-    says: "The number of notes of a kind: status, fault, fault-end, and those of the program, listed below.",
+    says: "The number of notes of one kind: status, fault, fault-end, or one of the program's kinds listed below.",
     args: ["kind of note"],
     times: ["from", "to"],
     kindOf: () => "number",

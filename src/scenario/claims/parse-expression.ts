@@ -21,7 +21,7 @@ const MAX_DEPTH = 40;
  */
 export function parseExpression(source: string, known: KnownNames): Result<Expression, TextDiagnostic> {
   if (source.length > MAX_LENGTH) {
-    return err({ problem: `a claim has at most ${MAX_LENGTH} characters`, offset: 0 });
+    return err({ problem: `a claim must have at most ${MAX_LENGTH} characters`, offset: 0 });
   }
   const tokens = tokenize(source);
   if (!tokens.ok) return tokens;
@@ -78,7 +78,7 @@ class Parser {
         "/",
       ]);
     if (expression.kind !== "boolean") {
-      throw parseError("a claim is true or false; this is neither", start, [
+      throw parseError("a claim must be a condition that is true or false", start, [
         "check(linearizable) == valid",
         "metric(max-term) <= 3",
       ]);
@@ -138,7 +138,7 @@ class Parser {
       const operator = token.text as Operator;
       const kind = kindOfArithmetic(operator, left.kind, right.kind);
       if (kind === undefined)
-        throw parseError(`a ${left.kind} and a ${right.kind} cannot be joined by ${operator}`, token, []);
+        throw parseError(`a ${left.kind} and a ${right.kind} cannot be combined with ${operator}`, token, []);
       left = { is: "binary", kind, operator, left, right };
     }
     return left;
@@ -157,7 +157,7 @@ class Parser {
     }
     if (token.text !== "(")
       throw parseError(
-        token.is === "end" ? "the claim ends too early" : `"${token.text}" is not expected here`,
+        token.is === "end" ? "unexpected end of the claim" : `"${token.text}" is not expected here`,
         token,
         ["a number", "a function", "("],
       );
@@ -174,7 +174,7 @@ class Parser {
     }
     const { needsRole } = claimFunction;
     if (needsRole !== undefined && !this.#known.roles.some(needsRole))
-      throw parseError(`no node of this program ever has a role that ${token.name} could tell`, token, []);
+      throw parseError(`${token.name} requires a program whose nodes have roles`, token, []);
     const call =
       token.name === "metric"
         ? this.#metric(token)
@@ -193,7 +193,7 @@ class Parser {
   #metric(token: Extract<Token, { is: "call" }>): Pick<Call, "args" | "times" | "metric"> {
     const text = withClauses(token);
     if (/^\s*((of|from|to|number)\b|$)/.test(text))
-      throw parseError("metric needs a metric", token, [claimFunctions["metric"]!.form]);
+      throw parseError("metric requires a metric name", token, [claimFunctions["metric"]!.form]);
     const request = parseMetric(text, this.#known);
     if (!request.ok) {
       const { problem, offset, accepted = [], found, nearest } = request.error;
@@ -232,7 +232,7 @@ class Parser {
     if (times.to === this.#known.untilUs) times.to++;
     if (args.length < kinds.length)
       throw parseError(
-        `${token.name} needs ${kinds.length === 1 ? `a ${kinds[0]}` : kinds.join(" and ")}`,
+        `${token.name} requires ${kinds.length === 1 ? `a ${kinds[0]}` : kinds.join(" and ")}`,
         token,
         [claimFunctions[token.name]!.form],
       );
@@ -250,12 +250,12 @@ class Parser {
   }
 
   #argument(text: string, kind: ArgumentKind | undefined, location: Token): string {
-    if (kind === undefined) throw parseError(`"${text}" is one argument too many`, location, []);
+    if (kind === undefined) throw parseError(`unexpected extra argument "${text}"`, location, []);
     const accepted = acceptedArguments(kind, this.#known);
     if (accepted !== undefined && !accepted.includes(text))
       throw parseError(`unknown ${kind} "${text}"`, location, accepted, text);
     if (kind === "ordinal" && !/^[1-9]\d{0,8}$/.test(text))
-      throw parseError(`"${text}" is not a number from 1`, location, ["1", "2"]);
+      throw parseError(`"${text}" is not a positive integer`, location, ["1", "2"]);
     return text;
   }
 
@@ -273,13 +273,15 @@ class Parser {
     const kind = left.kind === "word" ? right.kind : left.kind;
     const isOrdered = !["==", "!="].includes(operator.text);
     if (isOrdered && !NUMERIC.includes(kind)) {
-      throw parseError(`a ${kind} is equal or not, neither less nor more`, operator, ["==", "!="]);
+      throw parseError(`a ${kind} can only be compared for equality`, operator, ["==", "!="]);
     }
     if (left.kind === "word") return { left: this.#asKind(left, kind, start), right };
     if (right.kind === "word") return { left, right: this.#asKind(right, kind, rightStart) };
     const isValue = [left.kind, right.kind].includes("value") && [left.kind, right.kind].includes("number");
     if (left.kind !== right.kind && !isValue) {
-      throw parseError(`a ${left.kind} is compared with a ${right.kind}`, operator, [exampleOf(left.kind)]);
+      throw parseError(`cannot compare a ${left.kind} with a ${right.kind}`, operator, [
+        exampleOf(left.kind),
+      ]);
     }
     return { left, right };
   }
@@ -297,7 +299,7 @@ class Parser {
     if (accepted === undefined) return { ...word, kind };
     if (accepted.includes(String(word.value)))
       return { ...word, kind, value: word.value === "none" ? null : word.value };
-    throw parseError(`"${String(word.value)}" is no ${kind}`, location, accepted, String(word.value));
+    throw parseError(`"${String(word.value)}" is not a ${kind}`, location, accepted, String(word.value));
   }
 
   #deeper<T>(read: () => T): T {
@@ -374,7 +376,7 @@ function parseTime(text: string, location: Token): number {
 
 function requireBoolean(expression: Expression, location: Token): void {
   if (expression.kind !== "boolean")
-    throw parseError(`a ${expression.kind} is neither true nor false`, location, [
+    throw parseError(`expected a condition, but found a ${expression.kind}`, location, [
       "a comparison, such as … == valid",
     ]);
 }

@@ -49,7 +49,7 @@ function readToken(source: string, offset: number): Result<Token, TextDiagnostic
   if (symbol !== undefined) return ok({ is: "symbol", offset, text: symbol[0] });
   const found = source[offset]!;
   const accepted = found === "=" ? { accepted: ["=="] } : {};
-  return err({ problem: `"${found}" cannot stand in a claim`, offset, ...accepted });
+  return err({ problem: `"${found}" is not allowed in a claim`, offset, ...accepted });
 }
 
 function readCall(

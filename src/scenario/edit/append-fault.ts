@@ -38,7 +38,7 @@ export function appendFault(
   const entry = { at: formatDuration(atUs), ...fault.value };
   const { data } = yaml.value;
   if (!isMap(yaml.value.document.contents))
-    return err([{ file, line: 1, column: 1, problem: "a scenario is a map" }]);
+    return err([{ file, line: 1, column: 1, problem: "a scenario must be a map" }]);
   const after = splice(text, appendSplices(yaml.value, entry));
   const faults = [...((data as { faults?: unknown[] }).faults ?? []), entry];
   return ok(
@@ -61,7 +61,7 @@ export function parseFaultYaml(faultYaml: string): Result<Entry, readonly InputE
       file: "the fault",
       line: 1,
       column: 1,
-      problem: "a fault is a map",
+      problem: "a fault must be a map",
       accepted: ["crash: n1", "{ cut: [n1, n2], for: 2s }"],
     },
   ]);

@@ -48,7 +48,7 @@ export function removeNode(text: string, file: string, name: string): EditResult
       return editError(file, `there is no replica "${name}"`, known);
     }
     const { names, prefix, isList } = system;
-    if (names.length === 1) return editError(file, "a cluster has at least one node");
+    if (names.length === 1) return editError(file, "a cluster must have at least one node");
     const rest = names.filter((other) => other !== name);
     const isNumbered = rest.every((other, index) => other === `${prefix}${index + 1}`);
     const editedText = withNodes(yaml, system, isNumbered && !isList ? rest.length : rest);
@@ -81,7 +81,9 @@ export function resetNodePositions(text: string, file: string): EditResult {
 function editDocument(text: string, file: string, change: (yaml: YamlText) => EditResult): EditResult {
   const yaml = readYaml(text, file);
   if (!yaml.ok) return yaml;
-  return isMap(yaml.value.document.contents) ? change(yaml.value) : editError(file, "a scenario is a map");
+  return isMap(yaml.value.document.contents)
+    ? change(yaml.value)
+    : editError(file, "a scenario must be a map");
 }
 
 function editError(file: string, problem: string, accepted: readonly string[] = []): EditResult {

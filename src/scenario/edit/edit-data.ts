@@ -33,12 +33,12 @@ export function editData(
   const yaml = readYaml(text, file);
   if (!yaml.ok) return yaml;
   const { data, document } = yaml.value;
-  if (!isEntry(data) || !isMap(document.contents)) return editError(file, "a scenario is a map");
+  if (!isEntry(data) || !isMap(document.contents)) return editError(file, "a scenario must be a map");
   const wanted = change(data);
   const edited = splice(text, mapSplices(yaml.value, document.contents, data, wanted));
   return parsesTo(edited, wanted)
     ? ok(edited)
-    : editError(file, "the text is laid out in a way that only you can change: edit it as text");
+    : editError(file, "this YAML layout cannot be edited automatically; edit the scenario text");
 }
 
 function editError(file: string, problem: string): Result<string, readonly InputError[]> {

@@ -46,8 +46,7 @@ export function moveFault(text: string, file: string, index: number, atUs: numbe
     const { at } = data;
     const read = typeof at === "string" || typeof at === "number" ? parseDistribution(at) : undefined;
     if (read?.ok === true && read.value.kind === "constant") return ok({ ...data, at: formatDuration(atUs) });
-    const problem =
-      "the time of this fault is drawn from the seed, so it cannot be moved; write a time instead";
+    const problem = "the time of this fault is random, so it cannot be moved; set a fixed time instead";
     return editError(yaml, ["faults", index, "at"], problem, ["2s"]);
   });
 }
@@ -89,8 +88,9 @@ function changeEntry(
   const { yaml, list, faults } = found.value;
   const map = list.items[index];
   if (isAlias(map))
-    return editError(yaml, ["faults", index], "the fault is an alias; edit the entry that it stands for");
-  if (!isMap(map)) return editError(yaml, ["faults", index], "a fault is a map", ["{ at: 2s, crash: n1 }"]);
+    return editError(yaml, ["faults", index], "the fault is an alias; edit the entry that it refers to");
+  if (!isMap(map))
+    return editError(yaml, ["faults", index], "a fault must be a map", ["{ at: 2s, crash: n1 }"]);
   const data = faults[index] as Entry;
   const after = change({ ...found.value, data });
   if (!after.ok) return after;
@@ -108,12 +108,12 @@ function findEntry(text: string, file: string, index: number): Result<FaultList,
   const yaml = read.value;
   const list = pairOfFaults(yaml)?.value;
   if (isAlias(list))
-    return editError(yaml, ["faults"], "the plan is an alias; edit the list that it stands for");
-  if (!isSeq(list)) return editError(yaml, ["faults"], "the document has no list of faults");
+    return editError(yaml, ["faults"], "the fault list is an alias; edit the list that it refers to");
+  if (!isSeq(list)) return editError(yaml, ["faults"], "the scenario has no list of faults");
   const item = list.items[index];
   if (item === undefined) {
     const count = list.items.length;
-    return editError(yaml, ["faults"], `there is no fault ${index}: the plan has ${count}, counted from 0`);
+    return editError(yaml, ["faults"], `there is no fault ${index}: the list has ${count}, numbered from 0`);
   }
   return ok({ yaml, list, faults: (yaml.data as { faults: unknown[] }).faults });
 }

@@ -34,6 +34,6 @@ function applyChange(text: string, file: string, change: (data: Entry) => Entry)
 /** Parses text that is already known to be a valid scenario. */
 function parseValidScenario(text: string, file: string): YamlText {
   const read = readYaml(text, file);
-  if (!read.ok || !isMap(read.value.document.contents)) throw new Error(`${file} is no scenario`);
+  if (!read.ok || !isMap(read.value.document.contents)) throw new Error(`${file} is not a scenario`);
   return read.value;
 }

@@ -9,7 +9,7 @@ import type { CheckVerdict, Verdict } from "../scenario.ts";
 export const CONVERGENCE = "convergence";
 
 /** The reason why a history check does not apply to a run without a history. */
-export const NO_HISTORY = "it needs every operation, and `run.record: metrics` only counts them";
+export const NO_HISTORY = "it requires the full history, but `run.record: metrics` only counts operations";
 
 /** The result of a check. */
 export interface CheckResult {
@@ -143,7 +143,7 @@ export function expandChecks(
       return [{ ...location, problem: `"${name}" is expected to be both valid and invalid` }];
     const invariants = aliases.get(name);
     if (invariants === undefined || verdict !== "invalid") return [];
-    const problem = `"${name}" stands for several checks: name the one that is violated`;
+    const problem = `"${name}" matches several checks: name the one that is violated`;
     return [{ ...location, problem, accepted: invariants }];
   });
   return { names: Array.from(new Set(names)), violations, problems };
@@ -160,7 +160,7 @@ function foreignInvariant(name: string, accepted: readonly string[]): Partial<Di
   const similar = accepted.find((one) => one.endsWith(`/${property}`));
   return {
     problem: `"${name}" is an invariant of the program "${program}", which no system here runs`,
-    ...(similar === undefined ? {} : { elsewhere: () => `the nearest here is "${similar}"` }),
+    ...(similar === undefined ? {} : { elsewhere: () => `the closest match is "${similar}"` }),
   };
 }
 

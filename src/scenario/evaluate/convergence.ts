@@ -97,7 +97,10 @@ function checkTooFewCopies(
   const replicas = cluster.nodes.filter(({ id, isReplica }) => isReplica && among?.has(id) !== false);
   const unavailable = replicas.filter(({ status }) => status !== "up");
   if (replicas.every(({ program }) => program.contents === undefined))
-    return { verdict: "unknown", why: `${replicas[0]?.program.name} does not say what its replicas hold` };
+    return {
+      verdict: "unknown",
+      why: `${replicas[0]?.program.name} does not expose the data of its replicas`,
+    };
   const left = copies.length === 0 ? "no replica with a copy is up" : `only ${copies[0]!.name} has a copy`;
   return unavailable.length === 0
     ? { verdict: "valid", why: `no other node must hold the same data as ${copies[0]?.name}` }
@@ -109,7 +112,7 @@ function checkTooFewCopies(
 
 function describeAgreement(copies: readonly Copy[]): string {
   const keys = new Set(copies.flatMap(({ contents }) => Array.from(contents.keys()))).size;
-  return `${namesOf(copies)} hold the same under ${keys} ${keys === 1 ? "key" : "keys"}`;
+  return `${namesOf(copies)} agree on ${keys} ${keys === 1 ? "key" : "keys"}`;
 }
 
 /** Describes a pair of replicas that are partitioned in at least one direction. Returns undefined if there is none. */

@@ -181,7 +181,7 @@ export function checkDelivery(
 ): { readonly verdict: CheckVerdict; readonly why: string; readonly witness?: readonly number[] } {
   const { breaks, words } = DELIVERY_CHECKS[name]!;
   if (all.length === 0)
-    return { verdict: "unknown", why: down ?? "no system that is up has a log of what took effect" };
+    return { verdict: "unknown", why: down ?? "no running system has a log of applied updates" };
   const deliveries = all.filter(({ isRequired }) => isRequired || breaks !== "lost");
   if (deliveries.length === 0)
     return {

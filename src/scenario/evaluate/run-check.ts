@@ -115,11 +115,11 @@ function findViolation(name: string, cluster: Cluster): CheckOutcome {
 }
 
 /** A history without responses trivially satisfies every model, so it says nothing about the store. */
-const NO_RESPONSES: CheckOutcome = { verdict: "inapplicable", why: "no operation was answered" };
+const NO_RESPONSES: CheckOutcome = { verdict: "inapplicable", why: "no operation got a response" };
 
 /** Returns the result for a program that stores no data, whose responses cannot contradict each other. */
 function noDataOutcome(program: string): CheckOutcome {
-  return { verdict: "inapplicable", why: `${program} keeps no data` };
+  return { verdict: "inapplicable", why: `${program} stores no data` };
 }
 
 function checkStoreLevels(

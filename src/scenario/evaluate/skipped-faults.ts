@@ -66,7 +66,7 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
         entry,
         atUs,
         describeFault(fault),
-        `the ${faults[entry]!.at.kind === "constant" ? "" : "drawn "}time is after the end of the run`,
+        `the ${faults[entry]!.at.kind === "constant" ? "" : "sampled "}time is after the end of the run`,
       );
   const planned = new Map<number, number>();
   for (const { entry } of entries) planned.set(entry, (planned.get(entry) ?? 0) + 1);
@@ -76,7 +76,7 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
         entry,
         fault.until ?? scenario.untilUs,
         describeFault(toFault(fault)),
-        "the drawn time is not before `until`",
+        "the sampled time is not before `until`",
       );
   });
   return Array.from(skipped, ([entry, fault]) =>

@@ -427,7 +427,7 @@ function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): C
   // A consumer's calls can take effect even if the consumer has timed out or crashed.
   if (lostUpdates === 0 && lossKind === "discarded" && losing.every(isFailureOnly)) {
     const failed = losing.map(({ name, discarded }): SystemCount => [discarded, `in "${name}"`]);
-    const conclusion = concludeCounts(failed, "message", "given up without a successful response");
+    const conclusion = concludeCounts(failed, "message", "abandoned without a successful response");
     return (
       conclusion && {
         ...conclusion,
@@ -451,12 +451,12 @@ function concludeRejections({ discards = [] }: RunFacts): Conclusion | undefined
   const full = discards.filter(({ refused }) => refused > 0);
   if (full.length === 0) return undefined;
   const total = full.reduce((sum, { refused }) => sum + refused, 0);
-  const detail = `no room in ${formatList(
+  const detail = `capacity reached in ${formatList(
     full.map(({ name }) => `"${name}"`),
     ", ",
     "system",
   )}; every attempt counts, even if a retry succeeded`;
-  return { status: "degraded", title: `${pluralize(total, "send")} refused`, detail };
+  return { status: "degraded", title: `${pluralize(total, "send")} rejected`, detail };
 }
 
 /**

@@ -54,7 +54,7 @@ export function usesTally({ name }: MetricRequest): boolean {
 function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally | undefined {
   if (counted === undefined || !usesTally(request)) return undefined;
   const tally = counted.tallyOf(partOfRequest(request, cluster.nodes));
-  assert(tally !== undefined, "the run was not asked beforehand for a part that a metric needs");
+  assert(tally !== undefined, "the scope of a metric must be requested before the run starts");
   return tally;
 }
 

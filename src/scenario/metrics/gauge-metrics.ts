@@ -11,7 +11,7 @@ export function gaugeMaxMetric(name: string, unit: "" | "ms", says: string): Met
   return {
     ...sampledMetricFields(
       name,
-      `${says} What is on the disk of a crashed node still counts. It is exact: every event counts.`,
+      `${says} Data on the disk of a crashed node still counts. The value is exact, not sampled.`,
     ),
     unit,
     compute(view) {
@@ -29,7 +29,7 @@ export function timeUntilMetric(level: string, says: string): Metric {
     ...sampledMetricFields(
       name,
       `Time from the start, or from the beginning of the span, until ${says} at some node: \`${name} >= 40\`, or \`<= 5\`; ` +
-        "by default, 1 or more. It is exact. An upper limit must hold after all events of an instant, and a node that is down never meets it. None when it never is so.",
+        "by default, 1 or more. The value is exact. An upper limit must hold after all events of an instant, and a node that is down never meets it. None if the threshold is never reached.",
     ),
     unit: "ms",
     hasLevel: true,
@@ -52,7 +52,7 @@ function resultOf(view: RunView, measure: string): number | null {
   const isTracked = (one: TrackedGauge): boolean => one.measure === measure && isDeepEqual(one.range, level);
   assert(
     cluster.spec.trackedLevels?.some(isTracked) === true,
-    "the run was not asked beforehand for a level that a metric needs",
+    "the threshold of a metric must be requested before the run starts",
   );
   const { levels } = cluster.samples;
   if (levels === undefined || fromUs > untilUs) return null;

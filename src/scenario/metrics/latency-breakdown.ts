@@ -10,12 +10,12 @@ const DESCRIPTIONS: Readonly<Record<keyof typeof LATENCY_COMPONENT, string>> = {
     "in service at services, caches and balancers, without the calls that they make: `serviceTime`, and the `cpuPerEvent` time of the request and its response. Delays after `serviceTime` has begun are included: shared `cores`, pauses, cold starts, and the wait for a busy `cpuPerEvent` to handle its completion",
   network:
     "in the network between clients, balancers, caches and services, in both directions, including waits for bandwidth and retransmissions",
-  backoff: "in pauses before an attempt was repeated",
+  backoff: "in backoff before a retry",
   "pool-wait": "waiting in a caller's bulkhead (`policy.bulkhead`), or at a balancer for a connection",
   store:
     "in calls to stores, queues and streams: the network in both directions, and every wait there, such as for the CPU, a pause, a disk, a lock or replication",
   retry:
-    "before the attempt that was answered was made: on others that failed, timed out, were redirected or were overtaken",
+    "before the successful attempt started, on earlier attempts that failed, timed out, were redirected or were overtaken",
 };
 
 /** The metrics that break mean latency down into its components. */

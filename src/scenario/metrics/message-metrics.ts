@@ -2,12 +2,12 @@ import { EventKind, type Cluster } from "../../runtime/index.ts";
 import type { Metric } from "./metric.ts";
 
 const DROPS: readonly (readonly [name: string, kind: EventKind, says: string])[] = [
-  ["loss", EventKind.dropLoss, "by chance"],
+  ["loss", EventKind.dropLoss, "by random loss"],
   ["partition", EventKind.dropCut, "across a partition or cut"],
   ["down", EventKind.dropDown, "at a node that was down"],
-  ["overflow", EventKind.dropOverflow, "for want of buffer space"],
-  ["closed", EventKind.dropClosed, "with the connection that they were sent over"],
-  ["fault", EventKind.dropFault, "by a fault that was meant for that one message"],
+  ["overflow", EventKind.dropOverflow, "because the send buffer was full"],
+  ["closed", EventKind.dropClosed, "because their connection closed"],
+  ["fault", EventKind.dropFault, "by a fault that targeted that specific message"],
 ];
 
 /** The message counts by outcome. Messages in flight are not counted. */
@@ -22,11 +22,11 @@ export const messageMetrics: readonly Metric[] = [
     "Messages that their receiver has handled. Those that wait for its CPU or for a pause to end are not counted yet.",
     countDelivered,
   ),
-  counter("network-dropped", "Messages that did not arrive, for whatever reason.", countDropped),
+  counter("network-dropped", "Messages that were dropped for any reason.", countDropped),
   ...DROPS.map(([name, kind, says]) =>
     counter(`network-dropped ${name}`, `Messages dropped ${says}.`, ({ arrivals }) => arrivals[kind]!),
   ),
-  counter("events", "Events of the run.", (cluster) => cluster.events),
+  counter("events", "Number of events in the run.", (cluster) => cluster.events),
 ];
 
 function counter(name: string, says: string, count: (cluster: Cluster) => number): Metric {

@@ -1,4 +1,5 @@
 import { err, formatDuration, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
+import { migrateMetricName } from "../migrate/v1-names.ts";
 import { findMeant } from "../parse/schema-diagnostics.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import { stepAt } from "../../runtime/index.ts";
@@ -38,7 +39,7 @@ export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> 
 
 /** The description of metric clauses for the reference. */
 export const METRIC_CLAUSES =
-  "a metric of some clients or replicas, in a span of time, or of one operation: latency p99 of c1 c2 from 2s to 6s, latency mean number 100; or the level that a time is counted to: time-until queue-length >= 100";
+  "A metric limited to some clients or replicas, a time span or one operation: latency p99 of c1 c2 from 2s to 6s, latency mean number 100. A time-until metric takes a threshold: time-until queue-length >= 100";
 
 /** Maps each clause keyword to the request field that it sets. */
 const KEYS = {
@@ -83,8 +84,11 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
 }
 
 function unknownMetric(name: string): TextDiagnostic {
+  const renamed = migrateMetricName(name);
   const nearest =
-    findMeant(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames);
+    renamed === name
+      ? (findMeant(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames))
+      : renamed;
   return {
     problem: `unknown metric "${name}"${nearest === undefined ? ": see the list of metrics in docs/scenario-format.md" : ""}`,
     offset: 0,
@@ -139,7 +143,7 @@ function parseClause(
   if (request[key] !== undefined) return { problem: `"${clause}" is given twice`, offset };
   const [first, second] = values;
   if (first === undefined)
-    return { problem: `"${clause}" is followed by ${FOLLOWED_BY[key] ?? "a number"}`, offset };
+    return { problem: `"${clause}" must be followed by ${FOLLOWED_BY[key] ?? "a number"}`, offset };
   if (key === "of") {
     request.of = values.flatMap(({ text }) => resolveNodes(text, knownMetric(request.name)!.scope, names));
     return checkNodes(request.name, values, names);
@@ -161,16 +165,16 @@ function parseClause(
 function checkNumber(name: string, { text, offset }: Word): TextDiagnostic | undefined {
   const { scope, isSampled } = knownMetric(name)!;
   if (scope !== "clients" || isSampled)
-    return { problem: `${name} is not about operations, of which one could be meant`, offset };
+    return { problem: `${name} cannot be limited to a single operation`, offset };
   return /^[1-9]\d*$/.test(text)
     ? undefined
-    : { problem: `"${text}" is not the number of an operation`, offset, accepted: ["1", "100"] };
+    : { problem: `"${text}" is not a valid operation number`, offset, accepted: ["1", "100"] };
 }
 
 /** Validates a `>=` or `<=` clause. */
 function checkLevel(name: string, { text, offset }: Word): TextDiagnostic | undefined {
   if (!knownMetric(name)!.hasLevel)
-    return { problem: `${name} is not a time until something is reached`, offset, accepted: LEVEL_METRICS };
+    return { problem: `${name} does not take a threshold`, offset, accepted: LEVEL_METRICS };
   return /^\d+(\.\d+)?$/.test(text) ? undefined : { problem: `"${text}" is not a number`, offset };
 }
 
@@ -184,7 +188,7 @@ const COUNTERPARTS = [
 function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): TextDiagnostic | undefined {
   const { scope } = knownMetric(name)!;
   if (scope === undefined)
-    return { problem: `${name} is counted over all nodes together`, offset: nodes[0]!.offset };
+    return { problem: `${name} cannot be limited to specific nodes`, offset: nodes[0]!.offset };
   const isCounted = ({ text }: Word): boolean =>
     resolveNodes(text, scope, names).every((node) => names[scope].includes(node));
   const unknown = nodes.find((node) => !isCounted(node));
@@ -225,12 +229,12 @@ function checkRequest(
 ): string | undefined {
   if (atLeast > atMost) return `no value is both >= ${atLeast} and <= ${atMost}`;
   if (fromUs === undefined && toUs === undefined) return undefined;
-  if (!knownMetric(name)!.hasWindow) return `${name} can only be taken over the whole run`;
+  if (!knownMetric(name)!.hasWindow) return `${name} can only be measured over the whole run`;
   const unalignedUs = [fromUs, toUs].find(
     (us) => us !== undefined && us !== untilUs && us % stepAt(us) !== 0,
   );
   if (knownMetric(name)!.isSampled && unalignedUs !== undefined)
-    return `${name} is counted every ${formatDuration(stepAt(unalignedUs))}, so ${formatDuration(unalignedUs)} cannot be the end of a span`;
+    return `${name} is sampled every ${formatDuration(stepAt(unalignedUs))}, so a time span cannot start or end at ${formatDuration(unalignedUs)}`;
   return validateTimeSpan(fromUs, toUs, untilUs);
 }
 

@@ -321,7 +321,7 @@ function describeDiscards(
       : [
           `"${name}" ${Object.keys(fates).join(" or ")} ${consumerGroups > 1 ? "at least " : ""}${pluralize(discarded, "message")}`,
         ]),
-    ...(refused === 0 ? [] : [`"${name}" refused ${pluralize(refused, "send")}`]),
+    ...(refused === 0 ? [] : [`"${name}" rejected ${pluralize(refused, "send")}`]),
   ]);
   if (allowsDiscards(request, bounded) || counts.length === 0) return undefined;
   const span = request.fromUs === undefined && request.toUs === undefined ? "" : " with the same time span";

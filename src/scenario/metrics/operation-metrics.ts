@@ -116,21 +116,21 @@ export const operationMetrics: readonly Metric[] = [
         : `${pluralize(unfinished, "operation")} timed out, ${unfinished === 1 ? "was" : "were"} rejected or remained in flight`;
     },
   },
-  count("operations", "Operations begun.", () => true, countStarted),
+  count("operations", "Operations invoked.", () => true, countStarted),
   ...TYPES.map((type) =>
     count(
       `operations-${type}`,
-      `Operations that ended ${type}${type === "info" ? " or not at all" : ""}.`,
+      `Operations with the outcome ${type}${type === "info" ? ", or that never completed" : ""}.`,
       (one) => one.type === type,
       COUNT_BY_OUTCOME[type],
     ),
   ),
   ...Object.entries(PLURALS).flatMap(([f, plural]) => [
-    count(plural, `Operations ${f} begun.`, (one) => one.f === f, countStarted, f),
+    count(plural, `Invoked ${f} operations.`, (one) => one.f === f, countStarted, f),
     ...TYPES.map((type) =>
       count(
         `${plural}-${type}`,
-        `Operations ${f} that ended ${type}${type === "info" ? " or not at all" : ""}.`,
+        `The ${f} operations with the outcome ${type}${type === "info" ? ", or that never completed" : ""}.`,
         (one) => one.f === f && one.type === type,
         COUNT_BY_OUTCOME[type],
         f,

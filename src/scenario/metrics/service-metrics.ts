@@ -44,17 +44,17 @@ export const serviceMetrics: readonly Metric[] = [
   counterMetric(
     "requests-shed",
     "shed",
-    "Requests that a service turned away from its queue so that others wait less.",
+    "Requests that a service shed from its queue to reduce queueing delay.",
   ),
   counterMetric(
     "requests-served",
     "served",
-    "Requests that services answered with success, whether or not the caller still waited, including a cas that found another value.",
+    "Requests that services completed successfully, whether or not the caller was still waiting, including a cas that found another value.",
   ),
   counterMetric(
     "ejections",
     "ejections",
-    "Times that a balancer took a backend out of rotation because its health `healthCheck` failed or `passiveHealthCheck` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
+    "Times that a balancer took a backend out of rotation because its `healthCheck` failed or `passiveHealthCheck` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
   ),
   {
     ...sampledMetricFields(
@@ -69,16 +69,16 @@ export const serviceMetrics: readonly Metric[] = [
     "fetched",
     "Reads that caches sent to the system behind them, ahead of time or for a miss, including retries and hedges.",
   ),
-  counterMetric("cache-evictions", "evicted", "Entries of caches that made room for others."),
+  counterMetric("cache-evictions", "evicted", "Cache entries that were evicted to free capacity."),
   {
-    ...sampledMetricFields("hit-ratio", "The share of reads that caches answered from memory, 0 to 1."),
+    ...sampledMetricFields("hit-ratio", "The fraction of reads that caches served from memory, 0 to 1."),
     isFraction: true,
     compute(view) {
       const [hits, misses] = [cacheHits(view), counterIncrease(view, "misses")];
       return hits === null || misses === null || hits + misses === 0 ? null : hits / (hits + misses);
     },
   },
-  globalCounterMetric("attempts", "attempts", "Requests that clients sent, repeated ones included."),
+  globalCounterMetric("attempts", "attempts", "Requests that clients sent, including retries."),
   {
     ...sampledMetricFields(
       "offered-load",
@@ -144,7 +144,7 @@ export const serviceMetrics: readonly Metric[] = [
   {
     ...sampledMetricFields(
       "in-flight mean",
-      "The mean number of requests inside services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpuPerEvent` has not entered yet.",
+      "The mean number of requests in flight at services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpuPerEvent` has not entered yet.",
     ),
     compute(view) {
       const inside = counterIncrease(view, "time inside");
@@ -156,7 +156,11 @@ export const serviceMetrics: readonly Metric[] = [
     "dropped",
     "Messages that queues dropped because they were full or the messages had expired. For streams, see `messages-lost`.",
   ),
-  gaugeMaxMetric("dead-letters", "", "The most messages that one queue node had given up and kept."),
+  gaugeMaxMetric(
+    "dead-letters",
+    "",
+    "The greatest number of dead-lettered messages stored at one queue node.",
+  ),
   gaugeMaxMetric(
     "queue-length max",
     "",
@@ -167,8 +171,11 @@ export const serviceMetrics: readonly Metric[] = [
     "ms",
     "The greatest age of a message in a queue, from when it was stored until it was acknowledged, dropped or dead-lettered. It includes messages that wait for their `deliveryDelay`, for a redelivery or behind their key, and those that are delivered or prefetched but not acknowledged. For a stream it equals `message-age max`.",
   ),
-  timeUntilMetric("active", "so many slots are in use"),
-  timeUntilMetric("queue-length", "so many requests wait for a slot, the CPU or the end of a pause"),
+  timeUntilMetric("active", "a given number of slots are in use"),
+  timeUntilMetric(
+    "queue-length",
+    "a given number of requests wait for a slot, the CPU or the end of a pause",
+  ),
 ];
 
 function fractionInUse(view: RunView, resource: "slots" | "cores", counted = view.replicas): number | null {

@@ -26,7 +26,7 @@ import { requestLog } from "./request-log.ts";
 
 const MONTH_US = 30 * 86_400e6;
 
-const SLO_DESCRIPTION = "Each client group is judged against its own `slo` (default: 99.9%)";
+const SLO_DESCRIPTION = "Each client group is evaluated against its own `slo` (default: 99.9%)";
 
 const PRIOR_TRAFFIC_DESCRIPTION =
   "Before the run, all requests are assumed to have succeeded, at the rate that is printed with the value: the group's `priorRate`, or else an estimate from its load (see services.md)";
@@ -41,7 +41,7 @@ interface Group {
 export const sloMetrics: readonly Metric[] = [
   {
     ...clientMetricFields("error-budget", ""),
-    says: `The share of a month's error budget that the run has used up. ${PRIOR_TRAFFIC_DESCRIPTION}. ${SLO_DESCRIPTION}, and the worst group counts. None if requests that are overdue or piling up at the end could more than double it.`,
+    says: `The fraction of a month's error budget that the run has used up. ${PRIOR_TRAFFIC_DESCRIPTION}. ${SLO_DESCRIPTION}, and the worst group counts. None if requests that are overdue or piling up at the end could more than double it.`,
     coverage(view) {
       const { requests, covered, inFlight } = countRequests(groupsOf(view.cluster));
       return { requests, covered, inFlight };

@@ -26,10 +26,10 @@ export const streamMetrics: readonly Metric[] = [
   counterMetric(
     "messages-redelivered",
     "redelivered",
-    "Messages that were sent to a consumer, and had been sent to one before.",
+    "Messages that were sent to a consumer again after an earlier delivery.",
   ),
   messagesLost(),
-  counterMetric("rebalances", "rebalances", "Times that consumers came into a group or left it."),
+  counterMetric("rebalances", "rebalances", "Times that consumers joined or left a group."),
   gaugeMaxMetric(
     "consumer-lag max",
     "",
@@ -40,7 +40,7 @@ export const streamMetrics: readonly Metric[] = [
     "ms",
     "The greatest age of a retained message that a group had not processed. A message that must be processed again, because its offset was not committed, counts as unprocessed. For a queue it equals `queue-age max`.",
   ),
-  timeUntilMetric("consumer-lag", "so many messages are not processed"),
+  timeUntilMetric("consumer-lag", "a given number of messages are unprocessed"),
 ];
 
 function messagesLost(): Metric {

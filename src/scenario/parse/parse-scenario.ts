@@ -103,13 +103,13 @@ type Checked = ReturnType<typeof checkNames>;
 function checkRoot({ data, file }: YamlText): InputError | undefined {
   const accepted = ["a map that begins with lightcone: 2"];
   if (data === null || data === undefined)
-    return { file, line: 1, column: 1, problem: "the document is empty", accepted };
+    return { file, line: 1, column: 1, problem: "the scenario is empty", accepted };
   if (typeof data === "object" && !Array.isArray(data)) return undefined;
   return {
     file,
     line: 1,
     column: 1,
-    problem: "a scenario is a map",
+    problem: "a scenario must be a map",
     found: JSON.stringify(data).slice(0, 60),
     accepted,
   };

@@ -23,7 +23,9 @@ export function parseYaml(text: string, file: string): Result<YamlText, readonly
   const lines = new LineCounter();
   const parsed = parse(text, lines);
   if (parsed === undefined)
-    return err([{ file, line: 1, column: 1, problem: `the document is nested more than ${MAX_DEPTH} deep` }]);
+    return err([
+      { file, line: 1, column: 1, problem: `the document is nested more than ${MAX_DEPTH} levels deep` },
+    ]);
   const errors = syntaxErrors(parsed, file, text, lines);
   if (errors.length > 0) return err(errors);
   return expandAliases(parsed, file, text, lines);
@@ -61,15 +63,15 @@ function isTooDeep(text: string): boolean {
 }
 
 const ERROR_MESSAGES: Readonly<Record<string, string>> = {
-  TAB_AS_INDENT: "a tab cannot indent; use spaces",
-  MULTIPLE_DOCS: "a second document begins here; a scenario is one document a file",
-  BAD_ALIAS: "an alias names an anchor that does not stand before it",
-  TAG_RESOLVE_FAILED: "a tag is not accepted: a scenario is plain data",
-  BAD_INDENT: "the indentation does not fit the lines above",
-  MISSING_CHAR: "something is not closed, or a colon or comma is missing",
+  TAB_AS_INDENT: "tabs are not allowed as indentation; use spaces",
+  MULTIPLE_DOCS: "a second YAML document begins here; a scenario file must contain only one",
+  BAD_ALIAS: "an alias must refer to an anchor that is defined before it",
+  TAG_RESOLVE_FAILED: "YAML tags are not allowed: a scenario is plain data",
+  BAD_INDENT: "the indentation does not match the lines above",
+  MISSING_CHAR: "a closing quote or bracket, a colon or a comma is missing",
   BLOCK_AS_IMPLICIT_KEY: "a map cannot begin here; quote text that contains a colon",
   MULTILINE_IMPLICIT_KEY: "a key must be on one line; is a colon missing?",
-  UNEXPECTED_TOKEN: "this cannot stand here",
+  UNEXPECTED_TOKEN: "unexpected token",
   RESOURCE_EXHAUSTION: "the document is nested too deeply",
 };
 
@@ -176,7 +178,10 @@ function toPlain(node: unknown, state: ExpansionState, depth: number): unknown {
 function targetOf(alias: Alias, { anchors, targets, within }: ExpansionState): unknown {
   const target = targets.get(alias) ?? anchors.get(alias.source);
   if (target === undefined)
-    throw new ExpansionError(alias, `the alias *${alias.source} names no anchor before it`);
+    throw new ExpansionError(
+      alias,
+      `the alias *${alias.source} must refer to an anchor that is defined before it`,
+    );
   if (within.has(target)) throw new ExpansionError(alias, `the alias *${alias.source} contains itself`);
   targets.set(alias, target);
   return target;
@@ -194,7 +199,7 @@ function toRecord(node: MapNode, state: ExpansionState, depth: number): Record<s
   const record: Record<string, unknown> = {};
   for (const { key, value } of node.items) {
     const name = isScalar(key) ? String(key.value) : undefined;
-    if (name === undefined) throw new ExpansionError(isNode(key) ? key : node, "a key must be a word");
+    if (name === undefined) throw new ExpansionError(isNode(key) ? key : node, "a key must be a scalar");
     if (Object.hasOwn(record, name)) state.repeated.push(key as Scalar);
     const plain = toPlain(value, state, depth + 1);
     Object.defineProperty(record, name, {
@@ -214,7 +219,8 @@ function isNode(value: unknown): value is Node {
 function count<N extends Node>(node: N, state: ExpansionState, depth: number): N {
   state.nodes++;
   if (state.nodes > MAX_YAML_NODES)
-    throw new ExpansionError(node, `the document unfolds to more than ${MAX_YAML_NODES} values`);
-  if (depth > MAX_DEPTH) throw new ExpansionError(node, `the document is nested more than ${MAX_DEPTH} deep`);
+    throw new ExpansionError(node, `the document expands to more than ${MAX_YAML_NODES} values`);
+  if (depth > MAX_DEPTH)
+    throw new ExpansionError(node, `the document is nested more than ${MAX_DEPTH} levels deep`);
   return node;
 }

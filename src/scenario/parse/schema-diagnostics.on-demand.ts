@@ -4,7 +4,7 @@ import type { Diagnostic } from "./diagnostic.ts";
 let loaded: typeof whole | undefined;
 
 /** Returns a placeholder diagnostic, which is used until `loadDocumentProblems` has loaded the real messages. */
-const placeholder = (path: Diagnostic["path"]): Diagnostic => ({ path, problem: "something is wrong here" });
+const placeholder = (path: Diagnostic["path"]): Diagnostic => ({ path, problem: "invalid value" });
 
 /** See `schema-diagnostics.ts`, which the web app's engine loads only when a scenario fails to parse. */
 export const toProblems: typeof whole.toProblems = (issues, prefix, data) =>

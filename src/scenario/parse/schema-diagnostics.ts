@@ -58,7 +58,7 @@ function issueToDiagnostics(issue: Issue, path: Path, data: unknown): Diagnostic
         {
           path,
           atKey: true,
-          problem: issue.issues[0]?.message ?? "the key is not a name",
+          problem: issue.issues[0]?.message ?? "the key is not a valid name",
           found: String(path.at(-1)),
         },
       ];
@@ -248,7 +248,7 @@ function wrongValue(path: Path, accepted: readonly string[], data: unknown): Dia
   if (path[0] === "lightcone") {
     return {
       path,
-      problem: `this engine reads version ${accepted.join(", ")} of the format`,
+      problem: `unsupported format version; the current version is ${accepted.join(", ")}`,
       found: name,
     };
   }
@@ -349,7 +349,7 @@ function constants(path: Path, data: unknown): readonly string[] {
   return keysAt(path, data);
 }
 
-const UNQUOTED_COMMA_HINT = "a comma ends a value inside of braces, so put the whole in quotes";
+const UNQUOTED_COMMA_HINT = "a comma ends a value inside braces, so put the whole value in quotes";
 
 const KEY_DISTRIBUTION_HINT =
   '"keys" is a count, and the distribution belongs in "keyDistribution", as in { keys: 1000, keyDistribution: zipf(1) }';
@@ -425,8 +425,8 @@ function isSplitRemainder(key: string): boolean {
 }
 
 function boundSubject(origin: string): string {
-  if (origin === "array" || origin === "set") return "a list here has";
-  return origin === "string" ? "text here has" : "a number here is";
+  if (origin === "array" || origin === "set") return "the list must have";
+  return origin === "string" ? "the text must have" : "the number must be";
 }
 
 function formatBound(word: string, limit: number | bigint, origin: string, inclusive: boolean): string {

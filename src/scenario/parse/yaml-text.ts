@@ -47,13 +47,13 @@ export function decodeScenarioFile(bytes: Uint8Array, file: string): Result<stri
   const text = decodeUtf8(bytes);
   if (text.ok) return text;
   const { line, column, byte } = text.error;
-  const problem = `the file is not UTF-8: byte 0x${byte.toString(16).padStart(2, "0")} has no meaning here`;
+  const problem = `the file is not UTF-8: byte 0x${byte.toString(16).padStart(2, "0")} is invalid here`;
   return err([{ file, line, column, problem, accepted: ["text in UTF-8"] }]);
 }
 
 function withinLimit(text: string, size: number, file: string): Result<string, readonly InputError[]> {
   if (size <= MAX_SCENARIO_BYTES) return ok(text);
-  return inputError(file, `the document is larger than ${MAX_SCENARIO_BYTES / 1000} kB`, `${size} bytes`);
+  return inputError(file, `the scenario is larger than ${MAX_SCENARIO_BYTES / 1000} kB`, `${size} bytes`);
 }
 
 function inputError(file: string, problem: string, found?: string): Result<never, readonly InputError[]> {

@@ -54,7 +54,7 @@ export function checkDeterminism(scenario: Scenario, options: DeterminismOptions
   for (;;) {
     const moved = step(one, scenario, seed);
     if (step(other, scenario, seed) !== moved)
-      return makeReport(`one execution ends after event ${one.events - 1}, the other goes on`);
+      return makeReport(`one execution ends after event ${one.events - 1}, but the other continues`);
     if (!moved) break;
     const { digest } = one.kernel;
     const last = one.events - 1;
@@ -74,7 +74,7 @@ export function checkDeterminism(scenario: Scenario, options: DeterminismOptions
   }
   return one.fingerprint() === other.fingerprint() && one.stateHash() === other.stateHash()
     ? makeReport()
-    : makeReport("the events are the same, the histories or the last states differ");
+    : makeReport("the events are the same, but the histories or final states differ");
 }
 
 function step(cluster: Cluster, scenario: Scenario, seed: string): boolean {

@@ -40,7 +40,7 @@ export function findExceededLimit(
   const { begun } = cluster.recorder;
   const maxPending = BASE_PENDING_EVENTS + limits.pendingEventsPerOperation * begun;
   if (events % LIMIT_CHECK_INTERVAL === 0 && cluster.kernel.queue.count > maxPending)
-    return `${maxPending} events under way at once for ${begun} ${begun === 1 ? "operation" : "operations"}`;
+    return `${maxPending} pending events for ${begun} ${begun === 1 ? "operation" : "operations"}`;
   if (estimateBytes(cluster) > limits.memoryBytes)
     return `${Math.round(limits.memoryBytes / 1e6)} MB of memory`;
   return undefined;

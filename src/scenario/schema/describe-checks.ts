@@ -8,7 +8,7 @@ import { programs } from "../programs.ts";
 export function describeChecks(): readonly (readonly [name: string, says: string])[] {
   const objects = OBJECT_LEVELS.map(({ name, definition }) => [name, definition] as const);
   const transactions = TRANSACTION_LEVELS.map(
-    ({ name, definition }) => [name, `Of transactions. ${definition}`] as const,
+    ({ name, definition }) => [name, `For transactions. ${definition}`] as const,
   );
   const invariants = Object.entries(programs).flatMap(([name, { program }]) =>
     (program.invariants ?? []).map(

@@ -40,7 +40,7 @@ function withNames(schema: JsonSchema): JsonSchema {
   const families = Object.keys(programs).filter((name) =>
     describeChecks().some(([one]) => one.startsWith(`${name}/`)),
   );
-  const all = families.map((name) => [`${name}/*`, `all that ${name} promises`] as const);
+  const all = families.map((name) => [`${name}/*`, `All invariants of ${name}.`] as const);
   const named: Readonly<Record<string, JsonSchema>> = {
     checks: { ...checks, items: checkEntry([...describeChecks(), ...all]) },
     metrics: { ...wanted, items: withClauses(oneOfNames(metrics.map(({ name, says }) => [name, says]))) },

@@ -17,7 +17,7 @@ const singleSelector = z
   .string()
   .regex(
     /^[A-Za-z][A-Za-z0-9_-]{0,63}(\.[a-z]+)?$/,
-    "a node is its name, leader, follower, followers, random, all, a system, or a system's role such as store.leader",
+    "expected a node name, leader, follower, followers, random, all, a system, or a system's role such as store.leader",
   )
   .meta({ title: "a name", forms: ["n1", "leader", "store.leader"] });
 
@@ -367,7 +367,7 @@ export const nemesisSchema = z
       .describe("Fault-free period before the end of the run, as an alternative to `until`. Default: 5s."),
   })
   .refine((nemesis) => nemesis.until === undefined || nemesis.quietPeriod === undefined, {
-    message: "until and quiet both set the end; give one of them",
+    message: "until and quietPeriod both set the end time; use only one of them",
     path: ["quietPeriod"],
   });
 export type Nemesis = z.output<typeof nemesisSchema>;

@@ -1,13 +1,13 @@
 import type { JsonSchema } from "./schema-walk.ts";
 
-const HEADER = ["key", "meaning", "written as", "unless given"];
+const HEADER = ["key", "description", "syntax", "default"];
 
 /** Renders one top-level key as Markdown. The text is generated from the JSON Schema, so it cannot become outdated. */
 export function describeSection(name: string, schema: JsonSchema, required: boolean): string[] {
   const intro = `${capitalize(schema.description ?? "")}${required ? " Required." : ""}`;
   const forms = formsOf(schema);
   const written =
-    forms.length === 0 ? [`Written as ${describeSyntax(schema)}.${formatDefault(schema)}`, ""] : [];
+    forms.length === 0 ? [`Syntax: ${describeSyntax(schema)}.${formatDefault(schema)}`, ""] : [];
   return [`## ${code(name)}`, "", intro, "", ...written, ...describeForms(name, forms)];
 }
 
@@ -88,7 +88,7 @@ function describeKeyedForms(forms: readonly JsonSchema[], shared: readonly strin
       );
     return [code(name), capitalize(schema.description ?? ""), describeSyntax(schema), others.join(" ")];
   });
-  return table(["one of", "meaning", "written as", "with"], rows);
+  return table(["one of", "description", "syntax", "other keys"], rows);
 }
 
 function keyRow(key: string, schema: JsonSchema, isRequired: boolean): string[] {
@@ -101,7 +101,7 @@ function keyRow(key: string, schema: JsonSchema, isRequired: boolean): string[] 
 }
 
 function formatDefault({ default: value }: JsonSchema): string {
-  return value === undefined ? "" : ` Unless given: ${code(JSON.stringify(value))}.`;
+  return value === undefined ? "" : ` Default: ${code(JSON.stringify(value))}.`;
 }
 
 /** Describes the syntax of a value, such as `a duration: 150ms, 2s` or `a list of names`. */

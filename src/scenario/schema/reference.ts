@@ -32,19 +32,19 @@ const QUANTITIES: readonly (readonly [string, string])[] = [
   ["a probability", "`0.05`, `5%`"],
   ["a size, a bandwidth", "`64KiB`, `1.5MB`; `10Mbit/s`, `1MB/s`"],
   ["a drift", "`200ppm`, `-0.1%`"],
-  ["a distribution of durations", "one of the next table"],
+  ["a distribution of durations", "see the next table"],
 ];
 
 const DISTRIBUTIONS: readonly (readonly [string, string])[] = [
-  ["`5ms`", "always the same"],
-  ["`3ms..7ms`, `uniform(3ms, 7ms)`", "uniform between the two"],
-  ["`exponential(5ms)`", "its mean"],
-  ["`normal(5ms, 1ms)`", "mean and standard deviation; a negative draw counts as 0"],
+  ["`5ms`", "constant"],
+  ["`3ms..7ms`, `uniform(3ms, 7ms)`", "uniform, with minimum and maximum"],
+  ["`exponential(5ms)`", "mean"],
+  ["`normal(5ms, 1ms)`", "mean and standard deviation; a negative sample counts as 0"],
   ["`lognormal(5ms, 0.4)`", "median, and standard deviation of the logarithm"],
-  ["`pareto(1ms, 1.5)`", "smallest value, and shape"],
-  ["`percentiles(p0=1ms, p50=2ms, p100=80ms)`", "linear between the given percentiles"],
-  ["`mix(90% 1ms, 10% exponential(5ms))`", "one of them, by weight"],
-  ["`1ms + exponential(1ms)`", "the sum of independent draws"],
+  ["`pareto(1ms, 1.5)`", "minimum and shape"],
+  ["`percentiles(p0=1ms, p50=2ms, p100=80ms)`", "linear interpolation between the given percentiles"],
+  ["`mix(90% 1ms, 10% exponential(5ms))`", "weighted mixture"],
+  ["`1ms + exponential(1ms)`", "sum of independent samples"],
 ];
 
 const REGISTER = "`key-value`: read, write";
@@ -54,21 +54,21 @@ const SUPPORTED_WORKLOADS: Readonly<Record<string, string>> = {
   abd: REGISTER,
   causal: REGISTER,
   chain: REGISTER_WITH_CAS,
-  "multi-leader": "by `crdt`: `key-value` (read, write), `counter`, `set` or `text`",
+  "multi-leader": "depends on `crdt`: `key-value` (read, write), `counter`, `set` or `text`",
   "multi-paxos": REGISTER_WITH_CAS,
   "primary-backup": REGISTER_WITH_CAS,
   quorum: REGISTER,
   raft: REGISTER_WITH_CAS,
-  service: `${REGISTER_WITH_CAS}; it keeps no data, and a read has what its last call gave, if it made one`,
+  service: `${REGISTER_WITH_CAS}; it stores no data, and a read returns the result of its last call, if any`,
   "single-node": REGISTER_WITH_CAS,
   spanner: `\`transactions\`; ${REGISTER}`,
   transactional: `\`transactions\`; ${REGISTER}`,
 };
 
 const TOKENS = {
-  kept: "looked at",
+  kept: "honored",
   needless: "not needed",
-  ignored: "refused, for answers may be old",
+  ignored: "rejected, because responses may be stale",
 };
 
 /** Renders the scenario format reference, `docs/scenario-format.md`. */
@@ -88,24 +88,24 @@ function head(): string[] {
   return [
     "# The scenario format",
     "",
-    "<!-- Generated from the schema in src/scenario by test/scenario/generated.test.ts; see there how to renew it. -->",
+    "<!-- Generated from the schema in src/scenario by test/scenario/generated.test.ts; see that file for how to regenerate it. -->",
     "",
-    "A scenario is one YAML document (JSON is YAML) in UTF-8, of at most " +
-      `${MAX_SCENARIO_BYTES / 1000} kB. It is data, never code: opening one from a`,
-    "stranger is safe. With a seed, everything that happens in its run follows from it. Whatever cannot be understood is an",
-    "error with its line and column; nothing is run then. For completion in an editor, begin the file with",
+    "A scenario is one YAML document (or JSON) in UTF-8, of at most " +
+      `${MAX_SCENARIO_BYTES / 1000} kB. It is data, never code, so it is safe to open one from an`,
+    "untrusted source. A scenario and a seed fully determine a run. Invalid input is reported as an",
+    "error with its line and column, and the scenario does not run. For completion in an editor, begin the file with",
     "`# yaml-language-server: $schema=…/scenario.schema.json`.",
     "",
     "```yaml",
     EXAMPLE,
     "```",
     "",
-    `This is version 1 of the format, as read by the engine ${code(ENGINE)}.`,
+    `This is version 2 of the format, as read by engine ${code(ENGINE)}.`,
     "",
     "## Quantities",
     "",
-    ...table(["quantity", "written as"], QUANTITIES),
-    ...table(["distribution", "drawn"], DISTRIBUTIONS),
+    ...table(["quantity", "syntax"], QUANTITIES),
+    ...table(["distribution", "description"], DISTRIBUTIONS),
   ];
 }
 
@@ -121,10 +121,10 @@ function sectionsPart(): string[] {
 
 /** Sections whose entries have the keys of another section. */
 const SECTION_CROSS_REFERENCES: Readonly<Record<string, string>> = {
-  services: "A map of names to systems, each with the keys of `cluster`; at most 2000 nodes in all.",
+  services: "A map of names to systems, each with the keys of `cluster`; at most 2000 nodes in total.",
   clients:
-    "A map of names to groups, each with the keys of `workload` except `clients`, and with `calls` (required), the name of the " +
-    "system that they call, `discovery`, a system that names the node to ask, and `count`, the number of clients, people1 to peopleN, or their names; 1 unless given.",
+    "A map of names to client groups. Each has the keys of `workload` except `clients`, and three more: `calls` (required) is the " +
+    "system that the clients call, `discovery` is a system that directs them to a node, and `count` (default: 1) is the number of clients, named people1 to peopleN for the group `people`, or a list of their names.",
 };
 
 /** Renders the workloads that each program supports, in registry order. */
@@ -136,22 +136,22 @@ function clientsPart(): string[] {
       return [code(name), SUPPORTED_WORKLOADS[name] ?? "", TOKENS[tokens]];
     });
   return [
-    "## Which program answers which clients",
+    "## Supported workloads",
     "",
-    "With default options. A store answers any other operation with `fail`. A token that it ignores, though its answers may be old,",
+    "The table assumes default options. A store responds to any other operation with `fail`. Sending session tokens to a store that ignores them and can return stale data",
     "is an error at `workload.session`.",
     "",
-    ...table(["program", "workload", "a session's token"], rows),
+    ...table(["program", "workload", "session token"], rows),
   ];
 }
 
 function settingsPart(): string[] {
   return [
-    "## Setting a value from outside",
+    "## Overriding settings",
     "",
-    "`--set path=value` and the page's parameters change the document before it is checked. The path is the name of a",
-    "parameter (`loss`) or a place in the document (`network.loss`, `cluster.options.electionTimeout`, `faults[0].at`); the value",
-    "is written as in the document.",
+    "`--set path=value` and the parameters in the web app change the scenario before it is validated. The path is the name of a",
+    "parameter (`loss`) or the path of a setting (`network.loss`, `cluster.options.electionTimeout`, `faults[0].at`); the value",
+    "has the same syntax as in the scenario.",
     "",
   ];
 }
@@ -160,10 +160,10 @@ function checksPart(): string[] {
   return [
     "## Available checks",
     "",
-    "A check answers `valid`, `invalid` with evidence, or `unknown` with the budget that ran out. A property that a program does not",
-    "promise with its options is `inapplicable`, with the reason, and does not count for the run's verdict. `raft/*` stands for all",
-    "of a program's. Consistency is `inapplicable` where no operation was answered. A run is `unknown` when none of its checks applies",
-    "and nothing is claimed. Invariants count toward this only if the scenario has no other checks.",
+    "The verdict of a check is `valid`, `invalid` with evidence, or `unknown` with the limit that was reached. A property that a program does not",
+    "guarantee with its options is `inapplicable`, with the reason, and does not count toward the run's verdict. `raft/*` selects all",
+    "invariants of a program. Consistency checks are `inapplicable` if no operation got a response. A run is `unknown` when none of its checks applies",
+    "and it has no claims. Invariants count toward this only if the scenario has no other checks.",
     "",
     "A scenario that reproduces a known violation names it: `checks: [linearizable: invalid, raft/*]`. Its run is valid, with exit",
     "code 0, when the violation occurs; it is invalid, with exit code 1, when it does not. `lightcone compare` does not require",
@@ -186,7 +186,7 @@ function checksPart(): string[] {
     "11. Overlapping operations of a scripted client. They run in separate sessions, which affects session tokens and session guarantees.",
     "12. An undecided check.",
     "",
-    "Otherwise, the main result is the check that passed (of several consistency models, one that no other implies). If a default check leaves out the requests to other systems, it names those that it covers. For `concept: overload` and for services without `healthCheck`, it is instead",
+    "Otherwise, the main result is the check that passed (of several consistency models, one that no other implies). If a default check leaves out the requests to other systems, it names those that it covers. For `concept: overload` and for services without `checks`, it is instead",
     "the recovery verdict, an availability below 99%, updates that were applied more than once, or the availability. If clients only read, the recovery verdict precedes a check that passed.",
     "Repeated updates precede a recovery under a lasting fault. Counts of messages and updates are not added up over",
     "consumer groups or systems, because one message can count in several: the result gives the largest count, as a lower bound.",
@@ -224,19 +224,19 @@ function metricsPart(): string[] {
   return [
     "## Available metrics",
     "",
-    "A metric for which a run gives no number is `null`, an empty field in CSV. None depends on the trace.",
+    "A metric that has no value in a run is `null`, or an empty field in CSV. No metric depends on the trace.",
     "",
-    "A metric can be limited to some clients or replicas and to a span of time: `latency p99 of c1 c2 from 2s to 6s`. An operation",
-    "belongs to the time at which it was invoked. The column `of` says which limits a metric takes. One that can be limited to clients can be",
-    "limited to one of their operations: `latency mean number 100` is the latency of the hundredth that was begun.",
+    "A metric can be limited to some clients or replicas and to a time span: `latency p99 of c1 c2 from 2s to 6s`. An operation",
+    "belongs to the time at which it was invoked. The `of` column lists the filters that a metric supports. A metric that can be limited to clients can also be",
+    "limited to one of their operations: `latency mean number 100` is the latency of the 100th operation invoked.",
     "",
     "A span includes its start and excludes its end, unless that is the end of the run, so counts over adjacent spans add up to the whole.",
     "A request that reaches a paused node counts in `requests`, `requests-retried` and `requests-queued` when it arrives. Its outcome,",
     "such as `requests-rejected` or `cache-hits`, counts when the node decides it, after the pause.",
     "",
-    "With `run.record: metrics`, or `lightcone run --record metrics`, a run counts its operations instead of keeping them: a million",
-    "take no more memory than a few. Counts, extremes and rates are the same, quantiles are within 1/128. Metrics that are",
-    "marked `full` need `run.record: full`, as the checks of consistency do.",
+    "With `run.record: metrics`, or `lightcone run --record metrics`, a run counts its operations instead of storing them, so memory use",
+    "does not grow with their number. Counts, extremes and rates are unchanged, and quantiles are accurate to within 1/128. Metrics that are",
+    "marked `full` require `run.record: full`, as do consistency checks.",
     "",
     ...table(["metric", "unit", "definition", "of", "record"], rows),
   ];
@@ -253,11 +253,11 @@ function claimsPart(): string[] {
     ]) => [code(name), roles.map(code).join(", "), notes.map(code).join(", ")],
   );
   return [
-    "## The language of claims",
+    "## Claim expressions",
     "",
-    "A claim is an expression that is true or false of a run that is over. Numbers carry units (`50ms`, `20/s`, `5%`) and are",
-    "compared with their like by `==  !=  <  <=  >  >=`; there are `+ - * /`, `and`, `or`, `not` and parentheses. `none` stands",
-    "for what is not there. A claim that depends on an unknown verdict is unknown.",
+    "A claim is an expression that evaluates to true or false for a finished run. Numbers have units (`50ms`, `20/s`, `5%`), and values of the same type are",
+    "compared with `==  !=  <  <=  >  >=`. Expressions can also use `+ - * /`, `and`, `or`, `not` and parentheses. `none` represents",
+    "a missing value. A claim that depends on an unknown verdict is unknown.",
     "",
     "A comparison with a metric that has no value is unknown, except for `== none` and `!= none`. `not`, `and` and `or` use three-valued",
     "logic: `not unknown` is unknown, `false and unknown` is false, and `true or unknown` is true.",
@@ -268,11 +268,11 @@ function claimsPart(): string[] {
     "",
     "`--until` moves the end of the run. Checks, and claims and metrics without a time, describe the shortened run, so they can differ in",
     "the full run. A time span without `to` ends where the run does. If `at`, `from` or `to` names a time that the run did not reach, the",
-    "metric has no value and the question is unknown, even if part of the time span was simulated and even when compared with `none`.",
+    "metric has no value and the function's result is unknown, even if part of the time span was simulated and even when compared with `none`.",
     "The same applies to the metrics of a run that is still in progress, or that `run.limits`, `--time-limit` or Ctrl-C stopped. All claims",
     "of such a run are unknown.",
     "",
-    ...table(["question", "answer"], rows),
-    ...table(["program", "roles of its nodes", "kinds of notes"], words),
+    ...table(["function", "result"], rows),
+    ...table(["program", "node roles", "note kinds"], words),
   ];
 }

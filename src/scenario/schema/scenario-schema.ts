@@ -30,7 +30,7 @@ function checkTotalNodes(groups: Readonly<Record<string, unknown>>, ctx: z.Refin
     return all + (typeof nodes === "number" ? nodes : nodes.length);
   }, 0);
   if (sum <= MAX_NODES) return;
-  const params = { found: String(sum), accepted: [`at most ${MAX_NODES} in all`] };
+  const params = { found: String(sum), accepted: [`at most ${MAX_NODES} in total`] };
   ctx.addIssue({
     code: "custom",
     message: `the systems have ${sum} nodes in total, which is too many`,
@@ -40,7 +40,7 @@ function checkTotalNodes(groups: Readonly<Record<string, unknown>>, ctx: z.Refin
 
 const oneOrMore = z.union([name, names]).transform((value) => (typeof value === "string" ? [value] : value));
 
-const messageKind = z.string().regex(NAME, "a kind of message is a name");
+const messageKind = z.string().regex(NAME, "a message type must be a valid name");
 
 const link = {
   latency: distribution.describe("One-way message latency."),
@@ -82,11 +82,11 @@ const connections = {
     ),
 };
 
-const linkEnds = "nodes, regions, or replicas, clients, all (replicas and clients)";
+const linkEnds = "nodes, regions, `replicas`, `clients` or `all` (replicas and clients)";
 const linkForms = {
   from: z.strictObject({
-    from: oneOrMore.describe(linkEnds),
-    to: oneOrMore.describe(linkEnds),
+    from: oneOrMore.describe(`The sending end of the links: ${linkEnds}.`),
+    to: oneOrMore.describe(`The receiving end of the links: ${linkEnds}.`),
     ...linkOverrides,
   }),
   between: z.strictObject({
@@ -290,7 +290,7 @@ const run = z.strictObject({
     .enum(["timed", "manual"])
     .default("timed")
     .describe(
-      "planned: a message arrives, a timer fires and a sync that takes time completes only when a fault says so (`deliver`, `fire`, `sync`), and clocks stand still; the counter-examples of `lightcone model-check` are written like this",
+      "How events are scheduled. With `manual`, clocks do not advance, and a message arrives, a timer fires or an fsync with nonzero latency completes only when a `deliver`, `fire-timer` or `sync` fault triggers it. The counterexamples of `lightcone model-check` use this mode.",
     ),
   record: z
     .enum(["full", "metrics"])
@@ -312,7 +312,7 @@ const param = z
     label: z.string().optional().describe("Name shown in the web app."),
   })
   .refine((one) => one.range === undefined || one.choices === undefined, {
-    message: "a parameter has a range or choices, not both",
+    message: "a parameter can have a range or choices, but not both",
     path: ["choices"],
   });
 
@@ -322,7 +322,7 @@ const check = z.union([
     .record(z.string(), z.enum(["valid", "invalid"]))
     .refine(
       (one) => Object.keys(one).length === 1,
-      "one check and its expected verdict, such as linearizable: invalid",
+      "expected one check and its verdict, such as linearizable: invalid",
     ),
 ]);
 
@@ -370,7 +370,7 @@ const seedText = z
 /** The name of a gallery scenario, as passed to `lightcone run`. */
 const galleryName = z
   .string()
-  .regex(/^[a-z0-9-]+(\/[a-z0-9-]+)*$/, "a scenario's name is its path under scenarios/, without .yaml");
+  .regex(/^[a-z0-9-]+(\/[a-z0-9-]+)*$/, "a scenario name must be its path under scenarios/, without .yaml");
 
 /** A fraction of the topology view's width or height. */
 const fraction = z.number().min(0).max(1);
@@ -419,7 +419,7 @@ const sectionsFor = (known: Registries) => ({
     .describe("The nodes and their program, for a scenario with a single system."),
   services: z
     .record(name, systemSchemaFor(known))
-    .refine((systems) => Object.keys(systems).length > 0, "there is no system")
+    .refine((systems) => Object.keys(systems).length > 0, "at least one system is required")
     .superRefine(checkTotalNodes)
     .optional()
     .describe(
@@ -444,7 +444,7 @@ const sectionsFor = (known: Registries) => ({
   nemesis: nemesisSchema.optional().describe("Additional random faults, generated from the seed."),
   modelCheck: modelCheckSchemaFor(known.workloads)
     .optional()
-    .describe("bounds and properties of `lightcone model-check`; no run depends on them"),
+    .describe("Bounds and properties for `lightcone model-check`. They do not affect a run."),
   run: run.describe("Duration and limits of the run."),
   seed: z
     .union([seedText, z.number()])
@@ -480,7 +480,7 @@ function formatFor(known: Registries) {
   const sections = sectionsFor(known);
   const schema = z.strictObject(sections).meta({
     title: "Lightcone scenario",
-    description: "One run of a cluster follows from this document and a seed.",
+    description: "A scenario and a seed fully determine one simulation run.",
   });
   return { ...known, sections, schema };
 }

@@ -80,7 +80,7 @@ function setValue(document: Document, path: Path, text: string): SettingError | 
     const node = document.getIn(path.slice(0, depth), true);
     if (node === undefined) break;
     if (isAlias(node))
-      return { problem: `${formatPath(path.slice(0, depth))} is an alias; set the value that it stands for` };
+      return { problem: `${formatPath(path.slice(0, depth))} is an alias; set the value that it refers to` };
     if (!isCollection(node)) document.setIn(path.slice(0, depth), document.createNode({}));
   }
   const anchor = usedAnchor(document, document.getIn(path, true));

@@ -43,7 +43,9 @@ function checkCount(faults: readonly (FaultEntry | undefined)[], untilUs: number
   for (const [index, fault] of faults.entries()) {
     count += fault === undefined ? 0 : countInjections(fault, untilUs);
     if (count > MAX_PLANNED_FAULTS)
-      return [{ path: ["faults", index], problem: `the plan has more than ${MAX_PLANNED_FAULTS} faults` }];
+      return [
+        { path: ["faults", index], problem: `the scenario schedules more than ${MAX_PLANNED_FAULTS} faults` },
+      ];
   }
   return [];
 }
@@ -51,7 +53,7 @@ function checkCount(faults: readonly (FaultEntry | undefined)[], untilUs: number
 function checkNemesisCount(nemesis: Nemesis, untilUs: number): Diagnostic[] {
   const expectedFaults = expectedNemesisFaults(nemesis, untilUs);
   if (expectedFaults <= MAX_NEMESIS_FAULTS) return [];
-  const problem = `the nemesis would draw ${Math.round(expectedFaults)} faults, more than ${MAX_NEMESIS_FAULTS}`;
+  const problem = `the nemesis would generate ${Math.round(expectedFaults)} faults, more than ${MAX_NEMESIS_FAULTS}`;
   return [{ path: ["nemesis", "every"], problem }];
 }
 
@@ -70,7 +72,7 @@ function checkTiming({ at, every, until }: FaultEntry, untilUs: number, path: Pa
     problems.push({
       path: [...path, "until"],
       atKey: true,
-      problem: `"until" says when "every" ends, and there is no "every"`,
+      problem: `"until" requires "every", because it ends the repetitions`,
     });
   } else if (until !== undefined && firstUs >= until) {
     problems.push({
@@ -121,12 +123,12 @@ function checkAnyNode(
   ];
   if (accepted.includes(name)) return [];
   if (name === "rest" && !onlyNames) {
-    const problem = `"rest" means something in the groups of a partition only`;
+    const problem = `"rest" is allowed only in the groups of a partition`;
     return [{ path: errorPath, problem, found: name, accepted }];
   }
   if ([...clients, ...callers].includes(name)) {
     const is = clients.includes(name) ? "is a client" : "are clients";
-    const problem = `"${name}" ${is}; this can only happen to replicas`;
+    const problem = `"${name}" ${is}; this fault applies only to replicas`;
     return [{ path: errorPath, problem, found: name, accepted }];
   }
   return areClientsKnown || onlyReplicas ? [unknownAt(errorPath, "node", name, accepted)] : [];

@@ -14,11 +14,11 @@ export function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes)
     ),
   );
   if (modelCheck.symmetry && !systems.some(({ program }) => program.renamed !== undefined)) {
-    const problem = "no program here has interchangeable nodes";
+    const problem = "symmetry requires a program with interchangeable nodes";
     roles.push({ path: ["modelCheck", "symmetry"], problem, accepted: ["false"] });
   }
   const hasServer = systems.some(({ program }) => "Response" in program.messages);
   if (hasServer || modelCheck.operations.length === 0) return roles;
-  const problem = "no program here answers clients";
+  const problem = "operations require a program that serves clients";
   return [...roles, { path: ["modelCheck", "operations"], problem, accepted: ["no operations"] }];
 }

@@ -154,7 +154,7 @@ function checkTimes({ run, nemesis, predict, view }: Sections): Diagnostic[] {
 /** Requires `predict` with `view.opening`, because the opening ends when the question is answered. */
 function checkOpening({ view }: Sections, yaml: ScenarioData): Diagnostic[] {
   if (view?.opening === undefined || hasPath(yaml.data, ["predict"])) return [];
-  return [{ path: ["view", "opening"], problem: "an opening leads to a question: add `predict`" }];
+  return [{ path: ["view", "opening"], problem: "`view.opening` requires a `predict` question" }];
 }
 
 function checkParams({ params = {} }: Sections, yaml: ScenarioData): Diagnostic[] {
@@ -181,14 +181,14 @@ function checkMetrics(
   const parsed: RequestedMetric[] = [];
   const problems: Diagnostic[] = [];
   if (run?.record === "metrics" && !hasRecording())
-    problems.push({ path: ["run", "record"], problem: "counting needs more than is loaded" });
+    problems.push({ path: ["run", "record"], problem: "the module for `run.record: metrics` is not loaded" });
   metrics.forEach((text, index) => {
     const metric = parseMetric(text, names);
     if (metric.ok) parsed.push({ text, ...metric.value });
     if (metric.ok && run?.record === "metrics" && requiresHistory(metric.value))
       problems.push({
         path: ["metrics", index],
-        problem: `${text} needs every operation, and \`run.record: metrics\` only counts them`,
+        problem: `${text} requires the full history, but \`run.record: metrics\` only counts operations`,
         accepted: ["run.record: full"],
       });
     if (!metric.ok && names.areReplicasKnown && names.areClientsKnown)

@@ -16,13 +16,13 @@ export function checkNetwork({ network }: Sections, known: Nodes): Diagnostic[] 
   const regions = Object.keys(network.regions);
   const problems: Diagnostic[] = checkMessageKinds(network, systems);
   if (!hasConnections() && usesConnections(network))
-    problems.push({ path: ["network"], problem: "connections need more than is loaded" });
+    problems.push({ path: ["network"], problem: "the module for `connections` is not loaded" });
   for (const region of regions) {
     if ([...nodes, ...named, ...LINK_KEYWORDS, ...SELECTOR_KEYWORDS].includes(region)) {
       problems.push({
         path: ["network", "regions", region],
         atKey: true,
-        problem: `the region "${region}" has the name of something else`,
+        problem: `the region name "${region}" is already used by a node, system, client group or keyword`,
         found: region,
       });
     }
@@ -54,7 +54,7 @@ function checkMessageKinds(
   const sent = systems.flatMap(({ program }) => Object.keys(program.messages));
   const kinds = Array.from(new Set([...sent, ...Object.keys(CLIENT_MESSAGES)]));
   const check = (latencyByMessage: object | undefined, path: Path): Diagnostic[] =>
-    unknownKeys(Object.keys(latencyByMessage ?? {}), [...path, "latencyByMessage"], "kind of message", kinds);
+    unknownKeys(Object.keys(latencyByMessage ?? {}), [...path, "latencyByMessage"], "message type", kinds);
   return [
     ...check(network.latencyByMessage, ["network"]),
     ...check(network.clients?.latencyByMessage, ["network", "clients"]),

@@ -16,11 +16,11 @@ export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
   const seen = new Set<string>();
   const visit = (name: string, noun: string, path: Path, atKey = false): void => {
     const location = { path, atKey, found: name };
-    if (seen.has(name)) problems.push({ ...location, problem: `a second ${noun} is called "${name}"` });
+    if (seen.has(name)) problems.push({ ...location, problem: `duplicate ${noun} name "${name}"` });
     if ([...SELECTOR_KEYWORDS, ...LINK_KEYWORDS].includes(name))
       problems.push({
         ...location,
-        problem: `"${name}" cannot be a ${noun}'s name: it means something in faults and links`,
+        problem: `"${name}" cannot be a ${noun} name: it is a keyword in faults and links`,
       });
     seen.add(name);
   };
@@ -96,7 +96,7 @@ function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown
     .filter(({ system }) => !callees.includes(system))
     .map(({ at, system }) => ({
       path: [...path, ...at],
-      problem: `a single node cannot call "${system}", which its system does not call; give the node a system of its own`,
+      problem: `a single node cannot call "${system}", which its system does not call; move the node to a separate system`,
       found: system,
       accepted: callees,
     }));

@@ -29,7 +29,7 @@ function findSupersededSettings(parentPath: ClientGroup["path"], data: unknown):
     .map(([key, instead]) => ({
       path: [...parentPath, key],
       atKey: true,
-      problem: `"${key}" has no effect beside "policy"`,
+      problem: `"${key}" cannot be combined with "policy"`,
       found: key,
       accepted: [instead],
     }));

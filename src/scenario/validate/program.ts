@@ -39,7 +39,7 @@ function checkReplicas({ program: { name, fewestReplicas = 1 }, replicas, nodesA
 function checkServesClients({ program }: System, callers: Diagnostic["path"]): Diagnostic[] {
   if (programServesClients(program)) return [];
   const accepted = Object.keys(programs).filter((name) => programServesClients(programs[name]!.program));
-  const problem = `the program "${program.name}" answers no clients, so a workload would get no answer`;
+  const problem = `the program "${program.name}" does not serve clients, so it cannot have a workload`;
   return [{ path: callers, atKey: true, problem, accepted: accepted.map((name) => `program: ${name}`) }];
 }
 
@@ -52,14 +52,16 @@ function checkCommand(
   index: number,
   nodes: Nodes,
 ): Diagnostic[] {
-  const path = ["faults", index, "to"];
+  const path = ["faults", index, "command"];
   const targetPrograms = admin
     .flatMap((word) => systemsSelectedBy(word, nodes))
     .map(({ program }) => program);
   const known = [...new Set(targetPrograms.flatMap(({ requests = [] }) => requests))];
   if (known.length === 0)
-    return [{ path, problem: `the program "${targetPrograms[0]!.name}" knows no requests`, found: request }];
-  return known.includes(request) ? [] : [unknownAt(path, "request", request, known)];
+    return [
+      { path, problem: `the program "${targetPrograms[0]!.name}" has no admin commands`, found: request },
+    ];
+  return known.includes(request) ? [] : [unknownAt(path, "command", request, known)];
 }
 
 const ROLE_SELECTORS = ["leader", "follower", "followers"];
@@ -80,5 +82,5 @@ function checkRole(word: string, found: string, path: Diagnostic["path"], { syst
     return [{ path, problem, found }];
   }
   const accepted = systemsWithRoles.map(({ name }) => `${name}.${word}`);
-  return [{ path, problem: `several systems have a ${word}: say whose`, found, accepted }];
+  return [{ path, problem: `several systems have a ${word}: specify the system`, found, accepted }];
 }

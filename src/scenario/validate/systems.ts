@@ -35,8 +35,8 @@ export const loadSystemChecks = (): Promise<boolean> => Promise.resolve(false);
 function conflictingSections(found: string, otherSection: string, instead?: string): Diagnostic {
   const problem =
     instead === undefined
-      ? `a document has either "cluster" (one system) or "services" (several), not both`
-      : `beside "${otherSection}", clients are described by "${instead}"`;
+      ? `a scenario must have either "cluster" (one system) or "services" (several), but not both`
+      : `with "${otherSection}", clients must be defined under "${instead}"`;
   return {
     path: [found],
     atKey: true,
@@ -52,7 +52,7 @@ function checkSingleSystem({ systems }: Nodes): Diagnostic[] {
     .filter((system) => callsOf(system).length > 0)
     .map(({ program, path }) => ({
       path: [...path, "program"],
-      problem: `the program "${program.name}" works on another system: describe both under "services"`,
+      problem: `the program "${program.name}" calls another system: define both under "services"`,
       found: program.name,
     }));
 }
@@ -78,7 +78,7 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
     ...idle.map(({ name, path }) => ({
       path,
       atKey: true,
-      problem: `nobody calls the system "${name}"`,
+      problem: `no client or system calls the system "${name}"`,
       found: name!,
       accepted: [`clients with calls: ${name}`],
     })),
@@ -108,7 +108,7 @@ function findCycle(calls: readonly CallEdge[]): Diagnostic[] {
     return [
       {
         path: last.path,
-        problem: `"${cycle[0]!.by}" calls ${names}: no request would ever be answered`,
+        problem: `"${cycle[0]!.by}" calls ${names}: no request in this cycle would ever get a response`,
         found: last.to,
       },
     ];
@@ -133,7 +133,7 @@ function checkProgramsCall(
   const problem =
     found === undefined
       ? `unknown system "${to}"`
-      : `the program "${caller}" cannot work on "${to}", whose program is "${found.program.name}"`;
+      : `the program "${caller}" cannot call "${to}", whose program is "${found.program.name}"`;
   return [
     { path, problem, found: to, accepted: known.length > 0 ? known : withPrograms(compatiblePrograms ?? []) },
   ];
@@ -159,7 +159,7 @@ function checkCall(
     return [invalidDiscovery(discovery, [...path, "discovery"], systems)];
   const supportedKinds = program.answers?.(settings.options) ?? KEY_VALUE;
   if (!programServesClients(program) || supportedKinds.includes(kind)) return [];
-  const problem = `the program "${program.name}" of "${calls}" does not answer the operations of "${kind}"`;
+  const problem = `the program "${program.name}" of "${calls}" does not support the workload "${kind}"`;
   return [{ path: [...path, "kind"], problem, found: kind, accepted: supportedKinds, names: supportedKinds }];
 }
 
@@ -170,11 +170,11 @@ function providesDiscovery({ messages }: Program): boolean {
 function invalidDiscovery(directory: string, path: Path, systems: readonly System[]): Diagnostic {
   const known = systems.filter(({ program }) => providesDiscovery(program)).flatMap(({ name }) => name ?? []);
   const found = systems.find(({ name }) => name === directory);
-  if (found === undefined && known.length > 0) return unknownAt(path, "directory", directory, known);
+  if (found === undefined && known.length > 0) return unknownAt(path, "discovery system", directory, known);
   const problem =
     found === undefined
-      ? `unknown directory "${directory}"`
-      : `"${directory}" is no directory: its program "${found.program.name}" names no node to ask`;
+      ? `unknown discovery system "${directory}"`
+      : `"${directory}" cannot be used for discovery: its program "${found.program.name}" does not direct clients to a node`;
   const compatiblePrograms = Object.keys(programs).filter((name) =>
     providesDiscovery(programs[name]!.program),
   );

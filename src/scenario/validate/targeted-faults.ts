@@ -46,7 +46,7 @@ function wrongOperation(requested: object, kinds: readonly WorkloadKind[], path:
   const errorPath = [...path, "do", name];
   const forms = kinds.flatMap(({ operations }) => operations[name]?.shape[name] ?? []);
   if (forms.length > 0) {
-    const problem = `${name} has another form for these clients`;
+    const problem = `${name} has a different syntax for these clients`;
     const accepted = forms.map((form) => (form as z.ZodType).description ?? "");
     return { path: errorPath, problem, found: JSON.stringify(input), accepted };
   }
@@ -60,7 +60,8 @@ function checkReconfigure(
   nodes: Nodes,
   path: Path,
 ): Diagnostic[] {
-  if (Object.keys(to).length === 0) return [{ path: [...path, "to"], problem: "nothing is changed" }];
+  if (Object.keys(to).length === 0)
+    return [{ path: [...path, "to"], problem: '"to" must contain at least one setting' }];
   const isSystem = (word: string): boolean =>
     nodes.replicas.includes(word) || nodes.systems.some(({ name }) => name === word);
   return reconfigure.flatMap((word): Diagnostic[] => {
@@ -73,7 +74,7 @@ function checkReconfigure(
         {
           path: [...path, "to", "policy"],
           atKey: true,
-          problem: `${word} has no policy that could be changed`,
+          problem: `${word} has no policy to reconfigure`,
           accepted: ["policy: {} for these clients"],
         },
       ];
@@ -88,7 +89,7 @@ function checkReconfigure(
       return [
         {
           path: [...path, "reconfigure"],
-          problem: `nothing can be changed in ${word} while it runs`,
+          problem: `${word} has no settings that can be changed while it runs`,
           found: word,
         },
       ];
@@ -156,5 +157,5 @@ function checkType(type: string | undefined, { systems, groups }: Nodes, path: P
   if (type === undefined || systems.length === 0) return [];
   const sent = systems.flatMap(({ program }) => Object.keys(program.messages));
   const known = [...new Set([...sent, ...(groups.length === 0 ? [] : ["Request"])])];
-  return known.includes(type) ? [] : [unknownAt([...path, "type"], "kind of message", type, known)];
+  return known.includes(type) ? [] : [unknownAt([...path, "type"], "message type", type, known)];
 }

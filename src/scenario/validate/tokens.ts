@@ -23,7 +23,7 @@ function checkGroup(
 ): Diagnostic[] {
   if (!replicaOptions.some((options) => program.tokens?.(options) === "ignored")) return [];
   const tokenAware = Object.keys(programs).filter((name) => honorsTokens(name));
-  const problem = `the program "${program.name}" keeps no sessions: with these options its answers may be old, and it looks at no token`;
+  const problem = `the program "${program.name}" does not support sessions: with these options, it ignores tokens and may return stale data`;
   const accepted = ["none", ...tokenAware.map((name) => `program: ${name}`)];
   return tokenPaths(group).map((path) => ({ path, problem, found: "token", accepted }));
 }

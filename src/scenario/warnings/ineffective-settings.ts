@@ -91,7 +91,7 @@ export function isNeutral(option: string, value: unknown): boolean {
   if (value === false)
     return !/^(blocking|dependencies|fencing|commitWait|durable|retry|(.*\.)?onFailure)$/.test(option);
   if (value === "all") return option.endsWith("retryMethods");
-  if (value === 0) return option !== "priority";
+  if (value === 0) return option !== "priority" && option !== "queueSize";
   return value === undefined || (typeof value === "string" && /^(0+(\.0*)?[a-z%]*|none)$/.test(value));
 }
 
@@ -124,7 +124,8 @@ function systemFindings(
       ([option]) =>
         others.every((other) => typeof other[option] === "string") &&
         !isMeasured(option) &&
-        (isFixed || !["queueDiscipline", "queueTimeout", "loadShedding", "cores"].includes(option)),
+        (isFixed ||
+          !["queueDiscipline", "queueTimeout", "loadShedding", "cores", "queueSize"].includes(option)),
     );
     return Object.fromEntries(
       common.map(([option, reason]) => [option, reason && (chargesTimers ? NEVER_APPLIES + reason : reason)]),
@@ -598,9 +599,8 @@ function layerFindings(policy: CallPolicy): Ineffective {
     "retryMethods",
     "retryAfter",
   ];
-  const noWindow = circuitBreaker?.windowKind !== "time" && "it applies only to a window of time";
-  const isCount =
-    circuitBreaker?.isRate === false && "it applies only if `failureRateThreshold` is a percentage";
+  const noWindow = circuitBreaker?.windowKind !== "time" && "it applies only to a time-based window";
+  const isCount = circuitBreaker?.isRate === false && "it requires `failureRateThreshold`";
   const isDecorrelated = retry?.jitter === "decorrelated";
   const isCapped = (key: "initialBackoffUs" | "throttledBackoffUs"): string | false =>
     retry !== undefined &&

@@ -109,7 +109,7 @@ function balancedStore({ name, program, settings }: System, topology: Topology):
     return [
       `The nodes of "${calls}" are not shards: with the program "${store.program.name}", ${store.replicas[0]} holds all data and the others are spares, so every request from "${name}" ends up there.`,
     ];
-  const role = store.program.roles?.join() === "shard" ? "holds a key" : "leads";
+  const role = store.program.roles?.join() === "shard" ? "holds a key" : "is the leader";
   return [
     `The balancer "${name}" does not remember which node of "${calls}" ${role}, so requests that it sends to other nodes take a detour or fail.`,
   ];
@@ -176,7 +176,7 @@ function poisonMessageWarnings(group: ClientGroup, topology: Topology): string[]
     );
     if (!isBlockable) return [];
     return [
-      `A compare-and-set that finds another value is a failed delivery, which "${system.name}" repeats without limit, so it can block the messages behind it. Remove cas and update from the operations of \`${group.path.join(".")}\`.`,
+      `A compare-and-set that finds another value is a failed delivery, which "${system.name}" retries without limit, so it can block the messages behind it. Remove cas and update from the operations of \`${group.path.join(".")}\`.`,
     ];
   });
 }
@@ -237,14 +237,21 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
 
 /** Returns the settings of a system that reject simultaneous requests, each with the total that its replicas admit. */
 function burstLimits(system: System, topology: Topology): { path: Path; requests: number }[] {
-  const { maxInFlight, rateLimit } = system.settings.options as { readonly maxInFlight?: unknown } & Pick<
-    CallPolicy,
-    "rateLimit"
-  >;
+  const {
+    maxInFlight,
+    concurrency = 1,
+    queueSize,
+    rateLimit,
+  } = system.settings.options as {
+    readonly maxInFlight?: unknown;
+    readonly concurrency?: number;
+    readonly queueSize?: number;
+  } & Pick<CallPolicy, "rateLimit">;
   const burstOf = (rate: CallPolicy["rateLimit"]) =>
     rate?.algorithm === "token-bucket" ? rate.burst : rate?.calls;
   const limits: (readonly [Path, unknown])[] = [
     [[...system.optionsAt, "maxInFlight"], system.program.answersFirst === true ? undefined : maxInFlight],
+    [[...system.optionsAt, "queueSize"], queueSize === undefined ? undefined : concurrency + queueSize],
     [[...system.optionsAt, "rateLimit"], burstOf(rateLimit)],
     ...topology.edges
       .filter(({ from }) => from === system && system.program.answersFirst !== true)
@@ -303,7 +310,7 @@ function unsupportedOperationWarnings(group: ClientGroup, topology: Topology): s
       const condition = setting === undefined ? "" : ` with \`${setting}\``;
       const [location, which] =
         name === entrySystem.name ? ["", "each one"] : [` of "${name}"`, "each one that gets there"];
-      return `The workload asks for ${f}, which the program "${program.name}"${location} does not support${condition}: ${which} fails. Remove ${f} from the operations of \`${group.path.join(".")}\`.`;
+      return `The workload uses ${f}, which the program "${program.name}"${location} does not support${condition}: ${which} fails. Remove ${f} from the operations of \`${group.path.join(".")}\`.`;
     });
   });
 }

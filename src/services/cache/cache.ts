@@ -112,8 +112,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   measure: measureCache,
   measureDown: (saved) => measureDownCache(saved as CrashLosses),
   assumptions: [
-    "A cache is empty after a restart, and what it has not written yet is lost.",
-    "An application and its cache are one node: the way between them takes no time but `serviceTime`.",
+    "A cache is empty after a restart, and its unflushed writes are lost.",
+    "An application and its cache are one node: a cache access takes only `serviceTime`.",
   ],
   forwards: ["tenant", "priority"],
   saturation: ({ downstream }) => [saturationOf(downstream[0]!.caller)],
@@ -175,10 +175,10 @@ function describe(state: CacheState): NodeDescription {
   const ratio = reads === 0 ? "no reads yet" : `${toPercent((hits + stale) / reads, 1).toFixed(1)}% hits`;
   const more = (
     [
-      ["answered though too old", stale],
-      ["joined another's fetch", joined],
-      ["not kept: written meanwhile", voided],
-      ["not written yet", unwritten.size],
+      ["served stale", stale],
+      ["coalesced reads", joined],
+      ["fetches invalidated by a write", voided],
+      ["unflushed keys", unwritten.size],
     ] as const
   ).filter(([, count]) => count > 0);
   return {

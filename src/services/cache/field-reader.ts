@@ -98,7 +98,7 @@ export class FieldReader implements Span {
     let end = start;
     for (; bytes[end] !== QUOTE || bytes[end + 1] === QUOTE; end++) {
       if (end >= bytes.length) {
-        this.problem = "a quote begins a field here, and none ends it";
+        this.problem = "this quoted field has no closing quote";
         return end;
       }
       if (bytes[end] === QUOTE) end++;
@@ -108,7 +108,8 @@ export class FieldReader implements Span {
     this.end = end;
     const after = this.#afterBlanks(end + 1);
     const isSeparate = this.#separator === SPACE ? after > end + 1 : bytes[after] === this.#separator;
-    if (!isSeparate && !this.#endsRecord(after)) this.problem = "a field goes on after its closing quote";
+    if (!isSeparate && !this.#endsRecord(after))
+      this.problem = "a quoted field must end at its closing quote";
     return after;
   }
 

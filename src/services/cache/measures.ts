@@ -9,19 +9,22 @@ const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", 
 /** The counters and gauges of a cache. */
 export const cacheMeasures = {
   hits: counter("reads served from memory with a fresh value", ({ hits }) => hits),
-  misses: counter("reads that needed the system behind", ({ misses }) => misses),
-  joined: counter("of these, the ones that waited for another's fetch", ({ joined }) => joined),
-  stale: counter("reads answered with a value whose time was over", ({ stale }) => stale),
+  misses: counter("reads that required the backing store", ({ misses }) => misses),
+  joined: counter("misses that joined a fetch already in flight", ({ joined }) => joined),
+  stale: counter("reads served with an expired value", ({ stale }) => stale),
   fetched: counter(
-    "reads sent to the system behind, repeated ones too",
+    "reads sent to the backing store, including retries",
     (state) => callerOf(state).readsSent,
   ),
-  timely: counter("successful responses that it was waiting for", (state) => callerOf(state).timely),
-  late: counter("successful responses that it no longer waited for", (state) => callerOf(state).late),
-  evicted: counter("entries that made room for others", ({ evicted }) => evicted),
-  writes: counter("requests that change something", ({ writes }) => writes),
+  timely: counter("successful responses received in time", (state) => callerOf(state).timely),
+  late: counter(
+    "successful responses received after the request was abandoned",
+    (state) => callerOf(state).late,
+  ),
+  evicted: counter("entries evicted", ({ evicted }) => evicted),
+  writes: counter("write requests", ({ writes }) => writes),
   entries: { ...gauge("entries", ({ entries }) => entries.size), role: "warmth" },
-  room: gauge("entries that it has room for", ({ options }) => options.capacity),
+  room: gauge("capacity in entries", ({ options }) => options.capacity),
   unwritten: gauge(
     "keys whose acknowledged value the store does not have yet",
     ({ unwritten }) => unwritten.size,
@@ -47,7 +50,7 @@ export const cacheMeasures = {
   },
   "overdue age": {
     ...gauge(
-      "time for which the oldest of these has been overdue, in µs",
+      "time for which the oldest overdue key has been overdue, µs",
       ({ overdue }, nowUs) => nowUs - (overdue.values().next().value ?? nowUs),
     ),
     role: "lag",

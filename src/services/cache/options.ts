@@ -88,7 +88,10 @@ export const cacheOptions = z.strictObject({
       "Time after `ttl` for which the stale value is still served while a new one is fetched in the background.",
     ),
   refreshAhead: probability
-    .refine((fraction) => fraction > 0 && fraction < 1, "a share of `ttl` between 0 and 1")
+    .refine(
+      (fraction) => fraction > 0 && fraction < 1,
+      "expected a fraction of `ttl` greater than 0 and less than 1",
+    )
     .optional()
     .describe("Fraction of `ttl` after which a hit refreshes the entry in the background before it expires."),
   serviceTime: distribution.optional().describe("Time that the cache spends on a request. Default: none."),
@@ -125,7 +128,7 @@ export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
     problems.push({
       option: "leases",
       problem:
-        "a cache that writes behind has the newest value itself: there is no race for a lease to close",
+        "`leases` has no effect with `writePolicy: write-behind`: the cache always has the newest value, so there is no race to prevent",
       found: "true",
       accepted: ["leases: false"],
     });

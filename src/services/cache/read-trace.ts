@@ -46,7 +46,7 @@ export function parseKeyTrace(
 ): ParseResult<KeyTrace> {
   const compressed = COMPRESSED_FORMATS.find((kind) => startsWith(bytes, kind.bytes));
   if (compressed !== undefined)
-    return traceError(file, 0, "the file is packed", `${compressed.command} ${file}`);
+    return traceError(file, 0, "the file is compressed", `${compressed.command} ${file}`);
   const begin = startsWith(bytes, BYTE_ORDER_MARK) ? 3 : 0;
   // A file with NUL bytes is not a table. Parsing it as lines reports where the binary data starts.
   if (column === undefined && !bytes.subarray(0, MAX_KEY_BYTES).includes(0)) {
@@ -55,7 +55,7 @@ export function parseKeyTrace(
       return traceError(
         file,
         1,
-        `this is a table with columns between ${separator.name}, and not one key a line`,
+        `expected one key per line, found a table with columns separated by ${separator.name}`,
         "--column 1 for the keys in the first column",
         "--column 0 for whole lines",
       );
@@ -104,7 +104,7 @@ function internKeys(
     const count = fields.nextRecord(column, key);
     const problem = fields.problem ?? validateKey(key, bytes);
     if (problem !== undefined)
-      return traceError(file, fields.line, problem, "text with one short key a line");
+      return traceError(file, fields.line, problem, "text with one short key per line");
     if (count === 0) continue;
     if (key.start === key.end) {
       passedOver++;
@@ -113,12 +113,12 @@ function internKeys(
     if (requests === 0) first = textOf(key, bytes);
     keys[requests++] = numbers.intern(key.start, key.end);
   }
-  if (requests === 0) return traceError(file, 0, "there is no key in this file", "text with one key a line");
+  if (requests === 0) return traceError(file, 0, "the file contains no keys", "text with one key per line");
   return ok({ keys: keys.subarray(0, requests), distinct: numbers.count, first, passedOver });
 }
 
 function validateKey({ start, end }: Span, bytes: Uint8Array): string | undefined {
-  if (end - start > MAX_KEY_BYTES) return `a key of ${end - start} bytes; ${MAX_KEY_BYTES} are the most`;
+  if (end - start > MAX_KEY_BYTES) return `the key has ${end - start} bytes; the maximum is ${MAX_KEY_BYTES}`;
   for (let at = start; at < end; at++)
     if (bytes[at]! < SPACE && bytes[at] !== TAB && !isLineEnd(bytes, at))
       return "this is a binary file, or text that is not in UTF-8";

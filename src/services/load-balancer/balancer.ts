@@ -81,17 +81,17 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   countdowns: (state, _, nowUs) => healthCountdowns(state, nowUs),
   measures: {
     arrived: { ...counter("requests that arrived"), whilePaused: "arrivals" },
-    repeated: { ...counter("of these, the ones that were repeated"), whilePaused: "retries" },
+    repeated: { ...counter("arrivals that were retries"), whilePaused: "retries" },
     throttled: counter("requests over the rate limit"),
-    retried: counter("attempts at a second node, or the same again"),
-    failed: counter("requests that no node answered"),
-    answered: counter("requests that were answered"),
-    timely: counter("successful responses that it was waiting for"),
-    late: counter("successful responses that it no longer waited for"),
-    ejections: counter("backends taken out by an active or a passive health check"),
+    retried: counter("retries on the same or another backend"),
+    failed: counter("requests that no backend served"),
+    answered: counter("requests that received a response"),
+    timely: counter("successful responses received in time"),
+    late: counter("successful responses received after the request was abandoned"),
+    ejections: counter("backends ejected by an active or a passive health check"),
     "queue-length": {
       kind: "gauge",
-      says: "requests that wait for a connection to a node",
+      says: "requests waiting for a backend connection",
       role: "backlog",
       whilePaused: "requests",
       of: ({ waitingLoad }: BalancerState) => waitingLoad,
@@ -100,7 +100,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       kind: "gauge",
       says: "requests in flight at nodes, or waiting to be retried at the same node",
     },
-    healthy: { kind: "gauge", says: "nodes that get requests" },
+    healthy: { kind: "gauge", says: "backends in rotation" },
     "burst in use": {
       kind: "gauge",
       says: "requests admitted in excess of the sustained rate limit",
@@ -123,8 +123,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     burstInUse(state.limiter, state.options.rateLimit, nowUs),
   ],
   assumptions: [
-    "A balancer takes any number of requests, unless it has a rate limit.",
-    "A balancer follows the redirect of a store to its leader.",
+    "A load balancer accepts any number of requests, unless it has a rate limit.",
+    "A load balancer follows a store's redirect to its leader.",
   ],
   hasOtherBottleneck: ({ rateLimit }) => rateLimit !== undefined,
   saturation: ({ saturation }) => [saturation],
@@ -155,10 +155,10 @@ function describe(
 ): NodeDescription {
   const { all, alive } = servers;
   return {
-    brief: `${alive.length} of ${all.length} alive`,
+    brief: `${alive.length} of ${all.length} healthy`,
     rows: [
       ["arrived", String(arrived)],
-      ["answered", String(answered)],
+      ["responses", String(answered)],
       ...(throttled > 0 ? [["over the rate limit", String(throttled)] as const] : []),
       ["failed", String(failed)],
       ["retried", String(retried)],
@@ -171,7 +171,7 @@ function describe(
 }
 
 function formatBackendStatus({ inFlight, isDown, isDraining, outUntilUs }: Server): string {
-  if (isDown) return "out: its health checks fail";
-  if (outUntilUs > 0) return "out: requests failed";
-  return isDraining ? `drains: ${inFlight} under way` : `${inFlight} under way`;
+  if (isDown) return "unhealthy: health checks failed";
+  if (outUntilUs > 0) return "ejected: requests failed";
+  return isDraining ? `draining: ${inFlight} in flight` : `${inFlight} in flight`;
 }

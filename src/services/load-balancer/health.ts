@@ -35,7 +35,10 @@ export function onHealthCheckResult(
   if (server.isDown) state.ejections++;
   server.sinceUs = ctx.monotonicTime();
   updateRotation(servers);
-  ctx.note("health", `${ctx.nameOf(server.node)} ${server.isDown ? "is out" : "is back"}`);
+  ctx.note(
+    "health",
+    `${ctx.nameOf(server.node)} ${server.isDown ? "is marked unhealthy" : "is back in rotation"}`,
+  );
 }
 
 /**
@@ -73,7 +76,7 @@ export function onEjectionEnd({ servers, triggered }: BalancerState, index: numb
   server.outUntilUs = 0;
   server.sinceUs = ctx.monotonicTime();
   updateRotation(servers);
-  ctx.note("health", `${ctx.nameOf(server.node)} is back`);
+  ctx.note("health", `${ctx.nameOf(server.node)} is back in rotation`);
 }
 
 /** Stops or resumes sending new requests to a backend. If that has no effect, returns the reason. */
@@ -93,7 +96,7 @@ export function drain(
     server.sinceUs = ctx.monotonicTime();
   }
   updateRotation(servers);
-  ctx.note("health", `${ctx.nameOf(server.node)} ${isDraining ? "drains" : "is back"}`);
+  ctx.note("health", `${ctx.nameOf(server.node)} ${isDraining ? "is draining" : "is back in rotation"}`);
   return undefined;
 }
 

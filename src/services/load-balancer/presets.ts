@@ -14,7 +14,7 @@ export interface BalancerPreset extends Versioned {
  */
 export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
   haproxy: {
-    server: "HAProxy with Debian's time-outs",
+    server: "HAProxy with Debian's timeouts",
     versions: ["2.6.12"],
     options: {
       algorithm: "round-robin",

@@ -122,8 +122,9 @@ export function balancerProblems({
   connections,
 }: BalancerConfig): readonly OptionProblem[] {
   if (shuffleShardSize === undefined || connections === undefined) return [];
-  const problem = "tenants with nodes of their own cannot wait for connections in one queue";
-  return [{ option: "connections", problem, found: "connections", accepted: ["room of the service"] }];
+  const problem =
+    "`connections` cannot be combined with `shuffleShardSize`: tenants with different backends cannot share one connection queue";
+  return [{ option: "connections", problem, found: "connections", accepted: ["maxInFlight on the service"] }];
 }
 
 function validateShardSize(
@@ -132,7 +133,7 @@ function validateShardSize(
   nodes: readonly string[],
 ): readonly OptionProblem[] {
   if (shards === undefined || shards <= nodes.length) return [];
-  const problem = `"${system}" has fewer nodes than each tenant would get`;
+  const problem = `\`shuffleShardSize\` must not exceed the number of nodes in "${system}"`;
   return [{ option: "shuffleShardSize", problem, found: String(shards), accepted: [`1 to ${nodes.length}`] }];
 }
 
@@ -149,7 +150,7 @@ function validateWeights(
     accepted: nodes,
   }));
   if (problems.length > 0 || nodes.some((name) => weights[name] !== 0)) return problems;
-  const problem = "these weights sum to nothing: no node would get a request";
+  const problem = "at least one node must have a weight greater than 0";
   return [{ option: "weights", problem, found: JSON.stringify(weights), accepted: [`${nodes[0]}: 1`] }];
 }
 

@@ -10,11 +10,11 @@ const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", 
 /** The counters and gauges of a queue. */
 export const queueMeasures = {
   arrived: {
-    ...counter("requests that arrived, repeated ones too", ({ counts }) => counts.arrived),
+    ...counter("requests that arrived, including retries", ({ counts }) => counts.arrived),
     whilePaused: "arrivals",
   },
   repeated: {
-    ...counter("of these, the ones that were repeated", ({ counts }) => counts.repeated),
+    ...counter("arrivals that were retries", ({ counts }) => counts.repeated),
     whilePaused: "retries",
   },
   acknowledged: counter("messages that a consumer has acknowledged", ({ counts }) => counts.acknowledged),
@@ -34,14 +34,17 @@ export const queueMeasures = {
     ({ counts }) => counts.redelivered,
   ),
   rejected: counter("deliveries that ended with an error", ({ counts }) => counts.rejected),
-  unanswered: counter("deliveries without an answer in time", ({ counts }) => counts.expired),
+  unanswered: counter("deliveries that timed out", ({ counts }) => counts.expired),
   refused: {
     ...counter("messages rejected because the queue was full", ({ counts }) => counts.refused),
     role: "dropped",
     fate: "refused",
   },
   dropped: {
-    ...counter("messages dropped: no room, or too old", ({ counts }) => counts.dropped),
+    ...counter(
+      "messages dropped because the queue was full or their TTL expired",
+      ({ counts }) => counts.dropped,
+    ),
     role: "dropped",
     fate: "dropped",
   },
@@ -55,7 +58,7 @@ export const queueMeasures = {
   },
   unconfirmed: {
     ...gauge(
-      "messages acknowledged before delivery that had no response when their lease expired or the queue crashed",
+      "messages acknowledged before delivery that had no response when their visibility timeout expired or the queue crashed",
       ({ options, unanswered, counts }) =>
         counts.unconfirmed + (options.delivery === "at-most-once" ? unanswered.size : 0),
     ),
@@ -68,30 +71,33 @@ export const queueMeasures = {
     ),
     fate: "unconfirmed",
   },
-  deduplicated: counter("messages that had come before", ({ counts }) => counts.deduplicated),
-  "queue-length": { ...gauge("messages that wait", ({ waiting }) => waiting), whilePaused: "requests" },
+  deduplicated: counter("duplicate messages dropped", ({ counts }) => counts.deduplicated),
+  "queue-length": {
+    ...gauge("messages waiting for delivery", ({ waiting }) => waiting),
+    whilePaused: "requests",
+  },
   due: {
     ...gauge("waiting messages whose delivery delay is over", ({ waiting, delayed }) => waiting - delayed),
     role: "backlog",
     whilePaused: "requests",
   },
-  room: gauge("messages that may wait, 0 where there is no bound", ({ options: { maxLength } }) =>
+  room: gauge("maximum queue length, or 0 if unbounded", ({ options: { maxLength } }) =>
     maxLength === Infinity ? 0 : maxLength,
   ),
   out: gauge(
-    "messages in the hands of consumers",
+    "messages in flight at consumers",
     ({ deliveries }) => deliveries.at.length - deliveries.free.length,
   ),
   unacknowledged: {
     ...gauge(
-      "delivered messages that have had no response and whose lease has not expired",
+      "delivered messages that have had no response and whose visibility timeout has not expired",
       ({ options, held, waiting, awaited }) =>
         options.delivery === "at-most-once" ? awaited.size : held.size - waiting,
     ),
     role: "in-flight",
   },
   blocked: {
-    ...gauge("senders that wait for room", ({ blocked }) => fifoLength(blocked)),
+    ...gauge("producers blocked by a full queue", ({ blocked }) => fifoLength(blocked)),
     role: "backlog",
   },
   "dead-letters": {

@@ -133,7 +133,7 @@ export function queueCalls(config: QueueConfig): readonly SystemCall[] {
     visibilityTimeout >= minLatencyUs || delivery === "at-most-once"
       ? []
       : [
-          `A lease of ${formatDuration(visibilityTimeout)} is over before "${consumer}" can answer (${formatDuration(minLatencyUs)}): every message goes back to the queue while it is being processed. \`visibilityTimeout: ${formatDuration(10 * minLatencyUs)}\` leaves time for it.`,
+          `The visibility timeout of ${formatDuration(visibilityTimeout)} expires before "${consumer}" can respond (${formatDuration(minLatencyUs)}): every message is requeued while it is being processed. \`visibilityTimeout: ${formatDuration(10 * minLatencyUs)}\` would allow enough time.`,
         ];
   const bound = delivery === "at-least-once" ? { limit: prefetch, timeoutUs: visibilityTimeout } : undefined;
   return [
@@ -179,7 +179,7 @@ export function queueProblems(config: QueueConfig): readonly OptionProblem[] {
     if (delivery === "at-most-once" && config[option] !== undefined)
       problems.push({
         option,
-        problem: `${option} has no effect: a message that is forgotten when it is sent is delivered once at most`,
+        problem: `${option} has no effect: with \`delivery: at-most-once\`, a message is never redelivered`,
         found: option,
         accepted: ["delivery: at-least-once"],
       });
@@ -187,14 +187,15 @@ export function queueProblems(config: QueueConfig): readonly OptionProblem[] {
     problems.push({
       option: "orderByKey",
       problem:
-        "perKey has no effect: a message that is acknowledged when it is sent does not hold back the next one of its key",
+        "orderByKey has no effect: a message that is acknowledged when it is sent does not hold back the next one of its key",
       found: "true",
       accepted: ["delivery: at-least-once"],
     });
   if (orderByKey === true && order === "priority")
     problems.push({
       option: "order",
-      problem: "messages of one key that are delivered in order cannot overtake each other",
+      problem:
+        "`orderByKey` requires `order: fifo`, because priorities would reorder messages with the same key",
       found: "priority",
       accepted: ["fifo"],
     });

@@ -130,13 +130,13 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   measure: measureQueue,
   measureDown: measureDownQueue,
   assumptions: [
-    "A queue hands its messages out by itself: consumers do not ask for them.",
-    "A consumer that has died is noticed when a lease is over, or at once where the network has connections.",
-    "A restarted consumer receives messages again within about a second; those that it held wait for their lease.",
+    "A queue pushes messages to its consumers; they do not poll.",
+    "A crashed consumer is detected when a visibility timeout expires, or immediately with `network.connections`.",
+    "A restarted consumer receives messages again within about a second; those that it held wait for their visibility timeout.",
     "A restart of the queue resets the failure counts of its messages.",
     "The replicas of a queue share nothing: limits, order and deduplication apply to each one separately.",
-    "An acknowledgement reaches the queue's disk within a second: a crash before that has its message delivered again.",
-    "With `delivery: before`, the removal of a message is durable as soon as it is sent, and takes no time.",
+    "An acknowledgment reaches the queue's disk within a second; if the queue crashes before that, the message is redelivered.",
+    "With `delivery: at-most-once`, the removal of a message is durable as soon as it is sent, and takes no time.",
   ],
   usesDisk: ({ durable = true }) => durable,
   honors: ({ order }) => (order === "priority" ? ["priority"] : []),
@@ -149,13 +149,13 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     const noChoice = triggered.order !== true && triggered.room !== true;
     const noRejected = noChoice || triggered["requeue.rejected"] !== true;
     const noExpired = noChoice || triggered["requeue.expired"] !== true;
-    const sameOrder = "same delivery order as the default, `place`";
+    const sameOrder = "same delivery order as the default, `original`";
     return {
       ttl: triggered.ttl !== true && "no message expired",
       maxLength: noOverflow,
       overflow: noOverflow,
       deduplicationWindow: deduplicated === 0 && "no duplicate dropped",
-      visibilityTimeout: neverFired("lease") && "no lease expired",
+      visibilityTimeout: neverFired("lease") && "never expired",
       redeliveryDelay: noRedelivery,
       requeue: noRedelivery || (noRejected && noExpired && sameOrder),
       "requeue.rejected": noRejected && sameOrder,
@@ -211,14 +211,14 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
     .filter(({ where }) => where === "ready")
     .sort((one, other) => one.position - other.position);
   const more = [
-    ["given up", dead.length],
+    ["dead-lettered", dead.length],
     ["dropped", counts.dropped],
-    ["refused", counts.refused],
-    ["came before", counts.deduplicated],
-    ["senders that wait", fifoLength(blocked)],
+    ["rejected", counts.refused],
+    ["deduplicated", counts.deduplicated],
+    ["blocked producers", fifoLength(blocked)],
   ] as const;
   return {
-    brief: waiting > 0 ? `${waiting} wait, ${out} out` : `${out} out`,
+    brief: waiting > 0 ? `${waiting} queued, ${out} in flight` : `${out} in flight`,
     rows: [
       ["waiting", String(waiting)],
       [
@@ -228,9 +228,9 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
           .map(({ key, value }) => `${key} ${toCanonicalJson(value)}`)
           .join(", ") || "–",
       ],
-      ["in the hands of consumers", String(out)],
+      ["unacknowledged", String(out)],
       ["acknowledged", String(counts.acknowledged)],
-      ["delivered again", String(counts.redelivered)],
+      ["redelivered", String(counts.redelivered)],
       ...more.filter(([, count]) => count > 0).map(([label, count]) => [label, String(count)] as const),
       ...consumers
         .filter(({ isSuspended }) => isSuspended)

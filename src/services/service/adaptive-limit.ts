@@ -52,7 +52,7 @@ export const adaptiveLimitSchema = z
     if (room.initialLimit < room.minLimit || room.initialLimit > room.maxLimit)
       context.addIssue({
         code: "custom",
-        message: `the room cannot begin with ${room.initialLimit}: it has ${room.minLimit} places at least and ${room.maxLimit} at most`,
+        message: `\`initialLimit\` (${room.initialLimit}) must be between \`minLimit\` (${room.minLimit}) and \`maxLimit\` (${room.maxLimit})`,
         path: ["initialLimit"],
       });
     return { ...room, latencyThresholdUs: latencyThreshold };

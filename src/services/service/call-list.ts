@@ -78,5 +78,5 @@ export const callList = z
   })
   .refine(
     (steps) => steps.flat().length <= MAX_DOWNSTREAM_SYSTEMS,
-    `a service makes at most ${MAX_DOWNSTREAM_SYSTEMS} calls`,
+    `a service can make at most ${MAX_DOWNSTREAM_SYSTEMS} calls`,
   );

@@ -7,20 +7,20 @@ export function describeService(state: ServiceState): NodeDescription {
   const busy = state.inUse.present;
   const waiting = queue.length - queue.checks;
   return {
-    brief: waiting > 0 ? `${busy} busy, ${waiting} wait` : `${busy} of ${options.concurrency} busy`,
+    brief: waiting > 0 ? `${busy} busy, ${waiting} queued` : `${busy} of ${options.concurrency} busy`,
     rows: [
       ["slots in use", `${busy} of ${options.concurrency}`],
       ["waiting", String(waiting)],
-      ["inside", formatInFlight(state)],
-      ...(state.checks.inside > 0 ? [["health checks inside", String(state.checks.inside)] as const] : []),
-      ["arrived", repeated > 0 ? `${arrived}, ${repeated} of them repeated` : String(arrived)],
-      ["refused", String(refused)],
+      ["in flight", formatInFlight(state)],
+      ...(state.checks.inside > 0 ? [["health checks in flight", String(state.checks.inside)] as const] : []),
+      ["arrived", repeated > 0 ? `${arrived}, ${repeated} of them retries` : String(arrived)],
+      ["rejected", String(refused)],
       ...(throttled > 0 ? [["over the rate limit", String(throttled)] as const] : []),
       ...(shed > 0 ? [["shed", String(shed)] as const] : []),
-      ...(expired > 0 ? [["left the queue", String(expired)] as const] : []),
-      ...(failed > 0 ? [["failed for a call", String(failed)] as const] : []),
-      ["mean time inside", formatMs(meanValue(sojourn))],
-      ["p99 time inside", formatMs(quantileValue(sojourn, 0.99))],
+      ...(expired > 0 ? [["expired or canceled", String(expired)] as const] : []),
+      ...(failed > 0 ? [["failed downstream", String(failed)] as const] : []),
+      ["mean time in system", formatMs(meanValue(sojourn))],
+      ["p99 time in system", formatMs(quantileValue(sojourn, 0.99))],
       ...state.downstream.map(({ to, caller }) => [`calls to ${to}`, String(caller.calls.size)] as const),
     ],
   };

@@ -10,7 +10,7 @@ import type { ServiceState } from "./state.ts";
  */
 export const littlesLaw: Invariant<ServiceState> = {
   name: "littles-law",
-  says: "The mean number of requests inside is their rate of arrival times the mean time that they spend there.",
+  says: "The mean number of requests in the system equals the arrival rate times the mean time in the system.",
   source: "Little 1961, A proof for the queuing formula L = λW",
   isSelfCheck: true,
   ghost: () => null,
@@ -24,6 +24,6 @@ export const littlesLaw: Invariant<ServiceState> = {
       ? 0
       : 2 * arrived * (areaUs + pausedUs) * Number.EPSILON;
     if (Math.abs(errorUs) <= roundingUs && present >= 0) return undefined;
-    return `requests spent ${(areaUs + errorUs) / 1e6} s inside, but the number inside adds up to ${areaUs / 1e6} s`;
+    return `requests spent ${(areaUs + errorUs) / 1e6} s in the system, but the in-flight count integrates to ${areaUs / 1e6} s`;
   },
 };

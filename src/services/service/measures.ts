@@ -12,11 +12,11 @@ const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", 
 /** The counters and gauges of a service. */
 export const serviceMeasures = {
   arrived: {
-    ...counter("requests that arrived, repeated ones too", ({ arrived }) => arrived),
+    ...counter("requests that arrived, including retries", ({ arrived }) => arrived),
     whilePaused: "arrivals",
   },
   repeated: {
-    ...counter("of these, the ones that were repeated", ({ repeated }) => repeated),
+    ...counter("arrivals that were retries", ({ repeated }) => repeated),
     whilePaused: "retries",
   },
   waited: {
@@ -29,14 +29,14 @@ export const serviceMeasures = {
   },
   throttled: counter("requests over the rate limit", ({ throttled }) => throttled),
   shed: {
-    ...counter("requests turned away from the queue so that others wait less", ({ shed }) => shed),
+    ...counter("requests dropped from the queue by load shedding", ({ shed }) => shed),
     role: "dropped",
   },
   expired: {
-    ...counter("requests that left the queue without an answer of use", ({ expired }) => expired),
+    ...counter("requests dropped because they expired or were canceled", ({ expired }) => expired),
     role: "dropped",
   },
-  failed: counter("requests that failed because a call did", ({ failed }) => failed),
+  failed: counter("requests that failed because a downstream call failed", ({ failed }) => failed),
   served: { ...counter("requests completed without an error", ({ served }) => served), role: "completed" },
   checked: counter("health checks completed", ({ checks }) => checks.served),
   sent: counter("requests sent", ({ downstream }) =>
@@ -45,14 +45,14 @@ export const serviceMeasures = {
       0,
     ),
   ),
-  timely: counter("successful responses that it was waiting for", ({ downstream }) =>
+  timely: counter("successful responses received in time", ({ downstream }) =>
     downstream.reduce((sum, { caller }) => sum + caller.timely, 0),
   ),
-  late: counter("successful responses that it no longer waited for", ({ downstream }) =>
+  late: counter("successful responses received after the request was abandoned", ({ downstream }) =>
     downstream.reduce((sum, { caller }) => sum + caller.late, 0),
   ),
   "queue-length": {
-    ...gauge("requests that wait for a slot", ({ queue }) => queue.length - queue.checks),
+    ...gauge("requests waiting for a slot", ({ queue }) => queue.length - queue.checks),
     role: "backlog",
     whilePaused: "requests",
   },
@@ -72,7 +72,7 @@ export const serviceMeasures = {
     role: "backlog",
   },
   "waiting for pool": {
-    ...gauge("calls that wait in the queue of a bulkhead", ({ downstream }) =>
+    ...gauge("calls queued at a bulkhead", ({ downstream }) =>
       downstream.reduce((sum, { caller }) => sum + (caller.layers?.waiting ?? 0), 0),
     ),
     role: "backlog",
@@ -90,22 +90,21 @@ export const serviceMeasures = {
   },
   active: gauge("slots in use", ({ inUse }) => inUse.present),
   slots: gauge("slots", ({ capacity }) => capacity.present),
-  room: gauge("requests that may be inside, 0 where there is no bound", (state) => inFlightLimit(state) ?? 0),
+  room: gauge("limit on requests in flight, or 0 if unbounded", (state) => inFlightLimit(state) ?? 0),
   "time inside": {
-    ...counter("time that requests have spent inside, µs", ({ occupancy }, nowUs) =>
+    ...counter("total time that requests have spent in the service, µs", ({ occupancy }, nowUs) =>
       areaUntil(occupancy, nowUs),
     ),
     whilePaused: "time",
   },
-  departed: counter("requests that were inside and have left", ({ sojourn }) => sojourn.count),
-  "time of departed": counter("time that these requests spent inside, µs", ({ sojourn }) => sojourn.sum),
-  "time of slots": counter("time that all slots together were there, µs", ({ capacity }, nowUs) =>
-    areaUntil(capacity, nowUs),
+  departed: counter("admitted requests that have left the service", ({ sojourn }) => sojourn.count),
+  "time of departed": counter(
+    "total time that departed requests spent in the service, µs",
+    ({ sojourn }) => sojourn.sum,
   ),
-  "time in slots": counter("time for which slots were in use, µs", ({ inUse }, nowUs) =>
-    areaUntil(inUse, nowUs),
-  ),
-  "time in checks": counter("the part of that time that health checks used, µs", ({ checks }, nowUs) =>
+  "time of slots": counter("available slot time, µs", ({ capacity }, nowUs) => areaUntil(capacity, nowUs)),
+  "time in slots": counter("slot time in use, µs", ({ inUse }, nowUs) => areaUntil(inUse, nowUs)),
+  "time in checks": counter("slot time used by health checks, µs", ({ checks }, nowUs) =>
     areaUntil(checks.inUse, nowUs),
   ),
   "time of cores": counter("available core time, µs", ({ options: { cores }, capacity }, nowUs) =>

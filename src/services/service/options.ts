@@ -37,6 +37,8 @@ export interface ServiceOptions {
   readonly tenantWeights: Weights;
   /** The limit on running plus queued requests, above which requests are rejected. Default: unlimited. */
   readonly maxInFlight?: number | AdaptiveLimitPolicy | undefined;
+  /** The limit on queued requests alone, above which requests are rejected. Default: unlimited. */
+  readonly queueSize?: number | undefined;
   readonly loadShedding?: Shedding | undefined;
   readonly rateLimit?: RateLimit | undefined;
   /** The maximum wait in the queue before a request is rejected, sampled for each request that waits. */
@@ -82,6 +84,11 @@ export const serviceOptions = z.strictObject({
     .optional()
     .describe(
       "Maximum number of running plus queued requests (K in M/M/c/K). Further requests are rejected. `aimd` or `gradient` selects an adaptive limit driven by latency. Default: unlimited.",
+    ),
+  queueSize: wholeNumber(0)
+    .optional()
+    .describe(
+      "Maximum number of requests that wait for a slot. Further requests are rejected. Unlike `maxInFlight`, it does not count running requests. Default: unlimited.",
     ),
   loadShedding: shedding
     .optional()
@@ -151,7 +158,7 @@ export const serviceOptions = z.strictObject({
     .strictObject({
       duration: positiveDuration.describe("Time from process start until full speed."),
       initialSpeed: probability
-        .refine((share) => share > 0, "a service without any speed would never warm up")
+        .refine((share) => share > 0, "`initialSpeed` must be greater than 0")
         .prefault("10%")
         .describe("Initial speed, as a fraction of full speed. It increases linearly."),
     })
@@ -193,6 +200,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
   const {
     concurrency,
     maxInFlight,
+    queueSize = Infinity,
     queueDiscipline,
     cores = 0,
     coldStart,
@@ -206,9 +214,10 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
   const calls = options.calls.flat();
   const bounded = `its callers keep at most ${pluralize(usage.maxInFlight, "request")} in flight per node unless one times out`;
   const neverQueues =
-    typeof maxInFlight === "number" &&
-    maxInFlight <= concurrency &&
-    "no request ever waits, because `maxInFlight` does not exceed `concurrency`";
+    (queueSize === 0 && "no request ever waits, because `queueSize` is 0") ||
+    (typeof maxInFlight === "number" &&
+      maxInFlight <= concurrency &&
+      "no request ever waits, because `maxInFlight` does not exceed `concurrency`");
   const unused = calls.map(({ at, only, probability }) => [
     ["calls", ...at.slice(0, -1)].join("."),
     // An unused call still consumes a random number.
@@ -223,6 +232,10 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       neverQueues ||
       (queueDiscipline === "fair" && usage.tenantProblem) ||
       (queueDiscipline === "priority" && usage.priorityProblem),
+    queueSize:
+      typeof maxInFlight === "number" &&
+      maxInFlight - concurrency < queueSize &&
+      "`maxInFlight` is always reached first",
     queueTimeout: !usage.mayStall && neverQueues,
     loadShedding:
       !usage.mayStall &&
@@ -235,7 +248,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       typeof maxInFlight === "object" &&
       maxInFlight.algorithm !== "aimd" &&
       "it applies only to `algorithm: aimd`",
-    cores: cores >= concurrency && "each of the `concurrency` already has a core",
+    cores: cores >= concurrency && "`cores` is at least `concurrency`, so requests never share a core",
     warmUp:
       (!usage.restarts &&
         coldStart === undefined &&
@@ -251,7 +264,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       rateLimit?.algorithm !== "token-bucket" && "it applies only to `algorithm: token-bucket`",
     ...Object.fromEntries(
       Object.keys(tenantWeights).map((tenant) => [
-        `weights.${tenant}`,
+        `tenantWeights.${tenant}`,
         usage.tenants.has(tenant) ? usage.tenantProblem : `no request with \`tenant: ${tenant}\` arrives`,
       ]),
     ),
@@ -267,7 +280,7 @@ export function serviceProblems({
   cores,
 }: ServiceOptions): readonly OptionProblem[] {
   if (Object.keys(tenantWeights).length > 0 && queueDiscipline !== "fair" && cores === undefined) {
-    const problem = "these weights have no effect: tenants share a queue that is fair, or processors";
+    const problem = "`tenantWeights` has no effect without `queueDiscipline: fair` or `cores`";
     return [
       {
         option: "tenantWeights",
@@ -278,6 +291,6 @@ export function serviceProblems({
     ];
   }
   if (loadShedding?.adaptiveLifo !== true || queueDiscipline === "fifo") return [];
-  const problem = "a queue whose newest request may be next is otherwise first come, first served";
+  const problem = "`adaptiveLifo` requires `queueDiscipline: fifo`";
   return [{ option: "queueDiscipline", problem, found: queueDiscipline, accepted: ["fifo"] }];
 }

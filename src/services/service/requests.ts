@@ -156,7 +156,9 @@ function drop(state: ServiceState, { client, request }: Job, reason: DropReason,
 }
 
 function isFull(state: ServiceState): boolean {
-  return inFlightCount(state) >= (inFlightLimit(state) ?? Infinity);
+  const { concurrency, queueSize = Infinity } = state.options;
+  const isQueueFull = state.inUse.present >= concurrency && state.queue.length >= queueSize;
+  return isQueueFull || inFlightCount(state) >= (inFlightLimit(state) ?? Infinity);
 }
 
 /** Whether each queued request needs a timeout timer. */

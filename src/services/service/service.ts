@@ -120,8 +120,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   invariants: [littlesLaw],
   assumptions: [
     "A service's requests are lost when it crashes.",
-    "Taking a request in and answering it take no time.",
-    "A service goes on with a request whose caller has left, and carries out a repeated one again, unless a stream sent it.",
+    "Accepting a request and sending its response take no time.",
+    "A service keeps processing a request that its caller has abandoned. It executes a duplicate request again, unless a stream sent it.",
   ],
   honors: serviceHonors,
   forwards: ["tenant", "priority", "deadline"],
@@ -144,10 +144,11 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     );
     return layers.length === 0 ? [] : Object.entries(guarded.untriggered(path, layers));
   });
-  const noWork = !hadWork && "no request had any work";
+  const noWork = !hadWork && "no request had any service time";
   return {
     concurrency: options.concurrency > 1 && !state.hadOverlap && "never two concurrent requests",
     maxInFlight: refused === 0 && "no request rejected",
+    queueSize: refused === 0 && "no request rejected",
     "maxInFlight.minLimit":
       adaptiveLimit !== undefined && !adaptiveLimit.triggered.least && "stopped no decrease",
     "maxInFlight.maxLimit":
@@ -168,7 +169,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     queueDiscipline: !state.hadBacklog && "never more than one queued request",
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
-    warmUp: !state.hadWarmUpWork && "no request had any work during a warm-up",
+    warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
     ...Object.fromEntries(policies),
     // Not an option. It is reported for `concurrency` if a caller's limit is saturated.
     lastSlot: !state.hadAllSlotsInUse && state.waited + checks.waited === 0 && "never all in use",

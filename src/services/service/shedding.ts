@@ -44,7 +44,7 @@ export const shedding = z
     if (adaptiveLifo && algorithm === "codel")
       reportIssue(
         "adaptiveLifo",
-        "the newest have hardly waited, so CoDel would shed nobody: use `algorithm: timeout`",
+        "`adaptiveLifo` requires `algorithm: timeout`: the newest requests have barely waited, so CoDel would shed none",
       );
     return { algorithm, targetUs: target, intervalUs: interval, adaptiveLifo };
   });

@@ -40,7 +40,7 @@ function formatProgress(state: StreamState, group: ConsumerGroup, firsts: readon
   return [
     `${countFrom(state, group.done, firsts)} behind`,
     `${present} of ${members.length} consumers`,
-    ...(redelivered > 0 ? [`${redelivered} repeated`] : []),
+    ...(redelivered > 0 ? [`${redelivered} redelivered`] : []),
     ...(lost > 0 ? [`${lost} lost`] : []),
   ].join(", ");
 }
@@ -51,5 +51,5 @@ function formatOffset(
   names: NodeNames,
 ): string {
   const member = members[owner[partition]!];
-  return `${name} at ${done[partition]}: ${member === undefined ? "nobody" : names(member.node)}`;
+  return `${name} at ${done[partition]}: ${member === undefined ? "unassigned" : names(member.node)}`;
 }

@@ -27,18 +27,18 @@ const groupCounter = (
 export const streamMeasures = {
   arrived: {
     kind: "counter",
-    says: "requests that arrived, repeated ones too",
+    says: "requests that arrived, including retries",
     whilePaused: "arrivals",
     of: ({ arrived }) => arrived,
   },
   repeated: {
     kind: "counter",
-    says: "of these, the ones that were repeated",
+    says: "arrivals that were retries",
     whilePaused: "retries",
     of: ({ repeated }) => repeated,
   },
-  delivered: groupCounter("messages sent to consumers, repeated ones too", ({ delivered }) => delivered),
-  redelivered: groupCounter("of these, the ones that were repeated", ({ redelivered }) => redelivered),
+  delivered: groupCounter("messages sent to consumers, including redeliveries", ({ delivered }) => delivered),
+  redelivered: groupCounter("messages redelivered", ({ redelivered }) => redelivered),
   processed: groupCounter("messages that a consumer has processed", ({ processed }) => processed),
   finished: {
     ...groupCounter("processed messages, each counted once per group", ({ finished }) => finished),
@@ -52,25 +52,28 @@ export const streamMeasures = {
     role: "dropped",
   },
   "most lost": {
-    ...measured("counter", "of these, the ones of the group that lost the most", ({ groups }, firsts) =>
+    ...measured("counter", "messages lost by the group that lost the most", ({ groups }, firsts) =>
       Math.max(0, ...groups.map((group) => countLost(group, firsts))),
     ),
     fate: "lost",
   },
   unconfirmed: {
     ...gauge(
-      "deliveries that were given up without a response, and whose message was committed before or has expired",
+      "deliveries that were abandoned without a response, and whose message was already committed or has expired",
       ({ groups }, firsts) => groups.reduce((sum, group) => sum + countAbandoned(group, firsts), 0),
     ),
     fate: "unconfirmed",
   },
-  rebalances: groupCounter("times that consumers came or went", ({ rebalances }) => rebalances),
+  rebalances: groupCounter(
+    "rebalances caused by consumers joining or leaving",
+    ({ rebalances }) => rebalances,
+  ),
   "consumer-lag": gauge(
-    "retained messages that a group has not processed, of the group that is furthest behind",
+    "retained messages not yet processed by the group that is furthest behind",
     (state, firsts) => Math.max(0, ...state.groups.map((group) => countFrom(state, group.done, firsts))),
   ),
   age: {
-    ...gauge("age of the oldest of these, µs", (state, firsts, nowUs) =>
+    ...gauge("age of the oldest unprocessed message, µs", (state, firsts, nowUs) =>
       Math.max(0, ...state.groups.map((group) => oldestAgeUs(state, group, firsts, nowUs))),
     ),
     role: "lag",
@@ -83,12 +86,12 @@ export const streamMeasures = {
     whilePaused: "requests",
   },
   active: {
-    ...gauge("messages that consumers work on", ({ groups }) =>
+    ...gauge("messages that consumers are processing", ({ groups }) =>
       groups.reduce((sum, group) => sum + deliveriesInFlight(group), 0),
     ),
     role: "in-flight",
   },
-  slots: gauge("messages that consumers may have at once", ({ groups, logs }) =>
+  slots: gauge("maximum number of messages in flight at consumers", ({ groups, logs }) =>
     groups.reduce((sum, { options }) => sum + options.maxPollRecords * logs.length, 0),
   ),
 } satisfies Readonly<Record<string, Measured>>;

@@ -107,7 +107,7 @@ export function leave(
   member.isOverdue = false;
   revokePartitions(state, group, memberIndex, reason === "slow", ctx);
   const name = ctx.nameOf(member.node);
-  rebalance(state, group, reason === "dead" ? `${name} is gone` : `${name} is too slow`, ctx);
+  rebalance(state, group, reason === "dead" ? `${name} timed out` : `${name} is too slow`, ctx);
 }
 
 function persistMember(state: StreamState, { name }: ConsumerGroup, member: Member, ctx: Context): void {

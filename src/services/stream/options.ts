@@ -152,20 +152,20 @@ export function streamCalls({ consumerGroups, partitions }: StreamOptions): read
       retriesForever: commit === "after",
       concurrency: {
         bound: { limit: partitions * maxPollRecords, timeoutUs: Math.min(maxPollInterval, sessionTimeout) },
-        option: maxPollRecords === 1 ? "partitions" : `groups.${name}.inFlight`,
+        option: maxPollRecords === 1 ? "partitions" : `consumerGroups.${name}.maxPollRecords`,
       },
       warnings: ({ length }, minLatencyUs) => [
         ...(length <= partitions
           ? []
           : [
               `The group "${name}" has ${pluralize(length, "consumer")} for ${pluralize(partitions, "partition")}: ` +
-                `${length - partitions} will have nothing to do. With \`partitions: ${length}\` all have one.`,
+                `${length - partitions} will be idle. With \`partitions: ${length}\`, every consumer gets a partition.`,
             ]),
         ...(maxPollInterval >= minLatencyUs
           ? []
           : [
-              `Consumers of the group "${name}" leave it with every message: none is processed within ${formatDuration(maxPollInterval)}, the \`maxPollInterval\`, ` +
-                `but after ${formatDuration(minLatencyUs)} at the earliest. \`maxPollInterval: ${formatDuration(10 * minLatencyUs)}\` leaves time for it.`,
+              `Consumers of the group "${name}" are removed from it on every message: \`maxPollInterval\` is ${formatDuration(maxPollInterval)}, ` +
+                `but processing takes at least ${formatDuration(minLatencyUs)}. \`maxPollInterval: ${formatDuration(10 * minLatencyUs)}\` would allow enough time.`,
             ]),
       ],
     }),
@@ -180,7 +180,7 @@ export function streamProblems(
   if (replicas.length > 1)
     problems.push({
       option: "replicas",
-      problem: "a stream is one node: its partitions are not copied",
+      problem: "a stream must have exactly one node: partition replication is not modeled",
       found: String(replicas.length),
       accepted: ["1"],
     });
@@ -189,7 +189,7 @@ export function streamProblems(
     problems.push({
       option: "consumerGroups",
       key: names[MAX_DOWNSTREAM_SYSTEMS]!,
-      problem: `a stream has at most ${MAX_DOWNSTREAM_SYSTEMS} groups`,
+      problem: `a stream can have at most ${MAX_DOWNSTREAM_SYSTEMS} consumer groups`,
       found: String(names.length),
       accepted: [`${MAX_DOWNSTREAM_SYSTEMS} or fewer`],
     });

@@ -93,12 +93,12 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   measure: measureStream,
   measureDown: (accounting, nowUs) => measureStream((accounting as StreamAccounting).onDisk, nowUs),
   assumptions: [
-    "A stream is one node: Kafka's copies of partitions on other nodes are left out.",
-    "A consumer's heartbeats are answered however busy it is.",
-    "A stream's disk keeps how far consumers are, which Kafka's consumers know themselves; what they work on when the stream dies comes again.",
+    "A stream is one node: Kafka's partition replication is not modeled.",
+    "Heartbeats succeed no matter how busy a consumer is.",
+    "A stream stores consumer positions on its disk, whereas Kafka's consumers track their own. Messages in flight when the stream crashes are redelivered.",
     "With `commit: before`, an offset is durable as soon as its message is sent, and committing it takes no time.",
     "Messages are pushed: with `commit: before`, those sent to a consumer that is down are lost, up to `maxPollRecords` for each partition.",
-    "A rebalance takes a fixed time, in which consumers finish what they have.",
+    "A rebalance takes a fixed time, during which consumers finish the messages they have received.",
   ],
   untriggeredOptions: (state, neverFired, nowUs) => ({
     retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
@@ -116,7 +116,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
           retryBackoff: retried === 0 && "no failed delivery",
           rebalance: rebalances === 0 && "no rebalance",
           rebalanceDuration: rebalances === 0 && "no rebalance",
-        }).map(([key, evidence]) => [`groups.${name}.${key}`, evidence]),
+        }).map(([key, evidence]) => [`consumerGroups.${name}.${key}`, evidence]),
       ),
     ),
   }),
@@ -137,7 +137,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
       durable: noWrites,
       ...Object.fromEntries(
         Object.keys(consumerGroups).flatMap((name) =>
-          Object.entries(ofGroup).map(([key, reason]) => [`groups.${name}.${key}`, reason]),
+          Object.entries(ofGroup).map(([key, reason]) => [`consumerGroups.${name}.${key}`, reason]),
         ),
       ),
     };

@@ -125,7 +125,7 @@ function* nodeSpans(
 /** Creates the span for an operation. An operation issued by a fault is a child of the fault's span. */
 function operationSpan({ cluster, trace }: ExportInput, operation: TracedOperation): Span {
   const { index, f, key, process, input, output, type, error, invokeEvent, invokeUs, completeUs } = operation;
-  const unanswered = operation.completeEntry < 0 ? "not answered before the end" : undefined;
+  const unanswered = operation.completeEntry < 0 ? "no response before the end of the run" : undefined;
   const problem = unanswered ?? (type === "ok" ? undefined : (error ?? type));
   return {
     root: invokeEvent,

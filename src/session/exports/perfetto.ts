@@ -53,7 +53,7 @@ function otherData(facts: ExportInput): Record<string, string> {
     seed: facts.seed,
     engine: facts.engine,
     ...(facts.fingerprint === undefined ? {} : { fingerprint: facts.fingerprint }),
-    durations: "an event takes no time; it is drawn 1 µs long so that arrows find it",
+    durations: "an event takes no time; it is drawn 1 µs long so that flow arrows can attach to it",
   };
 }
 
@@ -184,6 +184,6 @@ class InFlightCounter {
     this.#timeUs = timeUs;
     if (this.#count === this.#written) return "";
     this.#written = this.#count;
-    return line({ ph: "C", pid: 1, ts, name: "messages under way", args: { messages: this.#count } });
+    return line({ ph: "C", pid: 1, ts, name: "messages in flight", args: { messages: this.#count } });
   }
 }

@@ -54,7 +54,7 @@ function migrateToCurrent(json: Value, locate: LocateFn): Result<JsonObject, Inp
   }
   const { version } = json;
   if (typeof version !== "number" || !Number.isInteger(version) || version < 1)
-    return err({ ...locate(["version"]), problem: "the version of this file is not a number from 1 on" });
+    return err({ ...locate(["version"]), problem: "the file version must be an integer of at least 1" });
   if (version > CURRENT_VERSION) {
     const problem = `this run was saved by a newer Lightcone: its file has version ${version}, this Lightcone reads up to version ${CURRENT_VERSION}`;
     return err({ ...locate(["version"]), problem });

@@ -78,11 +78,11 @@ function cannotReopen([what, , isHistory]: (typeof KINDS)[number], file: string)
     const accepted = ["the scenario", "a .run.json file", "an export to Perfetto, ShiViz, OTLP or Jepsen"];
     return {
       ...place,
-      problem: "this is a table of events: CSV has no room for the data that reopen a run",
+      problem: "this is a table of events: a CSV export does not include the data needed to reopen a run",
       accepted,
     };
   }
-  const problem = `this is ${what} that Lightcone did not write: a run follows from a scenario and a seed, which it does not have`;
+  const problem = `this is ${what} that Lightcone did not write: it lacks the scenario and seed needed to reproduce a run`;
   if (!isHistory)
     return { ...place, problem, accepted: ["a scenario", "a run or a trace that Lightcone exported"] };
   return {

@@ -47,7 +47,7 @@ export const savedRunSchema = z
         context.addIssue({
           code: "custom",
           path: ["branches", index, "parent"],
-          message: `this branch comes from branch ${parent}, which is not before it`,
+          message: `the parent branch ${parent} must be listed before this branch`,
         });
     });
     if (shown > branches.length)

@@ -92,7 +92,7 @@ describe("a question", () => {
   it("may leave the model out: it is guessed, and said so", () => {
     expect(judge(stale)).toMatchObject({
       model: "register",
-      guess: "The model was guessed from the operations (write, read): register.",
+      guess: "The model was inferred from the operations (write, read): register.",
     });
     expect(judge(stale, { model: "register" }).guess).toBeUndefined();
   });

@@ -16,7 +16,7 @@ describe("check, for tests of others", () => {
     expect(checkHistory([...write, ...read(1)], "register", "linearizable").verdict).toBe("valid");
     const { verdict, why } = checkHistory([...write, ...read(undefined)], "register", "linearizable");
     expect(verdict).toBe("invalid");
-    expect(why).toContain("read = null by bob cannot be placed");
+    expect(why).toContain("read = null by bob cannot be linearized");
   });
 
   it("takes a file's text and bytes, too, and all options of a question", () => {

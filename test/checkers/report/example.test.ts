@@ -19,12 +19,12 @@ const store = {
 // From here to the end this is the example in docs/checking-histories.md.
 const history: HistoryEntry[] = [];
 
-/** Calls the store for one client, and records the question and the outcome. */
+/** Calls the store for one client, and records the invocation and its outcome. */
 async function record(process: string, f: string, value: unknown, call: () => Promise<unknown>) {
   history.push({ process, type: "invoke", f, value });
   try {
-    const answer = await call();
-    history.push({ process, type: "ok", f, value: answer ?? value });
+    const result = await call();
+    history.push({ process, type: "ok", f, value: result ?? value });
   } catch (error) {
     history.push({ process, type: "info", f, value, error: String(error) });
   }

@@ -118,7 +118,7 @@ describe("a set that merges", () => {
     const { causal } = judge(`0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read [1]
       1 invoke add 2\n1 ok add 2\n2 invoke read\n2 ok read [2]`);
     expect(causal!.why).toBe(
-      "read = [2] by process 2 lacks add 1 by process 0, which is in its causal past, by way of read = [1] by process 1 and add 2 by process 1.",
+      "read = [2] by process 2 lacks add 1 by process 0, which is in its causal past, via read = [1] by process 1 and add 2 by process 1.",
     );
     expect(causal!.witness).toMatchObject({ pattern: "WriteCORead", operations: { length: 4 } });
   });

@@ -175,7 +175,7 @@ describe("handwritten histories", () => {
     const { results, anomalies } = checkTransactions(operations, "rw-register", NAMES, {}, 10);
     expect(results["snapshot-isolation"]).toMatchObject({
       verdict: "invalid",
-      why: expect.stringContaining("T1 read :x = 10, and T2 wrote 11 over it"),
+      why: expect.stringContaining("T1 read :x = 10, and T2 overwrote it with 11"),
       witness: { operations: operations.slice(0, 2), pattern: "lost-update" },
     });
     expect(results["read-committed"]!.verdict).toBe("valid");

@@ -24,15 +24,15 @@ describe("the form of transactions", () => {
   });
 
   it.each([
-    ["list-append", "7", "h.edn:1:1: a transaction is a list of micro-operations, not 7"],
+    ["list-append", "7", "h.edn:1:1: a transaction must be a list of micro-operations, not 7"],
     [
       "list-append",
       "[[:append 1 2] 3]",
-      "h.edn:1:1: micro-operation 2 of this transaction: it is a name, a key and a value, not 3",
+      "h.edn:1:1: micro-operation 2 of this transaction: it must be a name, a key and a value, not 3",
     ],
-    ["list-append", "[[:append 1]]", "h.edn:1:1: micro-operation 1 of this transaction: it is a name"],
-    ["rw-register", "[[:w :x nil]]", "is told from the initial nil"],
-    ["list-append", "[[:w :x 1]]", 'a list-append history has reads and writes, not "w"'],
+    ["list-append", "[[:append 1]]", "h.edn:1:1: micro-operation 1 of this transaction: it must be a name"],
+    ["rw-register", "[[:w :x nil]]", "so a write requires another value"],
+    ["list-append", "[[:w :x 1]]", 'in a list-append history, it must be a read or a write, not "w"'],
     ["list-append", "[[:apend :x 1]]", 'not "apend"\n  did you mean "append"?\n  accepted: r, append'],
   ])("%s: %s", (model, value, report) => {
     expect(misfit(model, value)).toContain(report);
@@ -41,13 +41,13 @@ describe("the form of transactions", () => {
   it("tells of a wrong answer where it stands", () => {
     const report = misfit("list-append", "[[:r :x nil]]", "[[:r :x 3]]");
     expect(report).toContain(
-      "h.edn:2:1: micro-operation 1 of this transaction: a read returns the list, not 3",
+      "h.edn:2:1: micro-operation 1 of this transaction: a read must return a list, not 3",
     );
   });
 
   it("does not mix with single operations, nor with models that have none", () => {
     const more = "{:process 0 :type :invoke :f :read :value nil}";
-    expect(misfit("list-append", "[]", "[]", more)).toContain("h.edn:3:1: read stands among transactions");
-    expect(misfit("register", "[]")).toContain("txn is no operation of the model register");
+    expect(misfit("list-append", "[]", "[]", more)).toContain("h.edn:3:1: read is not a transaction");
+    expect(misfit("register", "[]")).toContain("txn is not an operation of the model register");
   });
 });

@@ -49,20 +49,20 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     await Promise.all(old.map((redis) => redis.ping()));
     const sweep = run("sweep", "small.yaml", "--redis", server.url);
     await vi.waitFor(async () => {
-      expect(vi.mocked(process.stderr).write.mock.calls.join("")).toContain("is there yet");
+      expect(vi.mocked(process.stderr).write.mock.calls.join("")).toContain("is connected yet");
       expect(await tasks("wait")).toBeGreaterThan(0);
     }, 300_000);
     process.emit("SIGINT", "SIGINT");
     const { code, err } = await sweep;
     expect(code).toBe(2);
-    expect(err).toContain(`4 workers of lightcone/0.1.0 cannot take part: this sweep is of ${ENGINE}`);
-    expect(err).toContain(`no worker of ${ENGINE} is there yet`);
+    expect(err).toContain(`4 workers of lightcone/0.1.0 cannot be used: this sweep requires ${ENGINE}`);
+    expect(err).toContain(`no worker of ${ENGINE} is connected yet`);
     expect(await tasks("wait")).toBe(0);
     expect(await server.ask((redis) => redis.keys("sweep-*"))).toEqual([]);
     const said = vi.spyOn(process.stderr, "write").mockReturnValue(true);
     await new Refusals(old[0]!).look();
     expect(said.mock.calls.join("")).toContain(
-      `refused: a sweep of lightcone/0.1.0; this worker is of ${ENGINE}`,
+      `rejected a sweep from lightcone/0.1.0; this worker runs ${ENGINE}`,
     );
     said.mockRestore();
     for (const redis of old) redis.disconnect();
@@ -124,7 +124,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
       const [stream] = await redis.keys("sweep-*");
       await redis.xadd(stream!, "*", "task", `${stream}-1`, "answer", other);
     });
-    const problem = /different results of the runs from loss=0\.1 seed=1 on/;
+    const problem = /different results for the runs starting at loss=0\.1 seed=1/;
     await expect(pool.value.run(task)).rejects.toThrow(problem);
     await expect(pool.value.close()).rejects.toThrow(problem);
   });
@@ -135,7 +135,7 @@ it("a Redis that is not there is told at once", async () => {
   for (const words of [["sweep", "small.yaml"], ["worker"]]) {
     const { code, err } = await run(...words, "--redis", "redis://127.0.0.1:1");
     expect(code).toBe(3);
-    expect(err).toContain("no Redis answers at redis://127.0.0.1:1");
+    expect(err).toContain("cannot connect to Redis at redis://127.0.0.1:1");
   }
 });
 

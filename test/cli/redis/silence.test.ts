@@ -14,9 +14,9 @@ it("a Redis that is silent is told, and told again when it answers; after a minu
   const gone = vi.fn<() => void>();
   void silence.gone.then(gone);
   await vi.advanceTimersByTimeAsync(10_000);
-  expect(said).toEqual([expect.stringContaining("Redis at redis://there does not answer")]);
+  expect(said).toEqual([expect.stringContaining("Redis at redis://there is not responding")]);
   silence.heard();
-  expect(said[1]).toContain("answers again");
+  expect(said[1]).toContain("is responding again");
   await vi.advanceTimersByTimeAsync(59_000);
   expect(gone).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(2_000);

@@ -81,7 +81,7 @@ it("does not judge what the document expects to be violated", () => {
     "linearizable: invalid",
   );
   const { spared, demanded } = fuzzTargetOf(open(text));
-  expect(spared).toEqual([["linearizable", "the document expects its violation"]]);
+  expect(spared).toEqual([["linearizable", "the scenario expects its violation"]]);
   expect(demanded).toEqual([]);
   expect(search(text, { runs: 50 }).failures).toEqual([]);
 });

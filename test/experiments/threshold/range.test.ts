@@ -14,7 +14,7 @@ it.each([
 it.each([
   ["5..", "is not a range"],
   ["1..2..3", "is not a range"],
-  ["9..3", "runs backwards"],
+  ["9..3", "must go from a lower to a higher value"],
   ["1/s..3ms", "different units"],
 ])("refuses %s", (text, problem) => {
   expect(parseRange(text)).toEqual({ ok: false, error: expect.stringContaining(problem) as string });

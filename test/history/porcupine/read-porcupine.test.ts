@@ -67,9 +67,9 @@ describe("porcupine's operations", () => {
 
   it("are refused where a write does not say what it wrote", () => {
     const result = readRecording(operation(3, 1, 2, { op: "write", key: "x", payload: 1 }, null), "h");
-    expect(!result.ok && result.error[0]!.problem).toMatch(/does not tell what was asked/);
+    expect(!result.ok && result.error[0]!.problem).toMatch(/is missing its request/);
     const untold = readRecording('{"client":"a","op":"read","got":1,"start":1,"end":2}', "h");
-    expect(!untold.ok && untold.error[0]!.problem).toMatch(/does not tell what was asked/);
+    expect(!untold.ok && untold.error[0]!.problem).toMatch(/is missing its request/);
   });
 
   it.each([
@@ -115,7 +115,7 @@ describe("porcupine's operations", () => {
     const recording = recordingOf(text);
     expect(tell(recording)).toEqual(["0 ok: read  null = 1", "1 ok: read  null = 1"]);
     expect(recording.notes).toEqual([
-      "Client 0 has several operations at once: each counts as made by a process of its own.",
+      "Client 0 has concurrent operations, so each is assigned to a separate process.",
     ]);
   });
 
@@ -125,11 +125,9 @@ describe("porcupine's operations", () => {
       /^h:2:\d+: this operation returned before/,
     );
     expect(problemOf(`${good}\n${operation(0, 5, 6, { x: 3 }, 1)}`)).toMatch(
-      /^h:2:1: this operation does not tell/,
+      /^h:2:1: this operation is missing its request/,
     );
-    expect(problemOf(`${good}\n{"ClientId":0}`)).toMatch(
-      /^h:2:1: this operation does not say when it was called/,
-    );
+    expect(problemOf(`${good}\n{"ClientId":0}`)).toMatch(/^h:2:1: this operation has no call time/);
     expect(problemOf(`${good}\n${good.slice(0, 40)}`)).toMatch(/^h:2:/);
   });
 });
@@ -152,8 +150,8 @@ describe("porcupine's events", () => {
   });
 
   it("are refused where a return has no call", () => {
-    expect(problemOf(event(true, 4, null))).toMatch(/^h:1:1: operation 4 returns, and was not called/);
-    expect(problemOf(event("done", 4, null))).toMatch(/kind of an event is false for a call/);
+    expect(problemOf(event(true, 4, null))).toMatch(/^h:1:1: operation 4 returns without a matching call/);
+    expect(problemOf(event("done", 4, null))).toMatch(/kind of an event must be false for a call/);
   });
 });
 
@@ -215,7 +213,7 @@ describe("the requests of etcd's robustness tests", () => {
       '1 info: write a "10"',
       "1 ok: write a null = null",
     ]);
-    expect(recording.notes[0]).toMatch(/^1 requests are left out/);
+    expect(recording.notes[0]).toMatch(/^1 requests are omitted/);
   });
 
   it("may delete with a lease what was put under it", () => {
@@ -262,7 +260,7 @@ describe("the requests of etcd's robustness tests", () => {
       "2 info: write d null",
     ]);
     expect(recording.notes).toEqual([
-      "3 requests over several keys are judged key by key, and not whether they took effect at once.",
+      "3 requests span several keys and are checked per key; their atomicity is not checked.",
     ]);
   });
 });

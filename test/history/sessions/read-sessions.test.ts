@@ -78,7 +78,7 @@ describe("dbcop's histories", () => {
       "2 ok: r x = 0, r y = 1",
     ]);
     expect(problemOf("[x:=1]\n[x=2]\n")).toMatch(/^h:2:2: x=2 is neither a read nor a write/);
-    expect(problemOf("[x:=1]\n[x:=2\n")).toMatch(/^h:2:1: a transaction stands in square brackets/);
+    expect(problemOf("[x:=1]\n[x:=2\n")).toMatch(/^h:2:1: a transaction must be enclosed in square brackets/);
   });
 
   it("are read as JSON, in each of its forms", () => {
@@ -174,6 +174,6 @@ describe("Cobra's log", () => {
   it("is refused with the byte that cannot be", () => {
     expect(problemOf(log.subarray(0, 20))).toMatch(/^h: byte \d+: the file ends inside transaction 1/);
     const wrong = bytesOf("big", "S", 11, "W", 1, 500, 77, "C", 12);
-    expect(problemOf(wrong)).toMatch(/transaction 1 has the number 11, and 12 is committed/);
+    expect(problemOf(wrong)).toMatch(/transaction 1 has ID 11, but its commit record has ID 12/);
   });
 });

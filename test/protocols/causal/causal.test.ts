@@ -263,7 +263,7 @@ describe("a session's token", () => {
     const run = runStore("causal", moving("token"));
     expect(seen(run)).toEqual([1]);
     expect(notesOf(run, "session-waits").map(({ text }) => text)).toEqual([
-      "lets c1 wait: it has seen write 1 of n1",
+      "blocks c1, which has already seen write 1 of n1",
     ]);
   });
 

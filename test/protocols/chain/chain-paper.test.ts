@@ -148,7 +148,7 @@ describe("§3: a server fails", () => {
     const cluster = failing([crash(250, "n2", 600)]);
     expect(chainOf(cluster)).toEqual(["n3", "n4", "n5", "n2"]);
     expect(notesOf(cluster, "failover").map(({ text }) => text)).toEqual([
-      "chain 2: n2 is taken out",
+      "chain 2: n2 is removed",
       "chain 3: n2 joins",
     ]);
   });

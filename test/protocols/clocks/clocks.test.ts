@@ -69,7 +69,7 @@ describe("concurrent events", () => {
     const notes = valuesOf(run.cluster.notes).filter(({ kind }) => kind === "ordered");
     expect(notes).toHaveLength(sumOf(run, "ordered"));
     expect(notes[0]!.text).toMatch(
-      /^event \d+ \(\d+\) and event \d+ of n\d \(\d+\) are concurrent, and stamped one/,
+      /^event \d+ \(\d+\) and event \d+ of n\d \(\d+\) are concurrent, but their timestamps order the first/,
     );
   });
 });

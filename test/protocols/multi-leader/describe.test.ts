@@ -30,7 +30,7 @@ describe("a replica shows", () => {
 
   it("a set's elements, and a text in quotes", () => {
     const set = rowsOf({ data: "or-set" }, "set", { add: ["x", "b"] }, { add: ["x", "a"] });
-    expect(set).toMatchObject({ x: "a, b", "waiting for earlier ones": "0" });
+    expect(set).toMatchObject({ x: "a, b", "waiting for earlier updates": "0" });
     expect(rowsOf({ data: "or-set" }, "set", { remove: ["x", "b"] })).toMatchObject({ x: "no elements" });
     expect(rowsOf({ data: "text" }, "text", { insert: ["x", 0, "hi"] })).toMatchObject({ x: '"hi"' });
   });

@@ -207,7 +207,7 @@ describe("stamps", () => {
     const cluster = runStore("multi-leader", { options: { clock: "physical" }, ...setup });
     expect(contentsOf(cluster).get("n2")).toEqual({ x: 1 });
     expect(notesOf(cluster, "conflict").map(({ text }) => text)).toEqual([
-      "drops write x 2, older than what is there",
+      "drops write x 2, older than the stored value",
     ]);
   });
 
@@ -277,7 +277,7 @@ describe("maxSkew", () => {
     expect(problems({ clock: "lamport" })).toMatchObject([
       {
         option: "maxSkew",
-        problem: expect.stringContaining("a lamport clock uses no time of day") as string,
+        problem: expect.stringContaining("a lamport clock does not use wall-clock time") as string,
       },
     ]);
     expect(problems({ data: "or-set" })).toHaveLength(1);

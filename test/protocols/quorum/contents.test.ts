@@ -28,7 +28,7 @@ describe("what a node holds", () => {
   it("is compared among a key's homes only", () => {
     expect(convergence({ antiEntropyInterval: "100ms" })).toMatchObject({
       verdict: "valid",
-      why: "n1, n2, n3, n4, n5 hold the same under 20 keys",
+      why: "n1, n2, n3, n4, n5 agree on 20 keys",
     });
     const found = convergence({});
     expect(found.verdict).toBe("invalid");
@@ -37,8 +37,8 @@ describe("what a node holds", () => {
 
   it("leaves out nodes that only coordinate, unless they keep a hint", () => {
     const first = { placement: "first", n: 2 };
-    expect(convergence({ ...first, n: 2 }).why).toBe("n1, n2 hold the same under 20 keys");
+    expect(convergence({ ...first, n: 2 }).why).toBe("n1, n2 agree on 20 keys");
     const hinted = convergence({ ...first, n: 3, sloppy: true, hintedHandoff: true });
-    expect(hinted.why).toBe("n1, n2, n3 hold the same under 20 keys");
+    expect(hinted.why).toBe("n1, n2, n3 agree on 20 keys");
   });
 });

@@ -85,7 +85,10 @@ describe("sloppy quorums and hinted handoff (§4.6)", () => {
     expect(outcomes(runOf({ workload, faults }))).toEqual(["write info timeout", "read fail unavailable"]);
     const sloppy = runOf({ workload, faults, options: { sloppy: true } });
     expect(outcomes(sloppy)).toEqual(["write ok 1", "read ok 1"]);
-    expect(notesOf(sloppy, "hint").map(({ text }) => text)).toEqual(["keeps x for n2", "keeps x for n3"]);
+    expect(notesOf(sloppy, "hint").map(({ text }) => text)).toEqual([
+      "stores a hint of x for n2",
+      "stores a hint of x for n3",
+    ]);
   });
 
   it("hints do not count in a strict quorum", () => {

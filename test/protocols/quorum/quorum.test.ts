@@ -22,7 +22,7 @@ function problemsOf(options: object): string[] {
 describe("options", () => {
   it("keep 1 ≤ r, w ≤ n ≤ nodes", () => {
     expect(problemsOf({ n: 3, r: 1, w: 3 })).toEqual([]);
-    expect(problemsOf({ n: 4 })).toEqual(["n: 4 copies need 4 nodes, and there are 3"]);
+    expect(problemsOf({ n: 4 })).toEqual(["n: 4 replicas per key require 4 nodes, but the cluster has 3"]);
     expect(problemsOf({ n: 2, r: 3, w: 3 })).toEqual([
       "r: a read cannot wait for 3 of 2 replicas",
       "w: a write cannot wait for 3 of 2 replicas",
@@ -35,7 +35,7 @@ describe("options", () => {
     const crowd = Array.from({ length: 500 }, (_, index) => `n${index + 1}`);
     const found = (options: object): string[] =>
       problems(schema.parse(options), crowd).map(({ problem }) => problem);
-    expect(found({})).toEqual(["500 nodes with 16 points each make too large a ring"]);
+    expect(found({})).toEqual(["500 nodes with 16 virtual nodes each exceed the maximum ring size"]);
     expect(found({ virtualNodes: 4 })).toEqual([]);
     expect(found({ placement: "first" })).toEqual([]);
   });
@@ -43,7 +43,7 @@ describe("options", () => {
   it("have siblings with vectors only", () => {
     expect(problemsOf({ versions: "vector", conflicts: "siblings" })).toEqual([]);
     expect(problemsOf({ versions: "lamport", conflicts: "siblings" })).toEqual([
-      "conflicts: lamport timestamps order all versions, so none are ever siblings",
+      "conflicts: lamport timestamps order all versions, so siblings require `versions: vector`",
     ]);
   });
 });

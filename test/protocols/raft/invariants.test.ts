@@ -48,7 +48,7 @@ describe("invariants catch", () => {
     const before = clone(leader);
     truncateFrom(leader.log, 3);
     for (const entry of entries(3, 3)) appendTo(leader.log, entry);
-    expect(watch("leader-append-only", [0, before], [0, leader])).toContain("from 3 on");
+    expect(watch("leader-append-only", [0, before], [0, leader])).toContain("truncated its log from entry 3");
   });
 
   it("log-matching: another command at the same index and term", () => {
@@ -57,7 +57,7 @@ describe("invariants catch", () => {
     const command = { kind: "Request", session: 1, id: 1, f: "write", key: "x", value: 1 } as const;
     appendTo(other.log, { term: 2, command, client: 6 });
     expect(watch("log-matching", [0, one], [1, stateWith([1, 3])], [2, other])).toContain(
-      "n3 has another entry at 2",
+      "n3 has a log that differs from an earlier log at or before entry 2",
     );
   });
 
@@ -97,9 +97,7 @@ describe("invariants catch", () => {
     const voted = (candidate: number): RaftState =>
       stateWith([], { votedFor: candidate, sentVote: { term: 3, candidate } });
     expect(watch("vote-durability", [0, voted(1)], [0, voted(2)])).toContain("n2");
-    expect(watch("vote-durability", [0, voted(1)], [0, stateWith([])])).toContain(
-      "does not know it any more",
-    );
+    expect(watch("vote-durability", [0, voted(1)], [0, stateWith([])])).toContain("has forgotten the vote");
     expect(watch("vote-durability", [0, voted(1)], [0, stateWith([], { currentTerm: 2 })])).toContain(
       "back in term 2",
     );

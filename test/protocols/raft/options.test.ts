@@ -9,5 +9,5 @@ it("initial logs are bounded together, not only one by one", () => {
     return problems(options, names).map(({ problem }) => problem);
   };
   expect(problemsOf(10)).toEqual([]);
-  expect(problemsOf(11)).toEqual(["the logs have 1100000 entries together"]);
+  expect(problemsOf(11)).toEqual(["the logs have 1100000 entries in total"]);
 });

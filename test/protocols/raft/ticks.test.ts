@@ -92,9 +92,9 @@ describe("a tick", () => {
     expect(problems({ heartbeatInterval: "150ms" })).toEqual([
       {
         option: "tick",
-        problem: "the heartbeat of 150ms is not a whole number of ticks",
+        problem: "the heartbeat interval of 150ms is not a whole number of ticks",
         found: "100ms",
-        accepted: ["50ms, or a part of it"],
+        accepted: ["50ms, or a divisor of it"],
       },
     ]);
     expect(problems({ electionTimeout: "1s..1250ms" })).toMatchObject([

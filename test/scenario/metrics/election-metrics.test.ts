@@ -250,7 +250,7 @@ run: { until: 20s }`),
     );
   expect(resultWith("{ at: 2s, crash: leader }", "0%").metricNotes).toMatchObject({
     "time-to-leader from 2s": "counted from the loss of a leader at 2 s",
-    "time-to-leader from 2050ms": "counted from 2.05 s, when a leader was already awaited",
+    "time-to-leader from 2050ms": "counted from 2.05 s, when the system was already waiting for a leader",
   });
   const { metrics } = resultWith("", "40%");
   expect(metrics["leaders"]).toBeGreaterThan(2);

@@ -19,7 +19,7 @@ it("is inconclusive if the lookahead exceeds the budget", () => {
   const verdict = (events: number): string =>
     verdictOf("s: { serviceTime: 5ms }", `p: { calls: s, rate: 20/s, ${reads} }`, SLOWER, 15, events);
   expect(verdict(5_000)).toMatch(
-    /^Recovery inconclusive.*lookahead exceeded the budget of 5000 events\. Raise run\.budget/,
+    /^Recovery inconclusive.*lookahead exceeded the limit of 5000 events\. Raise run\.limits/,
   );
   expect(verdict(50_000)).toMatch(/^Keeping up/);
 });

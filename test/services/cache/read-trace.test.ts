@@ -77,8 +77,8 @@ it("what was written between quotes is read again", () => {
 });
 
 it("a quote that does not fit is told with its line", () => {
-  expect(read('1,a\n2,"b\n3,c\n', 2)).toMatch(/^2 .*none ends it/);
-  expect(read('1,a\n2,"b" c\n3,c\n', 2)).toMatch(/^2 .*after its closing quote/);
+  expect(read('1,a\n2,"b\n3,c\n', 2)).toMatch(/^2 .*has no closing quote/);
+  expect(read('1,a\n2,"b" c\n3,c\n', 2)).toMatch(/^2 .*must end at its closing quote/);
 });
 
 it("a column may be given by its name: then the first line is no request", () => {

@@ -173,8 +173,8 @@ describe("a node that does not answer", () => {
     expect(
       healthNotes(", healthCheck: { interval: 2s, timeout: 1s, unhealthyThreshold: 3, healthyThreshold: 2 }"),
     ).toEqual([
-      [15, "s2 is out"],
-      [32.01, "s2 is back"],
+      [15, "s2 is marked unhealthy"],
+      [32.01, "s2 is back in rotation"],
     ]);
   });
 

@@ -94,8 +94,8 @@ describe("shuffle sharding", () => {
   });
 
   it.each([
-    ["shuffleShardSize: 9", '"t" has fewer nodes than each tenant would get'],
-    ["shuffleShardSize: 1, connections: 5", "cannot wait for connections in one queue"],
+    ["shuffleShardSize: 9", 'must not exceed the number of nodes in "t"'],
+    ["shuffleShardSize: 1, connections: 5", "cannot share one connection queue"],
   ])("refuses %s", (own, problem) => {
     expect(problemsOf(`s: { program: load-balancer, calls: t, ${own} }\nt: { replicas: 2 }`)[0]).toContain(
       problem,

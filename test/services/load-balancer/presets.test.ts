@@ -234,8 +234,8 @@ describe("nginx", () => {
 
 it.each([
   ["preset: haproxi", '4:43 unknown preset "haproxi" (haproxy?)'],
-  ["preset: nginx@1.23", "version 1.23 of nginx is not known here (nginx@1.22.1?)"],
-  ["weights: { t1: 0, t2: 0 }", "these weights sum to nothing"],
+  ["preset: nginx@1.23", "unknown version 1.23 of nginx (nginx@1.22.1?)"],
+  ["weights: { t1: 0, t2: 0 }", "at least one node must have a weight greater than 0"],
   ["weights: { t1: 1, t3: 2 }", 'unknown node "t3" (t1?)'],
   ["retries: { to: nowhere }", "nowhere"],
 ])("refuses %s", (options, problem) => {

@@ -241,7 +241,7 @@ it("settings that contradict each other are refused, with what they need", () =>
   const problems = (settings: string): string[] =>
     problemsOf(`s: { program: queue, consumer: t, ${settings} }\nt: {}`);
   expect(problems("overflow: block")[0]).toContain("a queue without `room` never overflows");
-  expect(problems("orderByKey: true, order: priority")[0]).toContain("cannot overtake each other");
+  expect(problems("orderByKey: true, order: priority")[0]).toContain("`orderByKey` requires `order: fifo`");
   expect(problems("ttl: 1s, deliveryDelay: 2s")[0]).toContain(
     "none can be delivered before its `delay` of 2s",
   );
@@ -264,7 +264,7 @@ run: { until: 1s }
 `),
     );
   expect(warnings("visibilityTimeout: 1s")).toEqual([
-    'A lease of 1s is over before "w" can answer (2s): every message goes back to the queue while it is being processed. `visibilityTimeout: 20s` leaves time for it.',
+    'The visibility timeout of 1s expires before "w" can respond (2s): every message is requeued while it is being processed. `visibilityTimeout: 20s` would allow enough time.',
   ]);
   expect(warnings("visibilityTimeout: 2s")).toEqual([]);
   expect(warnings("visibilityTimeout: 1s, delivery: at-most-once")).toEqual([]);

@@ -118,7 +118,7 @@ run: { until: 10s }`,
   it("is rejected with delivery: at-most-once", () => {
     const services =
       "services: { q: { program: queue, consumer: w, orderByKey: true, delivery: at-most-once }, w: {} }";
-    expect(() => run(`${services}\n${writes([1000, "x"])}`)).toThrow(/perKey has no effect/);
+    expect(() => run(`${services}\n${writes([1000, "x"])}`)).toThrow(/orderByKey has no effect/);
   });
 });
 

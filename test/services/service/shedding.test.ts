@@ -105,10 +105,10 @@ it.each([
   ["loadShedding: { algorithm: codel, adaptiveLifo: true }", "use `by: timeout`"],
   [
     "queueDiscipline: fair, loadShedding: { algorithm: timeout, adaptiveLifo: true }",
-    "first come, first served",
+    "`adaptiveLifo` requires `queueDiscipline: fifo`",
   ],
   ["maxInFlight: 0", "expected a whole number of at least 1, found 0"],
-  ["maxInFlight: { algorithm: aimd, initialLimit: 5 }", "the room cannot begin with 5"],
+  ["maxInFlight: { algorithm: aimd, initialLimit: 5 }", "`initialLimit` (5) must be between"],
 ])("refuses %s", (options, problem) => {
   const [found] = problemsOf(`s: { ${options} }`);
   expect(found).toContain(problem);

@@ -84,9 +84,9 @@ it("a service hands its caller's deadline on, and works for nobody after it", ()
 });
 
 it.each([
-  ["queueDiscipline: fair, weights: { gold: 0 }", "4:38 a number here is more than 0"],
-  ["weights: { gold: 2 }", "these weights have no effect"],
-  ["warmUp: { duration: 10s, initialSpeed: 0% }", "never warm up"],
+  ["queueDiscipline: fair, weights: { gold: 0 }", "4:38 the number must be more than 0"],
+  ["weights: { gold: 2 }", "`tenantWeights` has no effect"],
+  ["warmUp: { duration: 10s, initialSpeed: 0% }", "`initialSpeed` must be greater than 0"],
   ["warmup: { for: 10s }", 'unknown key "warmup" (warmUp?)'],
 ])("refuses %s", (options, problem) => {
   expect(problemsOf(`s: { ${options} }`)[0]).toContain(problem);

@@ -17,9 +17,9 @@ it.each([
   ],
   [
     "consumerGroups: { billing: { consumer: bank } }",
-    'the program "stream" cannot work on "bank", whose program is "single-node"',
+    'the program "stream" cannot call "bank", whose program is "single-node"',
   ],
-  ["replicas: 3", "a stream is one node: its partitions are not copied"],
+  ["replicas: 3", "a stream must have exactly one node: partition replication is not modeled"],
   [
     `consumerGroups: { ${Array.from({ length: 17 }, (_, n) => `g${n}: { calls: workers }`).join(", ")} }`,
     "at most 16 groups",
@@ -44,13 +44,13 @@ run: { until: 1s }
     );
   expect(warnings(3, "3")).toEqual([]);
   expect(warnings(2, "3")).toEqual([
-    'The group "billing" has 3 consumers for 2 partitions: 1 will have nothing to do. With `partitions: 3` all have one.',
+    'The group "billing" has 3 consumers for 2 partitions: 1 will be idle. With `partitions: 3`, every consumer gets a partition.',
   ]);
   expect(warnings(3, "[a]")).toEqual([
     'With 1 key in `clients.people.keys`, 2 of the 3 partitions of "s" or more get no message.',
   ]);
   expect(warnings(3, "3", ", maxPollInterval: 2s")).toEqual([]);
   expect(warnings(3, "3", ", maxPollInterval: 1s")).toEqual([
-    expect.stringContaining('Consumers of the group "billing" leave it with every message'),
+    expect.stringContaining('Consumers of the group "billing" are removed from it on every message'),
   ]);
 });

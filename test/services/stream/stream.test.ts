@@ -32,7 +32,7 @@ describe("a consumer", () => {
   it("that dies is missed when its session ends, and joins with its next heartbeat", () => {
     const run = runOf(group, writers("10/s"), "faults: [{ at: 3s, crash: workers1, for: 10s }]", "20050ms");
     expect(rebalancesOf(run)).toEqual([
-      [8000, "workers1 is gone"],
+      [8000, "workers1 timed out"],
       [14000, "workers1 joins"],
     ]);
     expect(numbersOf(run)).toMatchObject({ "consumer-lag": 0, lost: 0 });
@@ -41,7 +41,7 @@ describe("a consumer", () => {
   it("is missed no sooner where processes have connections", () => {
     const faults = `faults: [{ at: 3s, crash: workers1, for: 10s }] ${WITH_CONNECTIONS}`;
     expect(rebalancesOf(runOf(group, writers("10/s"), faults, "20s"))).toEqual([
-      [8000, "workers1 is gone"],
+      [8000, "workers1 timed out"],
       [14000, "workers1 joins"],
     ]);
   });

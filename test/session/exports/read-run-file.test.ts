@@ -70,21 +70,21 @@ describe("a saved run as a file", () => {
   });
 
   it.each<[string, (json: Record<string, unknown>) => void, RegExp]>([
-    ["no version", (json) => delete json["version"], /^1:1 the version of this file is not a number/],
+    ["no version", (json) => delete json["version"], /^1:1 the file version must be an integer/],
     ["no text", (json) => delete json["text"], /^1:1 text: /],
     ["a seed that is none", (json) => (json["seed"] = ""), /^7:11 seed: /],
-    ["a seed of two lines", (json) => (json["seed"] = "7\n8"), /^7:11 seed: a seed is one line/],
+    ["a seed of two lines", (json) => (json["seed"] = "7\n8"), /^7:11 seed: the seed must be a single line/],
     [
       "a branch's seed that is too long",
       (json) =>
         (json["branches"] = [{ name: "a", parent: 0, changes: [{ do: "seed", seed: "7".repeat(201) }] }]),
-      /branches\.0\.changes\.0\.seed: a seed has at most 200 characters/,
+      /branches\.0\.changes\.0\.seed: the seed must have at most 200 characters/,
     ],
     ["an unknown key", (json) => (json["sed"] = "7"), /sed/],
     [
       "a branch that comes from itself",
       (json) => (json["branches"] = [{ name: "a", parent: 1, changes: [] }]),
-      /branches\.0\.parent: this branch comes from branch 1, which is not before it/,
+      /branches\.0\.parent: the parent branch 1 must be listed before this branch/,
     ],
     [
       "a branch that is not there",

@@ -103,8 +103,8 @@ describe("a trace that Lightcone wrote", () => {
     });
   });
 
-  it("as CSV says that CSV has no room for it", () => {
-    expect(problemOf(exportText("csv", facts))).toContain("CSV has no room");
+  it("as CSV says that a CSV export does not include the data for it", () => {
+    expect(problemOf(exportText("csv", facts))).toContain("a CSV export does not include the data");
   });
 });
 

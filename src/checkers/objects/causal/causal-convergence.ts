@@ -70,6 +70,6 @@ function toViolation(history: ObservedHistory, order: CausalOrder, cycle: readon
     operations: Array.from(operations),
     arrows: conflicts.map(({ from, to }) => ({ from, to, kind: "write order" })),
     explain: (name) =>
-      `${conflicts.map(({ from, to, label }) => `${name(label)} wants ${name(from)} ordered before ${name(to)}`).join(", and ")}. With the causal order that is a circle: no one order of the writes serves every reader.`,
+      `${conflicts.map(({ from, to, label }) => `${name(label)} requires ${name(from)} to precede ${name(to)}`).join(", and ")}. Together with the causal order, this forms a cycle: no single write order explains every read.`,
   };
 }

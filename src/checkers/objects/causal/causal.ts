@@ -115,7 +115,7 @@ function cyclicOrder(history: ObservedHistory, order: CausalOrder): Violation {
     operations: cycle,
     arrows: [],
     explain: (name) =>
-      `Each of these saw, directly or through the next, what was written only after it: ${cycle.map(name).join("; ")}. A cause would come after its effect.`,
+      `Each of these operations observed, directly or transitively, a write that comes after it: ${cycle.map(name).join("; ")}. The causal order has a cycle.`,
   };
 }
 
@@ -130,7 +130,7 @@ function inversionViolation(
     operations: [...causalPath(history, order, later, earlier), read],
     arrows: [{ from: later, to: earlier, kind: "causal" }],
     explain: (name) =>
-      `${name(read)} shows ${name(later)} after ${name(earlier)}, but it comes before it: by its process's own order or through what others saw.`,
+      `${name(read)} shows ${name(later)} after ${name(earlier)}, but the causal order (process order and reads-from) is the reverse.`,
   };
 }
 
@@ -143,14 +143,14 @@ function staleViolation(
 ): Violation {
   const path = causalPath(history, order, missing, read);
   const formatVia = (name: (operation: number) => string): string =>
-    path.length === 2 ? "" : `, by way of ${path.slice(1, -1).map(name).join(" and ")}`;
+    path.length === 2 ? "" : `, via ${path.slice(1, -1).map(name).join(" and ")}`;
   if (before < 0)
     return {
       pattern: "WriteCOInitRead",
       operations: path,
       arrows: [{ from: missing, to: read, kind: "causal" }],
       explain: (name) =>
-        `${name(read)} misses ${name(missing)}, which is in its causal past${formatVia(name)}: what it shows goes on from the initial value without it.`,
+        `${name(read)} misses ${name(missing)}, which is in its causal past${formatVia(name)}: its result derives from the initial value without that write.`,
     };
   return {
     pattern: "WriteCORead",
@@ -160,6 +160,6 @@ function staleViolation(
       { from: missing, to: read, kind: "causal" },
     ],
     explain: (name) =>
-      `${name(read)} finds what ${name(before)} left, although ${name(missing)} comes after that and before the read causally${formatVia(name)}.`,
+      `${name(read)} observes ${name(before)}, although ${name(missing)} is causally after that write and before the read${formatVia(name)}.`,
   };
 }

@@ -56,7 +56,7 @@ function findRevisitedVersion(
     operations: [first, last, read],
     arrows: [],
     explain: (name) =>
-      `One process has ${name(first)}, then ${name(last)}, then ${name(read)} again: whatever the order of the two values, it went back once.`,
+      `One process observed ${name(first)}, then ${name(last)}, then ${name(read)} again: in either order of the two values, one read returned an older value.`,
   };
 }
 
@@ -69,7 +69,7 @@ function findOlderRead(history: ObservedHistory, read: number, { newest }: SeenO
       operations: [write, before, read],
       arrows: [],
       explain: (name) =>
-        `After ${name(before)} the same process has ${name(read)}, which is older than ${name(write)}.`,
+        `After ${name(before)}, the same process observed ${name(read)}, which is older than ${name(write)}.`,
     };
   }
   return undefined;

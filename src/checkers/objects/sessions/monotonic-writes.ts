@@ -55,7 +55,7 @@ function toOverwritten(read: number, earlier: number, { write, read: observer }:
     operations: [earlier, write, observer, read],
     arrows: [],
     explain: (name) =>
-      `${name(earlier)} and then ${name(write)} were made by one process. With ${name(observer)} the later one was seen, and the same reader then has ${name(read)}, the earlier one without it.`,
+      `${name(earlier)} and then ${name(write)} were issued by the same process. The later write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns the earlier write without it.`,
   };
 }
 
@@ -65,6 +65,6 @@ function toViolation(read: number, missing: number, { write, read: observer }: O
     operations: [missing, write, observer, read],
     arrows: [],
     explain: (name) =>
-      `${name(missing)} and then ${name(write)} were made by one process. The later write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value older than the earlier write.`,
+      `${name(missing)} and then ${name(write)} were issued by the same process. The later write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value older than the earlier write.`,
   };
 }

@@ -31,7 +31,8 @@ function findOlderThanOwn(history: ObservedHistory, read: number): Violation | u
     pattern: "read-your-writes",
     operations: [write, read],
     arrows: [],
-    explain: (name) => `After its own ${name(write)} the same process has ${name(read)}, which is older.`,
+    explain: (name) =>
+      `After its own ${name(write)}, the same process observed ${name(read)}, which is older.`,
   };
 }
 
@@ -60,8 +61,8 @@ function findReadBefore(
     arrows: [],
     explain: (name) =>
       first === write
-        ? `${name(write)} has overwritten a value, and then the same process has ${name(read)}, the overwritten one.`
-        : `After ${name(first)} a process made its own ${name(write)}, and then it has ${name(read)}, which is from before that.`,
+        ? `${name(write)} overwrote a value, and then the same process observed ${name(read)}, the overwritten value.`
+        : `After ${name(first)}, the same process issued ${name(write)} and then observed ${name(read)}, which predates that write.`,
   };
 }
 

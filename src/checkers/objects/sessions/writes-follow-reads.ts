@@ -110,7 +110,7 @@ function findMissing(
       operations: [missing, earlierRead, write, observer, read],
       arrows: [],
       explain: (name) =>
-        `After ${name(earlierRead)} the same process made ${name(write)}. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value older than ${name(missing)}.`,
+        `After ${name(earlierRead)}, the same process issued ${name(write)}. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value older than ${name(missing)}.`,
     };
   }
   return undefined;
@@ -130,7 +130,7 @@ function findOverwritten(
     arrows: [],
     explain: (name) =>
       first === write
-        ? `${name(write)} has overwritten a value. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns the overwritten value.`
-        : `After ${name(first)} the same process made ${name(write)}. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value that was overwritten.`,
+        ? `${name(write)} overwrote a value. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns the overwritten value.`
+        : `After ${name(first)}, the same process issued ${name(write)}. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value that was overwritten.`,
   };
 }

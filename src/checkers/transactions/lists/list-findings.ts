@@ -61,7 +61,7 @@ export class ListFindings {
       "read-committed",
       [reader, shownBy],
       ([t1, t2]) =>
-        `${t1} read ${describeValue(list)} under ${keys[key]!} and ${t2} read ${describeValue(all.slice(0, length))}: there is no one order of appends that both are the beginning of, so one of them read what was never committed so.`,
+        `${t1} read ${describeValue(list)} from ${keys[key]!} and ${t2} read ${describeValue(all.slice(0, length))}: neither list is a prefix of the other, so one of them read a state that was never committed.`,
     );
     const elements = new Set<unknown>();
     for (const value of list) {
@@ -100,7 +100,7 @@ export class ListFindings {
       "duplicate-elements",
       "read-uncommitted",
       [reader],
-      ([t1]) => `${t1} read ${describeValue(element)} under ${name} more often than it was appended.`,
+      ([t1]) => `${t1} read ${describeValue(element)} from ${name} more often than it was appended.`,
     );
   }
 
@@ -126,7 +126,7 @@ export class ListFindings {
       "read-committed",
       [this.#orders.operationOf(aborted), this.#orders.operationOf(over), longest[key]!.shownBy],
       ([t1, t2]) =>
-        `${t1} aborted, and still ${t2}, which committed, appended ${describeValue(values[over]!)} to ${keys[key]!} after its ${describeValue(values[aborted]!)} (a dirty update).`,
+        `${t1} aborted, but ${t2}, which committed, appended ${describeValue(values[over]!)} to ${keys[key]!} after its ${describeValue(values[aborted]!)} (a dirty update).`,
       [[0, 1, "ww"]],
     );
   }

@@ -97,10 +97,10 @@ function remarksOn({ first, passedOver }: KeyTrace, column: string | number = 0)
   const remarks: string[] = [];
   if (typeof column === "number" && column > 0)
     remarks.push(
-      `The first request is for "${first}". Where that is the name of the column, \`--column "${first}"\` leaves it out.`,
+      `The first request is for "${first}". If that is the column header, use \`--column "${first}"\` to skip it.`,
     );
   if (passedOver > 0)
-    remarks.push(`Passed over: ${pluralize(passedOver, "line")} without a key in column ${column}.`);
+    remarks.push(`Skipped ${pluralize(passedOver, "line")} without a key in column ${column}.`);
   return remarks;
 }
 
@@ -182,7 +182,7 @@ function parsePolicies(text: string): readonly PolicyName[] {
     if (known !== undefined) return known;
     const nearest = nearestName(name, POLICY_NAMES);
     throw new InvalidArgumentError(
-      `there is no policy ${one.trim()}${nearest === undefined ? "" : `; did you mean ${nearest}?`} There are ${POLICY_NAMES.join(", ")}`,
+      `unknown policy ${one.trim()}${nearest === undefined ? "." : `; did you mean ${nearest}?`} Available policies: ${POLICY_NAMES.join(", ")}`,
     );
   });
 }

@@ -28,7 +28,7 @@ export function readBound(text: string): Result<StalenessBound, InputError> {
       file: "--max-staleness",
       line: 0,
       column: 0,
-      problem: "a bound is a number of versions or a duration",
+      problem: "the bound must be a number of versions or a duration",
       found: text,
       accepted: ["2", "50ms"],
     },

@@ -259,7 +259,7 @@ const NOT_TWO: InputError = {
   file: "--compare",
   line: 0,
   column: 0,
-  problem: "two histories are compared, no more and no less",
+  problem: "a comparison requires exactly two histories",
 };
 
 function refuse(file: string, errors: readonly InputError[], json: boolean): ExitCode {

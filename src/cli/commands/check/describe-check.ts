@@ -22,7 +22,7 @@ export function describeCheck(judgement: CheckReport): string {
   const results = Object.entries(levels);
   const only = results.length === 1 ? `  ${results[0]![0]}` : "";
   const lines = [`${verdictMark(verdict)}  ${file}${only}`, ...describeReading(read)];
-  if (guess !== undefined) lines.push(`  note: ${guess} --model names another.`);
+  if (guess !== undefined) lines.push(`  note: ${guess} Use --model to override it.`);
   if (only === "") lines.push(...listLevels(results));
   lines.push(...describeFacts(judgement));
   for (const [names, result] of groupByReason(levels))
@@ -56,7 +56,7 @@ function explainLevels(
   { why, witness, budget }: ReportedLevel,
   startUs: StartUs,
 ): string[] {
-  const more = budget?.kind === "stopped" ? " --time-limit gives more." : "";
+  const more = budget?.kind === "stopped" ? " Increase --time-limit." : "";
   return [
     `  ${names.join(", ")}: ${why}${more}`,
     ...(witness === undefined ? [] : describeWitness(witness, startUs)),
@@ -78,7 +78,7 @@ function describeWitness({ operations, pattern }: ReportedWitness, startUs: Star
 function describeAnswers({ expected = [] }: WitnessOperation): string[] {
   if (expected.some(({ isGiven }) => isGiven)) return [];
   const lines = expected.slice(0, MOST_ANSWERS).map(describeAnswer);
-  return lines.map((line, index) => `      ${index === 0 ? "right would be" : "           or"} ${line}`);
+  return lines.map((line, index) => `      ${index === 0 ? "expected" : "      or"} ${line}`);
 }
 
 function describeAnswer({ key, text, after, isRule }: ExpectedReadResult): string {

@@ -15,7 +15,7 @@ export function describeComparison(
   const both = violated.filter((name) => b.verdicts[name] === "invalid");
   return [
     `${VERDICTS[verdict]}  ${a.file} and ${b.file}`,
-    both.length === 0 ? "  no violation was found in both" : `  both violate: ${both.join(", ")}`,
+    both.length === 0 ? "  no violation is common to both" : `  both violate: ${both.join(", ")}`,
     ...levels.map(({ name, verdicts }) => {
       const [one, other] = verdicts.map((found) => found ?? "no such level");
       return `  ${name}: ${one} in ${a.file}, ${other} in ${b.file}`;

@@ -52,7 +52,7 @@ function describeElements(report: ElementsSummary, startUs: StartUs): string[] {
     [report.lost, "lost"],
     [report.unexpected, "unexpected"],
     [report.duplicated, "duplicated"],
-    [report.returned, "came back"],
+    [report.returned, "reappeared"],
     [report.stale, "seen late"],
     [report.neverRead, "never read"],
   ] as const;

@@ -37,7 +37,7 @@ export function describeFuzz(result: FuzzResult, circumstances: Circumstances): 
     ...Object.entries(result.tried.undecided)
       .filter(([name]) => judged.includes(name))
       .map(([name, count]) => `  ${name} gave no verdict in ${pluralize(count, "run")}`),
-    ...spared.map(([name, why]) => `  ${name} is not judged: ${why}`),
+    ...spared.map(([name, why]) => `  ${name} is not checked: ${why}`),
     ...failures.flatMap(describeFailure),
     ...(unfinished === undefined
       ? []
@@ -68,7 +68,7 @@ function describeTried({ tried, meetings, states }: FuzzResult): string[] {
     `  faults       ${counts.map(([kind, count]) => `${thousands(count)} ${kind}`).join(", ") || "none"}`,
     `  operations   ${thousands(invoke)}, of which ${thousands(ok)} succeeded`,
     ...(leaders === 0 ? [] : [`  leaders      ${thousands(leaders)}`]),
-    `  meetings     ${pluralize(meetings.length, "pair")} of a kind of fault and a kind of message`,
+    `  coverage     ${pluralize(meetings.length, "pair")} of fault kind and message kind`,
     `  states       ${thousands(states.count)}, ${late}% of them first seen in the last ${pluralize(states.lateRuns, "run")}`,
   ];
 }

@@ -10,11 +10,11 @@ interface Surroundings {
 }
 
 const ENDS: Readonly<Record<ModelCheckEnd, string>> = {
-  complete: "every state within the bounds was seen",
-  violation: "the search ends at the first violation",
-  states: "the number of states ran out (--max-states)",
-  memory: "the memory ran out (run.limits.memory)",
-  time: "the time ran out (--time-limit)",
+  complete: "all states within the bounds were explored",
+  violation: "the search stopped at the first violation",
+  states: "the state limit was reached (--max-states)",
+  memory: "the memory limit was reached (run.limits.memory)",
+  time: "the time limit was reached (--time-limit)",
   interrupted: "the search was interrupted",
 };
 
@@ -29,14 +29,14 @@ export function describeExploration(
   return [
     title,
     "",
-    `  states       ${thousands(states)}, ${perSecond} a second, ${thousands(bytes / states)} bytes each`,
+    `  states       ${thousands(states)}, ${perSecond} per second, ${thousands(bytes / states)} bytes each`,
     `  transitions  ${thousands(transitions)}`,
     `  depth        ${depth}`,
     `  ended        ${ENDS[ended]}`,
     ...(reached.length === 0
       ? []
-      : [`  bounds met   ${reached.join(", ")}: more would lead to other states`]),
-    ...lucky.map((name) => `  luck         ${name} chooses at random what it does; one choice was explored`),
+      : [`  bounds met   ${reached.join(", ")}: higher bounds would reach more states`]),
+    ...lucky.map((name) => `  randomness   ${name} makes random choices; only one choice was explored`),
     ...(ignored.length === 0 ? [] : [`  ignored      ${ignored.join(", ")} (for runs only)`]),
     "",
     ...(properties.length === 0 ? ["  There is no property to check."] : properties.map(describeProperty)),
@@ -52,7 +52,7 @@ function describeProperty({ kind, name, finding, why, steps }: Property): string
 
 function describeCounterExample(text: string | undefined, out: string | undefined): string[] {
   if (text === undefined)
-    return out === undefined ? [] : ["", `There is no counter-example, so ${out} was not written.`];
-  if (out !== undefined) return ["", `The counter-example is a scenario: lightcone run ${out}`];
-  return ["", "The counter-example, as a scenario (--out writes it to a file):", "", text.trimEnd()];
+    return out === undefined ? [] : ["", `There is no counterexample, so ${out} was not written.`];
+  if (out !== undefined) return ["", `The counterexample is a scenario: lightcone run ${out}`];
+  return ["", "The counterexample, as a scenario (--out writes it to a file):", "", text.trimEnd()];
 }

@@ -149,7 +149,7 @@ async function goOn(
       if (ended !== undefined) return ended;
       const { table, expanded } = exploration.search;
       progress.say(
-        `${thousands(table.count)} states, ${thousands(table.count - expanded)} of them to go on from`,
+        `${thousands(table.count)} states, ${thousands(table.count - expanded)} of them unexplored`,
       );
       // Timers and signals are heard between two slices only.
       await new Promise((resolve) => {

@@ -107,7 +107,7 @@ function describe(
     return [
       title,
       "",
-      `  No run was over in ${Math.round(wallMs / 100) / 10} s${why}: there is nothing to tell.`,
+      `  No run finished in ${Math.round(wallMs / 100) / 10} s${why}, so there are no results.`,
     ].join("\n");
   }
   const conditions = new Map(
@@ -130,8 +130,8 @@ function describe(
       `Metrics: mean over the runs, ${interval}`,
       Object.entries(metrics).map(([name, mean]) => [name, ...metricText(name, mean, runs)]),
     ),
-    ...section(`Checks: share of runs in which they are valid, ${interval}`, shares(checks)),
-    ...section(`Claims: share of runs in which they hold, ${interval}`, shares(claims)),
+    ...section(`Checks: fraction of runs in which they are valid, ${interval}`, shares(checks)),
+    ...section(`Claims: fraction of runs in which they hold, ${interval}`, shares(claims)),
     ...explainExitCode(violations, [result]),
   ].join("\n");
 }
@@ -139,18 +139,14 @@ function describe(
 function precisionText(result: ReplicationResult, ended: Conducted["ended"], maxRuns: number): string {
   const { precision, isPrecise, slowest } = result;
   const cut = ended === undefined ? "" : `stopped early: ${ENDED_TEXT[ended]}`;
-  if (precision === undefined) return cut === "" ? "as many runs as asked" : cut;
+  if (precision === undefined) return cut === "" ? "all requested runs finished" : cut;
   if (Object.keys(result.metrics).length === 0)
     return `not applicable: the scenario names no metrics (see --metric)${cut === "" ? "" : `; ${cut}`}`;
   const wanted = formatPrecision(precision, Object.keys(result.metrics));
   const most = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
   if (isPrecise === true) return `${wanted} reached${most}`;
   const stopped =
-    cut !== ""
-      ? `, ${cut}${most}`
-      : result.runs >= maxRuns
-        ? `, all runs of --max-runs are used up${most}`
-        : "";
+    cut !== "" ? `, ${cut}${most}` : result.runs >= maxRuns ? `, stopped at --max-runs${most}` : "";
   const reasons = unattainableText(result);
   const unattainable =
     reasons.length === 0

@@ -429,7 +429,7 @@ function describeResult(
 export function stoppedText(budget: string): string {
   if (budget === INTERRUPTED) return ENDED_TEXT.interrupted;
   if (budget === LIVELOCK_LIMIT)
-    return `virtual time stands still: ${budget}. Something that repeats itself needs a delay above 0`;
+    return `virtual time is not advancing: ${budget}. A repeating event requires a delay greater than 0`;
   return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time-limit" : "run.limits"})`;
 }
 
@@ -438,7 +438,7 @@ function hintAtExpectation({ checks, claims }: RunResult): string[] {
   const violated = checks.find(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
   if (violated === undefined || claims.length === 0 || claims.some(({ verdict }) => verdict !== "valid"))
     return [];
-  return [`  Is the violation expected? Then write { ${violated.name}: invalid } under checks.`];
+  return [`  If the violation is expected, add { ${violated.name}: invalid } under checks.`];
 }
 
 export function metricText(name: string, value: number): string {

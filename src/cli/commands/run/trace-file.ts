@@ -12,14 +12,14 @@ const KIND_NAMES = new Map<number, string>(Object.entries(EventKind).map(([name,
 export function checkTraceFile(file: string): InputError | undefined {
   if (file.endsWith(".json") || file.endsWith(".ndjson")) return Target.check("--trace", file);
   const accepted = [
-    "a name that ends in .ndjson: one event a line",
+    "a name that ends in .ndjson: one event per line",
     "a name that ends in .json: for Perfetto",
   ];
   return {
     file: "--trace",
     line: 0,
     column: 0,
-    problem: "the ending of its name decides the format of a trace",
+    problem: "the file extension must select a trace format",
     found: file,
     accepted,
   };

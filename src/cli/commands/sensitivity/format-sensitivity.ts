@@ -33,7 +33,7 @@ export function describeSensitivity(
     ),
     ...(ended === undefined
       ? []
-      : [`  status     stopped early: ${ENDED_TEXT[ended]}; this is what is known so far`]),
+      : [`  status     stopped early: ${ENDED_TEXT[ended]}; the results are partial`]),
     ...Object.keys(result.metrics).flatMap((metric) => describeMetric(metric, plan, result)),
   ].join("\n");
 }

@@ -66,7 +66,7 @@ export function describeSweep(
           `  always     ${pluralize(steady.length, "check or claim", "checks and claims")} passed in every run`,
         ]),
     ...(hasMetrics ? [] : ['  metrics    the scenario names none; --metric "latency mean" adds one']),
-    ...(undecided.length === 0 ? [] : [`  undecided  no run could tell about ${undecided.join("; ")}`]),
+    ...(undecided.length === 0 ? [] : [`  undecided  no run could decide ${undecided.join("; ")}`]),
     ...Object.keys(cells[0]!.metrics).flatMap((name) => {
       const only = onlyValue(name, cells);
       if (only !== undefined)
@@ -75,11 +75,11 @@ export function describeSweep(
           `${name}: ${digits(only, 0)} ${unitOfMetric(name)}`.trimEnd() +
             ` in every run; ${differingText(name, cells)}`,
         ];
-      const what = isBooleanMetric(name) ? "share of runs" : "mean over the runs";
+      const what = isBooleanMetric(name) ? "fraction of runs" : "mean over the runs";
       return section(`${name}: ${what}, ${interval}${baseline}`, cells, (cell) => cellText(name, cell));
     }),
     ...varied.flatMap((name) =>
-      section(`${name.replace(/\.$/, "")}: share of runs in which it holds, ${interval}`, cells, (cell) =>
+      section(`${name.replace(/\.$/, "")}: fraction of runs in which it holds, ${interval}`, cells, (cell) =>
         shareText(sharesOf(cell)[name]!, cell.runs),
       ),
     ),
@@ -131,7 +131,7 @@ function section(
 }
 
 function nameOf({ set }: CellResult): string {
-  return set.length === 0 ? "as it is" : set.map(([path, value]) => `${path}=${value}`).join("  ");
+  return set.length === 0 ? "unmodified" : set.map(([path, value]) => `${path}=${value}`).join("  ");
 }
 
 function cellText(name: string, { metrics, runs, difference }: CellResult): readonly string[] {
@@ -150,7 +150,7 @@ function differenceText(
   if (bounded !== undefined && value === undefined)
     return "difference inconclusive: some runs give only a lower bound";
   if (value === undefined || pairs < 2)
-    return `too few to compare: ${pluralize(pairs, "seed")} gave a number in both`;
+    return `too few to compare: ${pluralize(pairs, "seed")} gave a value in both`;
   if (low === undefined || high === undefined) {
     const size = `${value > 0 ? "+" : ""}${digits(value, 0)} ${unitOfMetric(name)}`.trimEnd();
     return `${value === 0 ? "no difference" : size} with each of ${thousands(pairs)} seeds`;

@@ -106,7 +106,7 @@ export class Recording {
   get left(): string | undefined {
     const rows = this.runs;
     if (rows === 0) return undefined;
-    return `${fileOf(this.#out)} keeps ${pluralize(rows, "run")}: the same command with --resume goes on after them`;
+    return `${fileOf(this.#out)} contains ${pluralize(rows, "run")}; repeat the command with --resume to continue`;
   }
 
   /** The number of rows that are there. */
@@ -126,7 +126,7 @@ export class Recording {
       if (error instanceof OutsideError) throw error;
       const problem = unwritable("--out", fileOf(this.#out), error as NodeJS.ErrnoException);
       const accepted = [
-        "the same command with --resume, once it can be written: it goes on after the last row",
+        "the same command with --resume, once the file is writable, to continue after the last row",
       ];
       throw new OutsideError({ ...problem, accepted });
     }
@@ -139,15 +139,15 @@ function fileOf(out: string): string {
 
 function unfinished(file: string): InputError {
   const accepted = [
-    "--resume, to go on after its last row",
+    "--resume, to continue after its last row",
     "another name",
-    "the same name without that file",
+    "the same name, after deleting that file",
   ];
-  const problem = "another sweep to this file did not come to its end, or is still at work";
+  const problem = "another sweep that writes to this file was interrupted or is still running";
   return { file: "--out", line: 0, column: 0, problem, found: file, accepted };
 }
 
 function foreign(file: string, differences: readonly string[]): InputError {
-  const problem = `${file} is of another sweep: ${differences.join(", ")}`;
+  const problem = `${file} belongs to a different sweep: ${differences.join(", ")}`;
   return { file: "--resume", line: 0, column: 0, problem };
 }

@@ -193,7 +193,7 @@ function endShard(
 ): ExitCode {
   const { runs } = recording;
   if (ended === undefined) recording.finish();
-  const what = `part ${shard!.number} of ${shard!.of}`;
+  const what = `shard ${shard!.number} of ${shard!.of}`;
   if (json) printJson({ shard, runs, ...(ended === undefined ? { out } : { ended }), wallMs });
   else if (ended === undefined) tell(`${out!}: ${what}, ${pluralize(runs, "run")}`, false);
   if (ended === undefined) return EXIT.valid;
@@ -206,10 +206,10 @@ function checkOut({ out, shard, resume }: SweepOptions): InputError | undefined 
   const place = { file: "--out", line: 0, column: 0 };
   if (out === undefined && (shard !== undefined || resume === true)) {
     const flag = shard === undefined ? "--resume" : "--shard";
-    return { ...place, problem: `${flag} needs a file`, accepted: [`${flag} with --out and its name`] };
+    return { ...place, problem: `${flag} requires an output file`, accepted: [`${flag} with --out FILE`] };
   }
   if (out === undefined || shard === undefined) return out === undefined ? undefined : checkTableName(out);
   if (out.endsWith(".json")) return undefined;
-  const problem = "a part of a sweep is written as JSON, for `lightcone merge`";
+  const problem = "a shard must be written as JSON, for `lightcone merge`";
   return { ...place, problem, found: out, accepted: ["a name that ends in .json"] };
 }

@@ -49,7 +49,7 @@ export function describeBoundary(
     ].map((line) => `  ${line}`),
     "",
     `  condition  ${options.condition}`,
-    `  runs       ${thousands(runs)}, each with a seed of its own, in ${Math.round(wallMs / 100) / 10} s`,
+    `  runs       ${thousands(runs)}, each with its own seed, in ${Math.round(wallMs / 100) / 10} s`,
     ...(parseSearchCondition(options.condition).kind === "expression"
       ? [`  counting   ${COUNTING_NOTE}`]
       : []),
@@ -65,7 +65,7 @@ export function describeBoundary(
         ]),
     ...(ended === undefined
       ? []
-      : [`  status     stopped early: ${ENDED_TEXT[ended]}; this is what is known so far`]),
+      : [`  status     stopped early: ${ENDED_TEXT[ended]}; the results are partial`]),
     "",
     `${options.vary[0]}: runs in which it passed`,
     ...trialLines(options, trials).map((line) => `  ${line}`),
@@ -135,19 +135,19 @@ function findings(
     case "everywhere":
     case "nowhere":
       return [
-        `There is no boundary ${whole}${scope}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(probability)} of runs throughout (${formatPassed(result.trials)}).`,
-        "Look in another range, or ask for another condition.",
+        `There is no threshold ${whole}${scope}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(probability)} of runs throughout (${formatPassed(result.trials)}).`,
+        "Try a different range or condition.",
       ];
     case "undecided":
       return [
         undecided === 0
           ? "The threshold is inconclusive: there are too few runs."
-          : "The threshold is inconclusive: too many runs could not tell whether the condition passed.",
+          : "The threshold is inconclusive: too many runs could not decide the condition.",
       ];
     case "not-monotone":
       return [
         `The condition is not monotonic: ${placeOf(reversal!.lower, show)} it passed in ${formatPassed(reversal!.lower)} runs,`,
-        `${placeOf(reversal!.higher, show)} in ${formatPassed(reversal!.higher)}. Look for each in a part of the range.`,
+        `${placeOf(reversal!.higher, show)} in ${formatPassed(reversal!.higher)}. Search narrower ranges to find each threshold.`,
       ];
     case "found": {
       const from = low === undefined ? undefined : rounded(low, Math.floor);
@@ -167,7 +167,7 @@ function findings(
         ...(isPrecise
           ? []
           : [
-              `That is wider than the ±${formatPercent(precision)} asked for: ${undecided === 0 ? "more runs would narrow it" : "the undecided runs widen it, because each could be a success or a failure"}.`,
+              `That is wider than the requested ±${formatPercent(precision)}: ${undecided === 0 ? "more runs would narrow it" : "the undecided runs widen it, because each could be a success or a failure"}.`,
             ]),
       ];
     }

@@ -156,7 +156,7 @@ function saveTable(out: string, table: string, record: ResultRecord, isComplete:
 
 function checkTable(out: string): InputError | undefined {
   if (!out.endsWith(".csv")) {
-    const problem = "the runs are written as CSV";
+    const problem = "the output must be a CSV file";
     const accepted = ["a name that ends in .csv"];
     return { file: "--out", line: 0, column: 0, problem, found: out, accepted };
   }

@@ -81,7 +81,7 @@ export function parsePorcupine(
 function describeOverlapping(client: Value): string[] {
   if (client === null) return [];
   return [
-    `Client ${shorten(toKeyString(client))} has several operations at once: each counts as made by a process of its own.`,
+    `Client ${shorten(toKeyString(client))} has concurrent operations, so each is assigned to a separate process.`,
   ];
 }
 
@@ -103,8 +103,8 @@ function interpretCalls(
   if (calls.some(({ input }) => isEtcdRequest(input))) {
     const { meant, left, joint } = interpretEtcdCalls(calls);
     const notes = [
-      `${left} requests are left out that say nothing about present values, such as those of leases and of old revisions.`,
-      `${joint} requests over several keys are judged key by key, and not whether they took effect at once.`,
+      `${left} requests are omitted because they do not involve current values, such as lease requests and reads of old revisions.`,
+      `${joint} requests span several keys and are checked per key; their atomicity is not checked.`,
     ];
     return ok({ meant, notes: notes.filter((_, at) => [left, joint][at]! > 0) });
   }
@@ -113,9 +113,7 @@ function interpretCalls(
   for (const call of calls) {
     const meaning = interpretPlainCall(call, omitted);
     if (meaning === undefined)
-      return err([
-        invalidCallError(call, file, "this operation does not tell what was asked, or what was answered"),
-      ]);
+      return err([invalidCallError(call, file, "this operation is missing its request or its response")]);
     meant.push({ call, meaning });
   }
   return ok({ meant, notes: [] });
@@ -186,7 +184,7 @@ function joinEvents(objects: readonly ParsedObject[], locations: SourceLocator):
     const call = open.get(name);
     if (isReturn(kind!, fields.get("kind")?.offset ?? offset)) {
       if (call === undefined)
-        throw new HistorySyntaxError(offset, `operation ${name} returns, and was not called`);
+        throw new HistorySyntaxError(offset, `operation ${name} returns without a matching call`);
       calls[call] = { ...calls[call]!, returnedAt: at, output: value! };
       open.delete(name);
     } else {
@@ -215,7 +213,7 @@ function isReturn(kind: Value, offset: number): boolean {
   const found = shorten(toCanonicalJson(kind));
   throw new HistorySyntaxError(
     offset,
-    `the kind of an event is false for a call and true for a return, not ${found}`,
+    `the kind of an event must be false for a call and true for a return, not ${found}`,
     {
       found,
       accepted: ["false", "true"],

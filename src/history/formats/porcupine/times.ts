@@ -39,7 +39,7 @@ export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUn
   };
   const times = fields.map(({ offset, call, end }) => {
     if (call === undefined || call.value === null)
-      throw new HistorySyntaxError(offset, "this operation does not say when it was called", {
+      throw new HistorySyntaxError(offset, "this operation has no call time", {
         accepted: ["Call"],
       });
     const calledAt = toNumber(call);
@@ -48,7 +48,7 @@ export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUn
     if (returnedAt >= calledAt) return { calledAt, returnedAt };
     throw new HistorySyntaxError(end.offset, "this operation returned before it was called", {
       found: shorten(toCanonicalJson(end.value)),
-      accepted: [`a time from ${toCanonicalJson(call.value)} on`],
+      accepted: [`a time of ${toCanonicalJson(call.value)} or later`],
     });
   });
   return { times, isUnitless };
@@ -62,7 +62,7 @@ function toInteger({ value, offset }: TimestampField): bigint {
   if (typeof value === "number" && Number.isInteger(value)) return BigInt(value);
   if (typeof value === "string" && /^-?\d+$/.test(value)) return BigInt(value);
   const found = shorten(toCanonicalJson(value));
-  throw new HistorySyntaxError(offset, `a time is a number of nanoseconds, not ${found}`, {
+  throw new HistorySyntaxError(offset, `a time must be a number of nanoseconds, not ${found}`, {
     found,
     accepted: ["a number"],
   });

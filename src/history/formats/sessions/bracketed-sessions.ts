@@ -46,7 +46,7 @@ function readLine(
     const match = TRANSACTION.exec(text);
     if (match === null) {
       const at = offset + text.slice(offset).search(/\S/);
-      throw new HistorySyntaxError(start + at, "a transaction stands in square brackets", {
+      throw new HistorySyntaxError(start + at, "a transaction must be enclosed in square brackets", {
         found: excerptOfLine(text, at),
         accepted: ["[x:=1 y==2]", "[x:=1]! for one that did not commit"],
       });

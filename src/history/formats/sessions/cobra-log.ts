@@ -35,8 +35,10 @@ export function readCobraLog(bytes: Uint8Array, session: number | string): Sessi
     transactions.push({ session, type: isCommitted ? "ok" : "info", steps, line, column: 1 });
   }
   const notes = [
-    ...(times ? ["The times in Cobra's logs come from the clients' own clocks, and are not read."] : []),
-    ...(omittedReads === 0 ? [] : [`${omittedReads} reads that do not tell what they saw are left out.`]),
+    ...(times ? ["The times in Cobra's logs come from the clients' own clocks and are ignored."] : []),
+    ...(omittedReads === 0
+      ? []
+      : [`${omittedReads} reads are omitted because they do not record what they observed.`]),
   ];
   return { transactions, initial: null, notes };
 }
@@ -64,7 +66,10 @@ function readTransaction(reader: ByteReader, what: string, isTimed: boolean): Pa
       reader.offset = start;
       const committed = readBoundary(reader, RECORD.commit, what, isTimed);
       if (committed === number) return { steps, isCommitted: true, left };
-      throw new HistorySyntaxError(start, `${what} has the number ${number}, and ${committed} is committed`);
+      throw new HistorySyntaxError(
+        start,
+        `${what} has ID ${number}, but its commit record has ID ${committed}`,
+      );
     }
   }
   return { steps, isCommitted: false, left };
@@ -77,7 +82,7 @@ function readBoundary(reader: ByteReader, letter: number, what: string, isTimed:
   if (found !== letter) {
     const accepted = [letter === RECORD.start ? "S" : "R, W or C"];
     const byte = `byte 0x${found.toString(16).padStart(2, "0")}`;
-    throw new HistorySyntaxError(start, `in ${what} no record begins with ${byte}`, {
+    throw new HistorySyntaxError(start, `${byte} is not a valid record type in ${what}`, {
       found: byte,
       accepted,
     });

@@ -34,17 +34,17 @@ export function readDbcopBinary(bytes: Uint8Array): SessionHistory {
       transactions.push({ session, ...readTransaction(reader, line), line, column: 1 });
     }
   }
-  if (!reader.isAtEnd) throw new HistorySyntaxError(reader.offset, "something follows the last session");
+  if (!reader.isAtEnd) throw new HistorySyntaxError(reader.offset, "unexpected data after the last session");
   return { transactions, initial: 0, notes: [] };
 }
 
 function readHead(reader: ByteReader): void {
-  for (const what of ["its number", "nodes", "variables", "transactions", "events"]) reader.integer(what);
-  reader.text("the remark");
-  for (const what of ["the date of the beginning", "the date of the end"]) {
+  for (const what of ["the history ID", "nodes", "variables", "transactions", "events"]) reader.integer(what);
+  reader.text("the info string");
+  for (const what of ["the start date", "the end date"]) {
     const start = reader.offset;
     const date = reader.text(what);
-    if (!/^\d{4}-\d\d-\d\dT/.test(date)) throw new HistorySyntaxError(start, `${what} is no date`);
+    if (!/^\d{4}-\d\d-\d\dT/.test(date)) throw new HistorySyntaxError(start, `${what} is not a valid date`);
   }
 }
 
@@ -65,5 +65,5 @@ function readTransaction(reader: ByteReader, number: number): Pick<SessionTransa
 function readFlag(reader: ByteReader, what: string): boolean {
   const byte = reader.byte(what);
   if (byte <= 1) return byte === 1;
-  throw new HistorySyntaxError(reader.offset - 1, `in ${what} stands ${byte} where 0 or 1 should stand`);
+  throw new HistorySyntaxError(reader.offset - 1, `expected 0 or 1 in ${what}, but found ${byte}`);
 }

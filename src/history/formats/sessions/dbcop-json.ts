@@ -28,7 +28,7 @@ export function parseDbcopJson(text: string): SessionHistory {
       else parseJsonValue(cursor);
     });
   const rest = text.slice(cursor.offset).search(/\S/);
-  if (rest >= 0) throw new HistorySyntaxError(cursor.offset + rest, "something follows the history");
+  if (rest >= 0) throw new HistorySyntaxError(cursor.offset + rest, "unexpected data after the history");
   return { transactions, initial: 0, notes: [] };
 }
 
@@ -54,7 +54,7 @@ function readTransaction(cursor: Cursor): Pick<SessionTransaction, "type" | "ste
     else parseJsonValue(cursor);
   });
   if (steps === undefined || typeof isCommitted !== "boolean")
-    throw new HistorySyntaxError(start, "a transaction has events, and says whether it committed", {
+    throw new HistorySyntaxError(start, "a transaction must have events and a committed flag", {
       accepted: ['{"events": […], "committed": true}'],
     });
   return { type: isCommitted ? "ok" : "fail", steps };

@@ -32,7 +32,7 @@ export function parseSeparatedSessions(text: string): SessionHistory {
     } else if (/^\s*-+\s*$/.test(line)) {
       steps = undefined;
     } else if (line.trim() !== "") {
-      throw new HistorySyntaxError(start, "this line is neither a read nor a write, and separates nothing", {
+      throw new HistorySyntaxError(start, "this line is not a read, a write or a separator", {
         found: excerptOfLine(text, start),
         accepted: ["r key value", "w key value", "-----", "====="],
       });

@@ -12,7 +12,7 @@ interface Ghost {
 
 export const logMatching: Invariant<CausalState, Ghost> = {
   name: "log-matching",
-  says: "Wherever a write of a replica is on disk under a number, it is the same write.",
+  says: "Writes on disk with the same origin and sequence number are identical on all replicas.",
   source: "Ladin et al., TOCS 1992: a timestamp names one update",
   ghost: (nodes, replicas) => ({
     first: Array.from({ length: replicas }, () => createAppendList<Write>()),
@@ -26,7 +26,7 @@ export const logMatching: Invariant<CausalState, Ghost> = {
         const other = valueAt(first[origin]!, position);
         if (other === undefined) pushTo(first[origin]!, write);
         else if (other.session !== write.session || other.id !== write.id)
-          return `${names(node)} has another write ${write.number} of ${names(state.replicas[origin]!)} than was there before`;
+          return `${names(node)} has a write ${write.number} of ${names(state.replicas[origin]!)} that differs from the one stored earlier`;
       }
     }
     return undefined;

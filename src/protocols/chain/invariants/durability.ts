@@ -40,7 +40,7 @@ export const durability: Invariant<ChainState, Ghost> = {
       const { epoch, inChain } = valueAt(acknowledged, at)!;
       if (inChain > configuration.number) return undefined;
       if (at >= log.durable || epochAt(log, at + 1) !== epoch)
-        return `${names(node)} speaks for chain ${configuration.number} without update ${at + 1}, acknowledged in chain ${inChain}`;
+        return `${names(node)} serves chain ${configuration.number} without update ${at + 1}, acknowledged in chain ${inChain}`;
       compared[node] = at + 1;
     }
     return undefined;

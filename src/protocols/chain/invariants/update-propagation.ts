@@ -30,7 +30,7 @@ interface Ghost {
  */
 export const updatePropagation: Invariant<ChainState, Ghost> = {
   name: "update-propagation",
-  says: "What a server of the chain has processed is a beginning of what each of its predecessors has.",
+  says: "The updates that a server has processed are a prefix of those of each of its predecessors.",
   source: "van Renesse & Schneider 2004, §3, Update Propagation Invariant",
   ghost: (nodes) => ({
     scan: createLogScan(nodes),
@@ -75,7 +75,7 @@ function compareWithNeighbors(
     if ([earlier, later].some((node) => seen[node]?.number !== number || seen[node].place < 0)) continue;
     const last = histories[later]!.length - 1;
     if (last < 0 || valueAt(histories[earlier]!, last) === valueAt(histories[later]!, last)) continue;
-    return `${names(later)} has update ${last + 1}, which ${names(earlier)} before it in chain ${number} has not`;
+    return `${names(later)} has update ${last + 1}, which its predecessor ${names(earlier)} in chain ${number} lacks`;
   }
   return undefined;
 }

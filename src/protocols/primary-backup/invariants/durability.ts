@@ -30,7 +30,7 @@ interface Ghost {
  */
 export const durability: Invariant<PrimaryBackupState, Ghost, PrimaryBackupOptions> = {
   name: "durability",
-  says: "With fencing, and acknowledgements of a majority at least, an acknowledged write is in the log of every later primary.",
+  says: "With fencing and acknowledgments from at least a majority, an acknowledged write is in the log of every later primary.",
   source: "Liskov & Cowling 2012, §4.2, §8.1",
   doesNotApply: unmetCondition,
   ghost: (nodes) => ({
@@ -92,5 +92,5 @@ function unmetCondition(options: PrimaryBackupOptions, replicas: number): string
   const copies = acksOf(options, replicas) + 1;
   return copies > replicas / 2
     ? undefined
-    : `a write is acknowledged by ${copies} of ${replicas} replicas, which is no majority`;
+    : `a write is acknowledged by ${copies} of ${replicas} replicas, which is not a majority`;
 }

@@ -29,7 +29,7 @@ export const leaderAppendOnly: Invariant<RaftState, Ghost> = {
       ghost.term[node] = currentTerm;
       ghost.cuts[node] = log.cuts;
     } else if (ghost.cuts[node] !== log.cuts || length < ghost.length[node]!) {
-      return `${names(node)}, leader of term ${currentTerm}, took entries from ${log.cutFrom} on out of its log`;
+      return `${names(node)}, leader of term ${currentTerm}, truncated its log from entry ${log.cutFrom}`;
     }
     ghost.length[node] = length;
     return undefined;

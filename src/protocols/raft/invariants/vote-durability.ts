@@ -10,7 +10,7 @@ interface Ghost {
 /** Checks only votes that were sent. A vote lost in a crash before its fsync was never sent, so it may be forgotten. */
 export const voteDurability: Invariant<RaftState, Ghost> = {
   name: "vote-durability",
-  says: "A vote, once cast in a term, is durable: the node votes for nobody else in that term, nor goes back behind it.",
+  says: "A vote, once cast in a term, is durable: the node never votes for another candidate in that term or returns to an earlier term.",
   source: "Ongaro & Ousterhout 2014, Figure 2, §5.1, §5.2",
   ghost: (nodes) => ({
     term: new Array<number>(nodes).fill(0),
@@ -21,7 +21,7 @@ export const voteDurability: Invariant<RaftState, Ghost> = {
     const candidate = ghost.candidate[node]!;
     if (currentTerm < term) return `${names(node)} voted in term ${term} and is back in term ${currentTerm}`;
     if (currentTerm === term && votedFor !== candidate)
-      return `${names(node)} voted for ${names(candidate)} in term ${term} and does not know it any more`;
+      return `${names(node)} voted for ${names(candidate)} in term ${term} and has forgotten the vote`;
     if (sentVote.term > term) {
       ghost.term[node] = sentVote.term;
       ghost.candidate[node] = sentVote.candidate;

@@ -16,7 +16,7 @@ interface Ghost {
  */
 export const preparedAfterPromise: Invariant<SpannerState, Ghost> = {
   name: "prepared-after-promise",
-  says: "Once a shard has let a read at a timestamp in, it gives no transaction a prepare timestamp at or below it, over crashes too.",
+  says: "Once a shard has admitted a read at a timestamp, it never assigns a prepare timestamp at or below it, even after a crash.",
   source: "Corbett et al., OSDI 2012, §4.1.3 (safe time)",
   ghost: (nodes) => ({
     promised: new Array<number>(nodes).fill(0),
@@ -30,7 +30,7 @@ export const preparedAfterPromise: Invariant<SpannerState, Ghost> = {
     ghost.given[node] = shard.lastTimestamp;
     for (const { phase, timestamp } of shard.parts.values()) {
       if (phase === "logging" && timestamp > given && timestamp <= promised)
-        return `${names(node)} prepares at ${timestamp}, and was read at ${promised}`;
+        return `${names(node)} prepares at ${timestamp}, but has already admitted a read at ${promised}`;
     }
     return undefined;
   },

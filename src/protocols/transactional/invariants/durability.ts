@@ -8,14 +8,14 @@ interface Ghost {
 
 export const commitDurability: Invariant<TransactionalState, Ghost> = {
   name: "durability",
-  says: "Commit timestamps only rise, over crashes too: no commit is forgotten, and none comes before an older one.",
+  says: "Commit timestamps only increase, even across crashes: no commit is lost or ordered before an older one.",
   source:
     "Gray & Reuter, Transaction Processing, 1993, §1.2 (durability); Adya, MIT 1999, §4.1 (version order)",
   ghost: () => ({ timestamp: 0 }),
   check(ghost, { clock, isPrimary }) {
     if (!isPrimary) return undefined;
     if (clock < ghost.timestamp)
-      return `the newest commit is ${clock}, and ${ghost.timestamp} was there before`;
+      return `the newest commit is ${clock}, but commit ${ghost.timestamp} existed earlier`;
     ghost.timestamp = clock;
     return undefined;
   },

@@ -25,6 +25,6 @@ export const firstCommitterWins: Invariant<TransactionalState, Ghost, Transactio
     for (const key of keys) ghost.written.set(key, timestamp);
     return lost === undefined
       ? undefined
-      : `commit ${timestamp} began at ${snapshot} and writes ${lost}, which another wrote meanwhile`;
+      : `commit ${timestamp} began at ${snapshot} and writes ${lost}, which a concurrent transaction also wrote`;
   },
 };

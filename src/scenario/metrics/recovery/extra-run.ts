@@ -18,7 +18,7 @@ export interface ExtraRunOptions {
 
 /** The reason why an additional run did not finish. */
 export interface Stop {
-  /** A clause, such as "the lookahead exceeded the budget of 1000 events". */
+  /** A clause, such as "the lookahead exceeded the limit of 1000 events". */
   readonly reason: string;
   /** An imperative sentence without a final period. */
   readonly advice: string;
@@ -51,7 +51,7 @@ export function runExtra(
     if (cluster.run(untilUs, Math.min(maxEvents, budget?.events ?? Infinity, nextLimitCheck(cluster.events))))
       return undefined;
     const exceeded = budget && findExceededLimit({ limits: budget }, cluster);
-    if (exceeded !== undefined) return stop(`exceeded the budget of ${exceeded}`, RAISE_LIMITS_ADVICE);
+    if (exceeded !== undefined) return stop(`exceeded the limit of ${exceeded}`, RAISE_LIMITS_ADVICE);
     if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);
     onProgress?.(name, cluster, untilUs);
   }

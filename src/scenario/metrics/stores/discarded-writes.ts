@@ -21,7 +21,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   name: "discarded-writes",
   unit: "",
   says:
-    "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
+    "Acknowledged updates that the store discarded, whether or not they were later overwritten. Stores with a log: those that are missing in the " +
     "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
     "a lower bound, which counts writes that never reached the store, or were executed once and lost to one that had been acknowledged before they began. It is unknown instead of 0 if other writes are missing from the final state. None if another kind of store receives updates, unless some are known to be discarded.",
   hasWindow: true,

@@ -19,28 +19,28 @@ export const electionMetrics: readonly Metric[] = [
   ),
   timeToLeader(
     "time-to-leader-known",
-    "As time-to-leader, until some new leader was known to a majority, itself among them, by its first heartbeat; or to a " +
+    "Like time-to-leader, but until a majority, including the new leader, had learned of it from its first heartbeat, or until it was known to a " +
       "majority of the monitors that watch it. None for programs that do not record this.",
     leaderKnownUs,
     (view, node) => leaderObserversOf(view, node).length > 0,
   ),
   perSystemCountMetric(
     "elections",
-    "Terms in which a node stood for election; in Paxos, the ballot numbers for which phase 1 began. A time span includes an election in progress at its start. None for programs without candidates.",
+    "Terms that had a candidate; in Paxos, the ballot numbers for which phase 1 began. A time span includes an election in progress at its start. None for programs without candidates.",
     hasCandidates,
     (view) => candidatesByTerm(view).size,
   ),
   {
     name: "split-votes",
     unit: "",
-    says: "Terms in which two or more stood, nobody was elected, and a later term came.",
+    says: "Terms that had two or more candidates and no winner, and were followed by a later term.",
     hasWindow: true,
     compute: (view) => sum(systemViews(view, hasCandidates).map((system) => splitTerms(system).length)),
   },
   {
     name: "first-election-split",
     unit: "1 or 0",
-    says: "1 if in the first term with a candidate the vote was split, 0 if somebody won it; its mean over seeds is a probability.",
+    says: "1 if the first term with a candidate ended in a split vote, 0 if a candidate won it. Its mean over seeds is the probability of a split vote.",
     hasWindow: true,
     compute(view) {
       const first = roleNotes(view).find(({ text }) => isCandidateRole(text));
@@ -72,7 +72,7 @@ export const electionMetrics: readonly Metric[] = [
   {
     name: "term-increase",
     unit: "",
-    says: "How far the latest term rose above that of the first leader: disturbances and elections after it.",
+    says: "The latest term minus the term of the first leader, which reflects later disruptions and elections.",
     hasWindow: true,
     compute: (view) => max(systemViews(view, hasLeader).flatMap((system) => termIncrease(system) ?? [])),
   },
@@ -87,7 +87,7 @@ export const electionMetrics: readonly Metric[] = [
   {
     name: "split-brain",
     unit: "ms",
-    says: "Total time in which two or more nodes of one system were up and led. None for programs without leaders.",
+    says: "Total time in which one system had two or more running leaders. None for programs without leaders.",
     hasWindow: true,
     scope: "replicas",
     compute: (view) => timeWhile(view, (leaders) => leaders > 1),
@@ -219,7 +219,7 @@ function timeToLeader(
       if (minUs !== us)
         return `an upper bound: counted from ${formatInstant(sinceUs)}, under a fault that may have caused the election; the old leader kept its role for all but the last ${formatTime(minUs!)}`;
       if (lostUs! < sinceUs)
-        return `counted from ${formatInstant(sinceUs)}, when a leader was already awaited`;
+        return `counted from ${formatInstant(sinceUs)}, when the system was already waiting for a leader`;
       if (sinceUs > 0) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
       return view.notes.some(({ fault }) => fault !== undefined)
         ? "counted from the start, because no later election in the same system followed one of its faults or load changes"

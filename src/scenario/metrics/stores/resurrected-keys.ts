@@ -9,7 +9,7 @@ export const resurrectedKeys: Metric = {
   unit: "",
   says:
     "Keys that were read with an old value after they had been deleted: the deletion began after that value's write was " +
-    "answered, and was itself answered before the read began. None if `stale-reads` is none.",
+    "acknowledged, and was itself acknowledged before the read began. None if `stale-reads` is none.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",

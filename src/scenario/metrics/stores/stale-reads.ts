@@ -9,8 +9,8 @@ export const staleReads: Metric = {
   name: "stale-reads",
   unit: "",
   says:
-    "Reads that returned a value although another value's write had begun after that value's write was answered, and was " +
-    "itself answered before the read began: certainly an old value. Reads that may be old are not counted. None if reads succeeded but none returned " +
+    "Reads that returned a value that was certainly stale: another write began after that value's write was acknowledged, and was " +
+    "itself acknowledged before the read began. Reads that are only possibly stale are not counted. None if reads succeeded but none returned " +
     "the value of a single write, as with sets, counters, texts, siblings, transactions and services without a store.",
   hasWindow: true,
   needsHistory: true,

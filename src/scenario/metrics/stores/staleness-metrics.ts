@@ -14,14 +14,14 @@ export const stalenessMetrics: readonly Metric[] = SUMMARIES.flatMap((statistic)
   summary(
     `staleness ${statistic}`,
     "ms",
-    `Time for which the value that a read returned had been overwritten when the read began, a lower bound: ${statistic}.`,
+    `Lower bound on how long before the start of a read its value had been overwritten: ${statistic}.`,
     ({ us }) => us / 1000,
     statistic,
   ),
   summary(
     `staleness-versions ${statistic}`,
     "",
-    `Versions that a read was behind, a lower bound: ${statistic}.`,
+    `Lower bound on the number of versions by which a read was stale: ${statistic}.`,
     ({ versions }) => versions,
     statistic,
   ),

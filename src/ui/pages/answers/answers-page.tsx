@@ -27,7 +27,7 @@ export function AnswersPage(): ReactNode {
       <main className="answers-page">
         {given.length === 0 ? (
           <p className="read">
-            No answer was given yet. Each lesson asks one question before it shows what happens:{" "}
+            No answers yet. Each lesson asks one question before it shows what happens:{" "}
             <a href="#/gallery">go to the lessons</a>.
           </p>
         ) : (
@@ -43,7 +43,7 @@ export function AnswersPage(): ReactNode {
           </>
         )}
         <p className="quiet">
-          Teachers collect them on <a href="#/class">the page for a class</a>.
+          Teachers collect them on <a href="#/class">the class page</a>.
         </p>
       </main>
     </>
@@ -70,8 +70,8 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
   const text = useSubmissionCode(answers);
   const link = `${location.href.replace(/#.*/, "")}#/class/${text}`;
   return (
-    <section aria-label="Hand them in">
-      <h2>Hand in {pluralize(answers.given.length, "answer")}</h2>
+    <section aria-label="Submit answers">
+      <h2>Submit {pluralize(answers.given.length, "answer")}</h2>
       <p className="answers-who">
         <label>
           Your name{" "}
@@ -102,12 +102,11 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
               <ExportButtons all={[answers]} />
             </p>
             <p className="quiet">
-              Send the text to your teacher in any way.
-              {!isFile() &&
-                " Or let your teacher scan the code: it opens the page for a class with your answers."}
+              Send this text to your teacher.
+              {!isFile() && " Or let your teacher scan the code: it opens the class page with your answers."}
             </p>
           </div>
-          {!isFile() && <QrCode text={link} what="The link that hands in your answers" />}
+          {!isFile() && <QrCode text={link} what="The link that submits your answers" />}
         </div>
       )}
     </section>

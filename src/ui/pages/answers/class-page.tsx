@@ -22,13 +22,13 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
   const shown = groups.includes(group) && groups.length > 1 ? all.filter((one) => one.group === group) : all;
   return (
     <>
-      <PageHead title="Answers of a class" />
+      <PageHead title="Class answers" />
       <main className="answers-page">
         <PasteForm onTaken={setImported} />
         {all.length === 0 && (
           <p className="quiet">
-            Students find the text on the page <a href="#/answers">Your answers</a>, which each lesson leads
-            to once its question is answered. Their answers are counted in this browser and sent nowhere.
+            Students find the text on the page <a href="#/answers">Your answers</a>, which each lesson links
+            to once its question is answered. Their answers are counted in this browser and never uploaded.
           </p>
         )}
         <output>{imported !== undefined && <ImportStatus taken={imported} />}</output>
@@ -39,7 +39,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
               <option value="">all</option>
               {groups.map((one) => (
                 <option key={one} value={one}>
-                  {one === "" ? "without a code" : one}
+                  {one === "" ? "no class code" : one}
                 </option>
               ))}
             </select>
@@ -54,7 +54,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
             <p className="answers-ends">
               <ExportButtons all={shown} />
               <button type="button" className="textual" onClick={clearSubmissions}>
-                Forget all answers
+                Delete all answers
               </button>
             </p>
           </>
@@ -77,12 +77,12 @@ function PasteForm({ onTaken }: { readonly onTaken: (taken: ImportResult) => voi
     <form onSubmit={submit}>
       <label>
         <span className="read">
-          Paste what your students have sent: one text, or a whole chat with many of them.
+          Paste what your students have sent: one submission, or a whole chat that contains many.
         </span>
         <textarea rows={4} value={text} onChange={(event) => setText(event.currentTarget.value)} />
       </label>
       <button type="submit" className="primary" disabled={text.trim() === ""}>
-        Count them
+        Count answers
       </button>
     </form>
   );
@@ -94,12 +94,12 @@ function ImportStatus({ taken: { students, refused } }: { readonly taken: Import
     <>
       <p>
         {students === 0 && refused.length === 0
-          ? "There are no answers in this text. They begin with LCA1."
-          : `The answers of ${pluralize(students, "student")} were taken in.`}
+          ? "No answers found in this text. A submission starts with LCA1."
+          : `Imported the answers of ${pluralize(students, "student")}.`}
       </p>
       {refused.map((problem) => (
         <p key={uniqueKey(problem)} className="answers-refused">
-          {problem} Ask for it again.
+          {problem} Ask the student to resend it.
         </p>
       ))}
     </>
@@ -117,7 +117,7 @@ function Question({ tally }: { readonly tally: Tally }): ReactNode {
       <h3>{hash === undefined ? title : <a href={hash}>{title}</a>}</h3>
       <p className="read">
         {question?.question ??
-          "This question is not of this page's lessons: the numbers of its answers are counted."}
+          "This question is not from a built-in lesson, so its answers are shown by number."}
       </p>
       <ul>
         {choices.map((choice, index) => {
@@ -128,7 +128,7 @@ function Question({ tally }: { readonly tally: Tally }): ReactNode {
               <span>{count}</span>
               <span>
                 {choice} {question?.answer === index + 1 && <DoneIcon />}
-                {question?.answer === index + 1 && <span className="visually-hidden">(right)</span>}
+                {question?.answer === index + 1 && <span className="visually-hidden">(correct)</span>}
                 {[
                   ...new Set(reasons.filter((one) => one.choice === index + 1).map(({ reason }) => reason)),
                 ].map((reason) => (

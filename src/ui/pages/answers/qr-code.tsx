@@ -11,7 +11,7 @@ interface Props {
 
 /** Renders a QR code. It is dark on light in every theme because scanners expect that. */
 export function QrCode({ text, what }: Props): ReactNode {
-  if (text.length > MAX_CHARACTERS) return <p className="quiet">Too much for a QR code: send the text.</p>;
+  if (text.length > MAX_CHARACTERS) return <p className="quiet">Too long for a QR code. Send the text.</p>;
   return (
     <img
       className="qr-code"

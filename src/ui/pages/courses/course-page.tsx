@@ -17,7 +17,7 @@ import { CourseSection } from "../gallery/course-section.tsx";
 import { START_COURSE, type Course, type CourseStep } from "../../views/courses/courses.ts";
 import "./course-page.css";
 
-const EMPTY: Omit<Course, "name"> = { title: "My path", steps: [] };
+const EMPTY: Omit<Course, "name"> = { title: "My course", steps: [] };
 
 /** Course editor. Opens a course from a link or creates a new one, and exports it as a link or a file. */
 export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
@@ -37,11 +37,11 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
   const link = useLink(path);
   return (
     <>
-      <PageHead title="A path of lessons" />
+      <PageHead title="Course" />
       <main className="path-page">
-        {problem !== "" && <p role="alert">This path cannot be read: {problem}.</p>}
+        {problem !== "" && <p role="alert">This course cannot be read: {problem}.</p>}
         {validated.ok && <CourseSection path={validated.value} onBegin={() => saveCourse(validated.value)} />}
-        <h2>{packed === "" ? "Make a path" : "Change it"}</h2>
+        <h2>{packed === "" ? "Create a course" : "Edit course"}</h2>
         <label>
           Title{" "}
           <input
@@ -76,13 +76,13 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
             className="textual"
             onClick={() => setPath({ ...EMPTY, steps: START_COURSE?.steps ?? [] })}
           >
-            Begin with the lessons of “{START_COURSE.title}”
+            Start with the lessons of “{START_COURSE.title}”
           </button>
         )}
         {validated.ok && (
           <p className="path-ways">
             {!isFile() && (
-              <CopyButton className="primary" text={link} what="the link to this path">
+              <CopyButton className="primary" text={link} what="the link to this course">
                 Copy link
               </CopyButton>
             )}
@@ -124,7 +124,7 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
         <input
           type="text"
           aria-label={`${title}: why it comes here`}
-          placeholder="Why it comes after the one before"
+          placeholder="Why it follows the previous lesson"
           value={step.because ?? ""}
           onChange={({ currentTarget: { value } }) => {
             const { because: _, ...rest } = step;
@@ -150,10 +150,11 @@ function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string)
       <details>
         <summary>Add a lesson of your own</summary>
         <label>
-          Its link <input type="text" value={link} onChange={(event) => setLink(event.currentTarget.value)} />
+          Lesson link{" "}
+          <input type="text" value={link} onChange={(event) => setLink(event.currentTarget.value)} />
         </label>
         <label>
-          Its title{" "}
+          Lesson title{" "}
           <input type="text" value={title} onChange={(event) => setTitle(event.currentTarget.value)} />
         </label>
         <button

@@ -26,7 +26,7 @@ export function EmbedPage(): ReactNode {
   const isRun = isRunRoute(route);
   const runExists = isRun && (route.page !== "lab" || findScenario(route.name) !== undefined);
   const why =
-    refusal?.visit === visit.count ? refusal.why : runExists ? undefined : "There is no run at this address";
+    refusal?.visit === visit.count ? refusal.why : runExists ? undefined : "There is no run at this URL";
   return (
     <div className="embed">
       {why === undefined && isRun ? (

@@ -46,7 +46,7 @@ export function parseHostCommand(data: unknown): Result<Command, string> | undef
   if (typeof data !== "object" || data === null || !("lightcone" in data)) return undefined;
   const { lightcone, type, event, timeUs, hash } = data as Readonly<Record<string, unknown>>;
   if (lightcone !== EMBED_PROTOCOL_VERSION)
-    return err(`this page speaks version ${EMBED_PROTOCOL_VERSION} of the protocol`);
+    return err(`this page supports version ${EMBED_PROTOCOL_VERSION} of the protocol`);
   switch (type) {
     case "play":
     case "pause":
@@ -54,12 +54,12 @@ export function parseHostCommand(data: unknown): Result<Command, string> | undef
     case "seek":
       if (isEvent(event)) return ok({ type, event });
       if (isTime(timeUs)) return ok({ type, timeUs });
-      return err('"seek" needs `event`, an integer from −1, or `timeUs`, a number from 0');
+      return err('"seek" requires `event`, an integer ≥ −1, or `timeUs`, a number ≥ 0');
     case "open":
       if (typeof hash === "string" && hash.startsWith("#/")) return ok({ type, hash });
-      return err('"open" needs `hash`, an address from "#/" on');
+      return err('"open" requires `hash`, a URL fragment that starts with "#/"');
     default:
-      return err(`unknown type ${JSON.stringify(type)}; there are play, pause, seek, open`);
+      return err(`unknown type ${JSON.stringify(type)}; expected: play, pause, seek, open`);
   }
 }
 

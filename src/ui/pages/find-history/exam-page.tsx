@@ -31,7 +31,7 @@ export function ExamPage(): ReactNode {
             </select>
           </label>
           <label>
-            <input type="checkbox" checked={hasKey} onChange={() => setKey(!hasKey)} /> With the key
+            <input type="checkbox" checked={hasKey} onChange={() => setKey(!hasKey)} /> With answer key
           </label>
           <button
             type="button"
@@ -46,7 +46,9 @@ export function ExamPage(): ReactNode {
           <button type="button" className="primary" disabled={ready < count} onClick={() => print()}>
             Print
           </button>
-          <output className="quiet">{ready < count && `Searching history ${ready + 1} of ${count}…`}</output>
+          <output className="quiet">
+            {ready < count && `Searching for history ${ready + 1} of ${count}…`}
+          </output>
         </p>
         <ol className="exam">
           {/* Run one search at a time. */}
@@ -82,7 +84,7 @@ function Question({ wanted, hasKey, onReady }: QuestionProps): ReactNode {
   }, [isOver]);
   if (search.phase !== "done") return <progress aria-label="Searching" />;
   const { found } = search;
-  if (found.kind !== "found") return <p>No small history tells these two apart.</p>;
+  if (found.kind !== "found") return <p>No small history distinguishes these two models.</p>;
   return (
     <>
       <p className="read">{formatExamQuestion(wanted.family, wanted.holds, wanted.broken)}</p>

@@ -49,11 +49,12 @@ export function FindPage(address: FindUrlParams): ReactNode {
     <>
       <PageHead here="#/find" />
       <main className="find-page">
-        <h1>{isQuestion ? "A question" : "Find me a history"}</h1>
+        <h1>{isQuestion ? "A question" : "Compare consistency models"}</h1>
         {!isQuestion && (
           <p className="read">
-            The smallest history that satisfies one consistency model and violates another: all histories are
-            tried, the smallest first. <a href="#/exam">A series of exam questions</a> is made from them.
+            Finds the smallest history that satisfies one consistency model and violates another, by trying
+            all histories in order of size. <a href="#/exam">A series of exam questions</a> is generated from
+            the results.
           </p>
         )}
         {!isQuestion && (
@@ -142,7 +143,7 @@ function SearchResult({ search, ...models }: ResultProps): ReactNode {
           <progress aria-label="Searching" />{" "}
           {search.progress === undefined
             ? "Searching…"
-            : `Histories of ${search.progress.operations} reads and writes, ${formatInteger(search.progress.looked)} looked at.`}{" "}
+            : `Histories of ${search.progress.operations} reads and writes, ${formatInteger(search.progress.looked)} checked.`}{" "}
           <button type="button" className="textual" onClick={search.cancel}>
             Cancel
           </button>
@@ -151,7 +152,7 @@ function SearchResult({ search, ...models }: ResultProps): ReactNode {
     case "failed":
       return (
         <p className="find-status" role="alert">
-          The search broke off: {search.error}. Choose again to start it anew.
+          The search failed: {search.error}. Choose the models again to restart it.
         </p>
       );
     case "done":
@@ -174,12 +175,12 @@ function explainNoResult(
   if (found.kind === "implied") {
     return holds === broken
       ? "A history cannot both satisfy a model and violate it."
-      : `There is none: whatever satisfies ${inlineModelTitle(family, holds)} satisfies ${inlineModelTitle(family, broken)} as well. Swap the two.`;
+      : `There is none: every history that satisfies ${inlineModelTitle(family, holds)} satisfies ${inlineModelTitle(family, broken)} as well. Swap the two.`;
   }
   const looked = formatInteger(found.looked);
   return found.kind === "none"
     ? `None of the ${looked} histories of up to ${found.operations} reads and writes on two keys does both.`
-    : `Nothing was found among ${looked} histories; the time ran out at ${found.operations} reads and writes.`;
+    : `Nothing was found among ${looked} histories; the search timed out at ${found.operations} reads and writes.`;
 }
 
 interface FoundProps {
@@ -195,7 +196,7 @@ function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps &
         <WitnessDrawing witness={toPageWitness(found, !isQuestion)} callerOf={callerOf} />
         {!isQuestion && (
           <p className="quiet xs">
-            Nothing smaller does it: {formatInteger(found.looked)} histories were looked at.
+            No smaller history exists: {formatInteger(found.looked)} histories were checked.
           </p>
         )}
         <div className="find-actions">

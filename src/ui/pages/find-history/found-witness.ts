@@ -74,7 +74,7 @@ export function operationLines({ operations }: FoundHistory): string[] {
   );
   const inTime = isInSequence
     ? "Each ends before the next begins."
-    : "The processes work at the same time, each one transaction after the other.";
+    : "The processes run concurrently, and each runs its transactions in order.";
   return [...lines, inTime];
 }
 

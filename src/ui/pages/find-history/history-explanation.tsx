@@ -26,7 +26,7 @@ export function HistoryExplanation({ found, family, holds, broken }: Props): Rea
       <p className="read">{found.holds.why}</p>
       {weaker.length > 0 && (
         <p className="quiet">
-          With it also: {weaker.map((name) => inlineModelTitle(family, name)).join(", ")}.
+          This implies: {weaker.map((name) => inlineModelTitle(family, name)).join(", ")}.
         </p>
       )}
     </>

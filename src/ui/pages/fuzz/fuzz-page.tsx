@@ -21,23 +21,23 @@ export function FuzzPage({ of, query }: { readonly of: string; readonly query: s
   if (phase === "failed")
     return (
       <>
-        <PageHead title="What breaks it?" />
+        <PageHead title="Fuzzing" />
         <main className="boundary-refused">
-          <p className="boundary-answer">There is nothing to search.</p>
+          <p className="boundary-answer">There is nothing to fuzz.</p>
           <p role="alert">{error}</p>
         </main>
       </>
     );
   return (
     <>
-      <PageHead title="What breaks it?" />
+      <PageHead title="Fuzzing" />
       <div className="boundary-page">
-        <aside className="boundary-facts" aria-label="What is searched">
+        <aside className="boundary-facts" aria-label="Fuzzing details">
           <SearchDetails search={search} seed={String(search.round)} />
         </aside>
         <main>
           <h2 className="boundary-answer">
-            {hasNoProperties ? "This scenario demands nothing that could break." : formatHeadline(search)}
+            {hasNoProperties ? "This scenario has no checks that could fail." : formatHeadline(search)}
           </h2>
           {!hasNoProperties && <Progress search={search} />}
           {document !== undefined && (
@@ -51,9 +51,9 @@ export function FuzzPage({ of, query }: { readonly of: string; readonly query: s
 
 function formatHeadline({ phase, found }: FailureSearch): string {
   const failures = found?.failures.length ?? 0;
-  if (failures > 0) return failures === 1 ? "This breaks it." : `${failures} ways to break it.`;
-  if (found?.unfinished !== undefined) return "Found something. Its scenario is being made small…";
-  return phase === "running" ? "Nothing has broken it yet." : "Nothing has broken it.";
+  if (failures > 0) return failures === 1 ? "Found a failure." : `Found ${failures} failures.`;
+  if (found?.unfinished !== undefined) return "Found a failure. Shrinking its scenario…";
+  return phase === "running" ? "No failures found yet." : "No failures found.";
 }
 
 function Progress({ search }: { readonly search: ReturnType<typeof useFailures> }): ReactNode {
@@ -73,7 +73,7 @@ function Progress({ search }: { readonly search: ReturnType<typeof useFailures> 
     <p className="boundary-progress">
       {runs} in {Math.round(spentMs / 1_000)} s
       <button type="button" className="textual" onClick={again}>
-        Search with other luck
+        Try another seed
       </button>
     </p>
   );
@@ -101,13 +101,13 @@ function SearchDetails({
           {document.title}
         </button>
       </h2>
-      {properties.length > 0 && <h3>Demanded in every run</h3>}
+      {properties.length > 0 && <h3>Checked in every run</h3>}
       <ul>
         {properties.map((name) => (
           <li key={name}>{name}</li>
         ))}
       </ul>
-      {spared.length > 0 && <h3>Not judged</h3>}
+      {spared.length > 0 && <h3>Not checked</h3>}
       <ul>
         {spared.map(([name, why]) => (
           <li key={name}>
@@ -128,14 +128,14 @@ function CoverageStats({ found: { tried, meetings, states } }: { readonly found:
   const faults = Object.entries(tried.faults).sort(([, one], [, other]) => other - one);
   const facts = [
     ...faults.map(([kind, count]) => [kind, formatInteger(count)] as const),
-    ["changes of leader", formatInteger(tried.leaders)] as const,
+    ["leader changes", formatInteger(tried.leaders)] as const,
     ["operations", formatInteger(tried.operations["invoke"] ?? 0)] as const,
-    ["faults × messages met", formatInteger(meetings.length)] as const,
-    ["different states", formatInteger(states.count)] as const,
+    ["fault × message pairs", formatInteger(meetings.length)] as const,
+    ["distinct states", formatInteger(states.count)] as const,
   ];
   return (
     <>
-      <h3>Tried</h3>
+      <h3>Coverage</h3>
       <dl>
         {facts.map(([name, value]) => (
           <div key={name}>

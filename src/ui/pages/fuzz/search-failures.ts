@@ -3,9 +3,7 @@ import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 
 /** Lists the properties that the fuzzer checks in every run, for display. */
 export function checkedProperties({ demanded, workload }: FuzzTarget): readonly string[] {
-  return workload === undefined
-    ? demanded
-    : [...demanded, "operations succeed again when all faults are over"];
+  return workload === undefined ? demanded : [...demanded, "operations succeed again after all faults end"];
 }
 
 /** Polling interval of an idle worker. Workers can be idle because a failure is shrunk by a single worker. */

@@ -24,11 +24,11 @@ export function CourseSection({ path, onBegin }: Props): ReactNode {
         <h2>{title}</h2>
         {says !== undefined && <p>{says}</p>}
         <a className="button" href={`#/handout/${name}`}>
-          Hand-out
+          Handout
         </a>
         {begin !== undefined && (
           <a className="button outline" href={begin.href} onClick={onBegin}>
-            {at < 0 ? "Read again" : at === 0 ? "Begin" : `Go on with ${at + 1}`}
+            {at < 0 ? "Read again" : at === 0 ? "Begin" : `Continue with ${at + 1}`}
           </a>
         )}
       </header>

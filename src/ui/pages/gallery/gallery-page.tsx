@@ -55,10 +55,10 @@ export function GalleryPage(): ReactNode {
             Compare stores
           </a>
           <a className="button" href="#/find">
-            Tell models apart
+            Compare models
           </a>
           <a className="button" href="#/history">
-            Judge a history
+            Check a history
           </a>
           <OpenFile />
           <ThemeToggles />
@@ -82,7 +82,7 @@ export function GalleryPage(): ReactNode {
           <TopicList
             topics={[
               ...groupByTopic(shownEntries).map(([topic]) => [topic, describeTopic(topic).title] as const),
-              [MISTAKES, "Find the mistake"],
+              [MISTAKES, "Find the bug"],
             ]}
           />
         )}
@@ -98,8 +98,8 @@ export function GalleryPage(): ReactNode {
         {found.length + mistakes.length === 0 && (search === "" || !isPairFound) && (
           <p className="gallery-empty">
             {search === ""
-              ? "No scenario was built into this page."
-              : `No scenario is found by “${search}”. Try the name of a protocol, a fault or a model.`}
+              ? "This build includes no scenarios."
+              : `No scenario matches “${search}”. Try the name of a protocol, a fault or a model.`}
           </p>
         )}
       </main>
@@ -119,13 +119,13 @@ function Courses(): ReactNode {
           <CourseSection path={path} />
           <p className="gallery-own">
             <button type="button" className="textual" onClick={() => deleteCourse(path.name)}>
-              Forget “{path.title}”
+              Remove “{path.title}”
             </button>
           </p>
         </div>
       ))}
       <p className="gallery-own">
-        <a href="#/path">Make a path of your own</a> <a href="#/class">Collect a class’s answers</a>
+        <a href="#/path">Create your own course</a> <a href="#/class">Collect a class’s answers</a>
       </p>
     </>
   );
@@ -151,13 +151,14 @@ function useRestoredState(search: string): void {
 /** Lists protocols with a seeded bug as exercises. The bugs are named only on request or in search results. */
 function KnownBad({ entries, isSearched }: KnownBadProps): ReactNode {
   return (
-    <section className="topic" aria-label="Find the mistake">
+    <section className="topic" aria-label="Find the bug">
       <header>
         <h2 id={topicHeading(MISTAKES)} tabIndex={-1}>
-          Find the mistake
+          Find the bug
         </h2>
         <p>
-          Each program breaks one rule of its protocol. Inject faults until it shows, and say which rule it is
+          Each program breaks one rule of its protocol. Inject faults to expose the bug, then identify the
+          rule
         </p>
       </header>
       {!isSearched && <ExerciseList />}
@@ -165,7 +166,7 @@ function KnownBad({ entries, isSearched }: KnownBadProps): ReactNode {
         <BugList entries={entries} />
       ) : (
         <details>
-          <summary>The mistakes by name, each with a schedule that exposes it</summary>
+          <summary>The bugs by name, each with a schedule that exposes it</summary>
           <BugList entries={entries} />
         </details>
       )}

@@ -24,7 +24,7 @@ const SPANNER = "transactions/without-commit-wait";
 export const pairs: readonly Pair[] = [
   {
     title: "CAP",
-    says: "Two stores under one partition: one refuses, the other answers",
+    says: "Two stores under one partition: one rejects requests, the other stays available",
     sides: [
       { scenario: "consistency/cp-partition", name: "refuses" },
       { scenario: "consistency/ap-partition", name: "answers" },
@@ -33,7 +33,7 @@ export const pairs: readonly Pair[] = [
   },
   {
     title: "Fencing",
-    says: "Two primaries after a partition: without fencing both take writes, with it one",
+    says: "Two primaries after a partition: both accept writes without fencing, only one with it",
     sides: [
       { scenario: PRIMARIES, name: "without fencing" },
       { scenario: PRIMARIES, name: "with fencing", set: [["cluster.options.fencing", "true"]] },
@@ -50,8 +50,8 @@ export const pairs: readonly Pair[] = [
     atUs: 3_900_000,
   },
   {
-    title: "A lease and its clock",
-    says: "A leader that answers reads alone: with a slow clock one is stale, with a good one none",
+    title: "Leases and clock drift",
+    says: "A leader serves reads under a lease: one read is stale with a slow clock, none with a good clock",
     sides: [
       { scenario: LEASE, name: "slow clock" },
       { scenario: LEASE, name: "good clock", set: [["faults[0].by", "0ppm"]] },
@@ -60,7 +60,7 @@ export const pairs: readonly Pair[] = [
   },
   {
     title: "PreVote",
-    says: "A link that fails again and again: without PreVote it deposes every leader, with it none",
+    says: "A flapping link: it deposes every leader without PreVote, and none with it",
     sides: [
       { scenario: "consensus/flapping-link", name: "without PreVote" },
       { scenario: "consensus/flapping-link-with-prevote", name: "with PreVote" },
@@ -69,7 +69,7 @@ export const pairs: readonly Pair[] = [
   },
   {
     title: "Commit wait",
-    says: "Ann is told that her post is there: before others can see it, or once they all can",
+    says: "Ann's post is acknowledged before others can see it, or only once they all can",
     sides: [
       { scenario: SPANNER, name: "without commit wait" },
       { scenario: SPANNER, name: "with commit wait", set: [["cluster.options.commitWait", "true"]] },

@@ -50,9 +50,9 @@ export function SavedRunRow({ run, isDeleted, onDelete, onUndo, onRename }: Prop
             type="button"
             className="textual"
             onClick={() => setNaming(true)}
-            aria-label={`${name === undefined ? "Keep" : "Rename"} ${shown}`}
+            aria-label={`${name === undefined ? "Save" : "Rename"} ${shown}`}
           >
-            {name === undefined ? "Keep" : "Rename"}
+            {name === undefined ? "Save" : "Rename"}
           </button>
           <button
             type="button"
@@ -98,7 +98,7 @@ function NameForm({
         onKeyDown={(event) => event.key === "Escape" && onName(undefined)}
       />
       <button type="submit" className="outline" disabled={typed.trim() === ""}>
-        Keep
+        Save
       </button>
       <button type="button" className="textual" onClick={() => onName(undefined)}>
         Cancel
@@ -107,7 +107,7 @@ function NameForm({
   );
 }
 
-/** Formats a summary such as `A first election, at 2.173 s, 3 branches, 21 Nov 2026, 13:40`. */
+/** Formats a summary such as `First election, at 2.173 s, 3 branches, 21 Nov 2026, 13:40`. */
 function formatDetails({ name, title, timeUs, branches, savedMs }: StoredRun): string {
   const when = new Date(savedMs).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
   return [

@@ -39,8 +39,8 @@ export function KeptSection(): ReactNode {
           {trouble}
         </p>
       )}
-      {list("Continue where you were", "Edited, and not kept under a name", unsaved)}
-      {list("Kept on this device", "In this browser only", named)}
+      {list("Continue where you left off", "Edited, but not saved under a name", unsaved)}
+      {list("Saved on this device", "In this browser only", named)}
     </>
   );
 }
@@ -83,10 +83,10 @@ function useSavedRunList(): SavedRunList {
     runs,
     trouble,
     remove: (run) => change(deleteStoredRun(run.id), { run, isDeleted: true }, `Deleted ${nameOf(run)}`),
-    restore: (run) => change(putStoredRun(run), { run, isDeleted: false }, `${nameOf(run)} is back`),
+    restore: (run) => change(putStoredRun(run), { run, isDeleted: false }, `Restored ${nameOf(run)}`),
     rename: (run, name) => {
       if (runs.some((other) => other.run.id !== run.id && !other.isDeleted && other.run.name === name)) {
-        setErrorMessage(`Something else is called “${name}” already.`);
+        setErrorMessage(`A saved run named “${name}” already exists.`);
         return Promise.resolve();
       }
       const renamed = { ...run, name };

@@ -14,7 +14,7 @@ export function SideBySide({ search }: { readonly search: string }): ReactNode {
     <section className="topic" aria-label="Side by side">
       <header>
         <h2>Side by side</h2>
-        <p>Two runs in step that differ in one thing</p>
+        <p>Two synchronized runs with one difference</p>
       </header>
       <ul className="pairs">
         {found.map((pair) => (

@@ -33,7 +33,7 @@ export function HandoutPage({ of }: Props): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <>
-      <PageHead title="Hand-out" />
+      <PageHead title="Handout" />
       <main className="handout">
         <p className="handout-tools">
           <label>
@@ -50,7 +50,7 @@ export function HandoutPage({ of }: Props): ReactNode {
           </button>
           <output className="quiet">
             {drawnCount < previewCount
-              ? `Drawing picture ${drawnCount + 1} of ${previewCount}…`
+              ? `Drawing figure ${drawnCount + 1} of ${previewCount}…`
               : isComputing && "Computing the results…"}
           </output>
         </p>

@@ -39,7 +39,7 @@ export function CheckOptionsForm({ question, judgement, onChange }: Props): Reac
       <label>
         Model
         <select value={model} onChange={(event) => change({ model: event.currentTarget.value || undefined })}>
-          <option value="">guessed{guessed}</option>
+          <option value="">detected{guessed}</option>
           {modelNames.map((name) => (
             <option key={name}>{name}</option>
           ))}
@@ -58,7 +58,7 @@ export function CheckOptionsForm({ question, judgement, onChange }: Props): Reac
         Initial value
         <input
           type="text"
-          placeholder="nothing"
+          placeholder="null"
           defaultValue={initial === undefined ? "" : textOf(initial)}
           onBlur={(event) => setInitial(event.currentTarget)}
           onKeyDown={(event) => {
@@ -75,7 +75,7 @@ export function CheckOptionsForm({ question, judgement, onChange }: Props): Reac
             change({ independent: value === "" ? undefined : value === "true" })
           }
         >
-          <option value="">as found</option>
+          <option value="">detected</option>
           <option value="true">values are [key value]</option>
           <option value="false">one object</option>
         </select>

@@ -51,7 +51,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
       </button>
       {hash === undefined || isFile() ? (
         <span className="quiet link-too-long">
-          {isFile() ? "A page from a file has no links" : "Too large for a link"}: send the report
+          {isFile() ? "Links are unavailable in a local file" : "Too large for a link"}: send the report
         </span>
       ) : (
         <CopyButton className="outline" what="link" text={location.href.replace(/#.*$/, hash)}>
@@ -59,7 +59,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
         </CopyButton>
       )}
       <a className="button outline" href="#/history">
-        Judge another
+        Check another
       </a>
     </CheckedHistory>
   );
@@ -92,14 +92,14 @@ function HistoryErrors({ errors }: Pick<ReturnType<typeof useHistoryCheck>, "err
   const uniqueKey = createUniqueKeys();
   return (
     <section className="history-mistakes" role="alert">
-      <h2>{errors.length === 1 ? "One thing is" : `${errors.length} things are`} wrong with this history</h2>
+      <h2>This history has {errors.length === 1 ? "1 error" : `${errors.length} errors`}</h2>
       <ol>
         {errors.slice(0, 20).map((error) => (
           <ErrorLine key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)} error={error} />
         ))}
       </ol>
       <a className="button outline" href="#/history">
-        Judge another
+        Check another
       </a>
     </section>
   );

@@ -18,9 +18,9 @@ export function CheckStatus({ phase, asked, cancel, again }: Props): ReactNode {
     <p className="judging-status" role={phase === "failed" ? "alert" : undefined}>
       {phase === "cancelled"
         ? "Cancelled."
-        : "This browser could not judge it, for lack of memory most likely. On the command line: lightcone check FILE."}{" "}
+        : "This browser could not check the history, most likely because it ran out of memory. Use the command line: lightcone check FILE."}{" "}
       <button type="button" className="textual" onClick={again}>
-        Judge it again
+        Check again
       </button>
     </p>
   );
@@ -37,7 +37,7 @@ function CheckProgress({ asked, cancel }: Pick<Props, "asked" | "cancel">): Reac
   if (seconds === 0) return <p className="judging-status" />;
   return (
     <p className="judging-status">
-      <progress aria-label="Judging" /> Judging{megabytes >= 1 && ` ${Math.round(megabytes)} MB`} for{" "}
+      <progress aria-label="Checking" /> Checking{megabytes >= 1 && ` ${Math.round(megabytes)} MB`} for{" "}
       {seconds} s{" "}
       <button type="button" className="textual" onClick={cancel}>
         Cancel

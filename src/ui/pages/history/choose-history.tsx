@@ -21,11 +21,11 @@ export function ChooseHistory({ problem }: { readonly problem: string | undefine
     openHistory({ name, content: new Blob([content]) });
   return (
     <div className="choose-history">
-      <h1>Judge a recorded history</h1>
+      <h1>Check a recorded history</h1>
       <p className="read">
-        Did your store keep its promise? Drop what your test recorded: the page tells which consistency levels
-        hold, and for one that does not, which operations prove it and what would have been right. Nothing
-        leaves this browser.
+        Drop a history that your test recorded to see which consistency levels hold. For each violation, the
+        page shows the operations that prove it and the results that would have been valid. Nothing leaves
+        this browser.
       </p>
       {problem !== undefined && <p role="alert">{problem}</p>}
       <p className="choose-ways">
@@ -50,11 +50,11 @@ export function ChooseHistory({ problem }: { readonly problem: string | undefine
         disabled={text.trim() === ""}
         onClick={() => checkText("pasted history", text)}
       >
-        Judge
+        Check
       </button>
       <p className="second">
         Formats: Jepsen, Elle, Maelstrom, Knossos, porcupine, PolySI, Plume, AWDIT, dbcop, Cobra, and JSON
-        lines as above. The content of a file tells which.
+        lines as above. The format is detected from the content.
       </p>
     </div>
   );

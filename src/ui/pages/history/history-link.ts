@@ -36,5 +36,5 @@ export async function readHistoryLink(packed: string): Promise<LinkedHistory | s
   } catch {
     // Fall through to the error below.
   }
-  return "This link cannot be read: it holds no history.";
+  return "This link cannot be read: it contains no history.";
 }

@@ -12,7 +12,7 @@ const DEFAULT_OPTIONS = { level: "all" } as const;
 
 /** Shown after a reload if the history did not fit in the URL. */
 const HISTORY_LOST_MESSAGE =
-  "This history was too large for the address, so the reload has lost it. Choose the file again.";
+  "This history was too large for the URL, so it was lost on reload. Choose the file again.";
 
 /** Checks a recorded history from a file, a link, or the clipboard in the browser. */
 export function HistoryPage({ packed }: { readonly packed: string }): ReactNode {

@@ -19,13 +19,13 @@ export interface CellLabels {
 export function formatCellLabels(cell: MatrixCell): CellLabels {
   const titles = cell.strongest.map(titleOf);
   const hasUnknownVerdict = Object.values(cell.verdicts).includes("unknown");
-  const first = titles[0] ?? (hasUnknownVerdict ? "not known" : "none of them");
+  const first = titles[0] ?? (hasUnknownVerdict ? "unknown" : "none of them");
   const strongest =
     abbreviateModels(cell.strongest) ?? (titles.length > 1 ? `${first} + ${titles.length - 1}` : first);
-  const answered = `${formatPercent(cell.answeredDuring, 0, Math.floor)} answered`;
+  const answered = `${formatPercent(cell.answeredDuring, 0, Math.floor)} available`;
   const p99 =
     cell.latencyP99Ms === null
-      ? "no answer"
+      ? "no response"
       : `p99 ${formatMetricWithUnit(Math.round(cell.latencyP99Ms), "ms")} for ${formatPercent(cell.latencyCoverage, 0, Math.floor)}`;
   const lost = cell.lost === null ? "losses unknown" : `${cell.lost} lost`;
   const models = titles.length === 0 ? first : titles.join(", ");

@@ -22,8 +22,8 @@ export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNod
       <main className="matrix-page">
         <h1>The strongest consistency of each store under each fault</h1>
         <p className="read">
-          One workload, five replicas, four clients. The fault is there from 3 s to 7 s; every cell is a run
-          that was computed here, judged against ten models, and opens with a click.
+          One workload, five replicas, four clients. The fault is active from 3 s to 7 s. Each cell is a run,
+          computed in this browser and checked against ten models. Click a cell to open its run.
         </p>
         <div className="matrix-tools">
           <SeedForm key={seed} seed={seed} onSeed={setSeed} />
@@ -86,7 +86,7 @@ function MatrixProgress({ matrix: { cells, phase, error }, onCancel, onRestart }
     );
   return (
     <p role={phase === "failed" ? "alert" : undefined}>
-      {phase === "failed" ? `The computation broke off: ${error}.` : `Cancelled after ${count}.`}{" "}
+      {phase === "failed" ? `The computation failed: ${error}.` : `Cancelled after ${count}.`}{" "}
       <button type="button" className="textual" onClick={onRestart}>
         Compute again
       </button>
@@ -192,21 +192,22 @@ function MatrixGuide(): ReactNode {
     <section className="matrix-reading" aria-label="How to read it">
       <p>
         <b>Each cell</b> names the strongest model that the history of its run satisfied (“+ 1”: and another
-        that neither implies nor is implied by it), the share of operations begun during the fault that were
-        answered, the 99th percentile of latency with the fraction of the run’s requests that it covers, and
-        how many acknowledged writes are certainly gone at the end. A run that kept a model is no proof that
-        the store always does; a run that broke it is proof that it does not.
+        that neither implies nor is implied by it), availability (the fraction of operations started during
+        the fault that got a response), the 99th percentile of latency with the fraction of the run’s requests
+        that it covers, and how many acknowledged writes are definitely lost at the end. A run that satisfies
+        a model does not prove that the store always does; a run that violates it proves that the store does
+        not.
       </p>
       <p>
-        <b>CAP</b> is read off the two columns with a partition: where a store stayed linearizable it did not
-        answer everybody, and where it answered everybody it did not stay linearizable. <b>PACELC</b> adds the
-        first column: PA or PC as measured there (P–: neither), else EL where a write is answered as fast as
-        by a single node, EC where it waits for other replicas. Clients come at a fixed rate, so whoever is
-        not answered is counted.
+        <b>CAP</b> shows in the two partition columns: a store that stayed linearizable was not available to
+        every client, and a store that was available to every client did not stay linearizable. <b>PACELC</b>{" "}
+        adds the first column: PA or PC as measured there (P–: neither), else EL where a write completes as
+        fast as on a single node, EC where it waits for other replicas. Requests arrive at a fixed rate, so
+        those that get no response are counted.
       </p>
       <p>
-        <b>Kept here is not promised:</b> R+W&gt;N with “the last write wins” is not linearizable in general,
-        as its column of clock skew shows; ABD writes back what it reads for that reason. Try other seeds.
+        <b>Passing here is not a guarantee:</b> R+W&gt;N with last write wins is not linearizable in general,
+        as the clock skew column shows; ABD writes back what it reads for that reason. Try other seeds.
       </p>
     </section>
   );

@@ -139,7 +139,7 @@ function hasOriginalSettings(run: OpenRequest["run"], { seed }: GalleryHead): bo
 function notifyPositionLoadFailed(): undefined {
   notify({
     subject: "link",
-    text: "The place in the run could not be loaded: reload when the network is back.",
+    text: "The position in the run could not be loaded. Reload when you are back online.",
   });
 }
 
@@ -172,6 +172,6 @@ function showNotices({ notice, address }: OpenRequest): void {
   const otherEngine =
     address?.v === undefined || address.v === here
       ? info?.notice
-      : `This link was made by engine ${address.v}; here it is computed by engine ${here}, which may give another run.`;
+      : `This link was created with engine ${address.v}. This page uses engine ${here}, so the run may differ.`;
   if (otherEngine !== undefined) notify({ subject: "engine", text: otherEngine });
 }

@@ -54,7 +54,7 @@ async function fromGallery(route: RunUrlParams): Promise<Result<OpenRequest, str
 
 async function fromOpenedFile(): Promise<Result<OpenRequest, string | readonly InputError[]>> {
   const opened = openedFile();
-  if (opened === undefined) return err("The file that was open here is gone: open it again");
+  if (opened === undefined) return err("The file is no longer loaded. Open it again");
   const { file, text, lesson } = opened;
   const { readFile } = await import("../../run/link/run-file.ts");
   const read = readFile(text, file);

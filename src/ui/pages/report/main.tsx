@@ -8,7 +8,7 @@ import "../../shared/theme/base.css";
 
 followTheme();
 const judgements: readonly CheckReport[] = JSON.parse(document.getElementById("judgements")!.textContent);
-document.title = `${judgements.map(({ file }) => file).join(", ")}: judged by Lightcone`;
+document.title = `${judgements.map(({ file }) => file).join(", ")}: checked by Lightcone`;
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
     <ReportPage judgements={judgements} />

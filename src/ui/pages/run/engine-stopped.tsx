@@ -13,7 +13,7 @@ export function EngineStopped(): ReactNode {
   return (
     <section className="trouble alone" role="alert" aria-label="The engine stopped">
       <header>
-        <h2>The engine stopped. This is a mistake in Lightcone, not in your scenario.</h2>
+        <h2>The engine stopped. This is a bug in Lightcone, not in your scenario.</h2>
       </header>
       <p className="trouble-message">
         <code>{bug?.message}</code>
@@ -26,7 +26,7 @@ export function EngineStopped(): ReactNode {
           </dd>
           <dt>after event</dt>
           <dd>{formatInteger(Math.max(0, bug?.event ?? 0))}</dd>
-          <dt>to repeat it</dt>
+          <dt>to reproduce</dt>
           <dd>
             <code>{info.command}</code> <CopyButton text={info.command} what="the command" />
           </dd>
@@ -34,7 +34,7 @@ export function EngineStopped(): ReactNode {
       )}
       {source !== undefined && (
         <button type="button" className="outline" onClick={() => void openRun(source)}>
-          Start the engine again
+          Restart the engine
         </button>
       )}
     </section>

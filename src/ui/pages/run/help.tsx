@@ -9,7 +9,7 @@ import "./help.css";
 /** Shows the keyboard shortcuts and the run's modeling assumptions. */
 export function Help(): ReactNode {
   return (
-    <Dialog title="Keys and assumptions" className="help" onClose={() => setView({ isHelpOpen: false })}>
+    <Dialog title="Shortcuts and assumptions" className="help" onClose={() => setView({ isHelpOpen: false })}>
       <div className="help-columns">
         <Keys />
         <Assumptions />
@@ -22,7 +22,7 @@ function Keys(): ReactNode {
   const singleKeys = useView((state) => state.singleKeys);
   return (
     <section>
-      <h3>Keys</h3>
+      <h3>Keyboard shortcuts</h3>
       <dl>
         {SHORTCUT_ROWS.map(({ keys, does, single }) => (
           <div key={keys} className={single && !singleKeys ? "off" : ""}>
@@ -44,7 +44,7 @@ function Keys(): ReactNode {
           checked={singleKeys}
           onChange={(event) => setView({ singleKeys: event.currentTarget.checked })}
         />
-        Single letters act while the timeline or the diagram has focus
+        Enable single-key shortcuts while the timeline or the diagram has focus
       </label>
     </section>
   );

@@ -20,16 +20,16 @@ export function InputErrors(): ReactNode {
       <section
         className={`trouble ${hasRun ? "" : "alone"}`}
         role="alert"
-        aria-label="The document cannot be used"
+        aria-label="The scenario is invalid"
       >
         <header>
           <h2>
-            {errors.length === 1 ? "One thing" : `${errors.length} things`} to correct
-            {hasRun ? "; the run stays as it is" : ""}
+            {errors.length === 1 ? "1 error" : `${errors.length} errors`} to fix
+            {hasRun ? "; the run is unchanged" : ""}
           </h2>
           {hasRun && refused !== undefined && (
             <button type="button" className="outline" onClick={openInEditor}>
-              Correct the text
+              Fix the text
             </button>
           )}
           {hasRun && (

@@ -8,8 +8,8 @@ export function NoEventsNotice(): ReactNode {
   return (
     <div className="table-empty">
       <p className="quiet">
-        This run counts its messages and operations, and does not keep them one by one: so a long one stays
-        light. Charts and the stage show them as numbers.
+        This run counts its messages and operations instead of recording each one, which saves memory in long
+        runs. The charts and the topology show the counts.
       </p>
       <p>
         <button
@@ -18,7 +18,7 @@ export function NoEventsNotice(): ReactNode {
           disabled={isReadOnly}
           onClick={() => void edit({ do: "set", path: "run.record", value: "full" })}
         >
-          Keep every event
+          Record every event
         </button>
       </p>
     </div>

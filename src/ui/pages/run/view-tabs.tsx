@@ -95,8 +95,8 @@ function TallToggle(): ReactNode {
       type="button"
       className="small"
       aria-pressed={isTall}
-      aria-label="Hide the stage"
-      title={isTall ? "Show the stage" : "Hide the stage"}
+      aria-label="Hide the topology"
+      title={isTall ? "Show the topology" : "Hide the topology"}
       onClick={() => setView({ isViewTall: !isTall })}
     >
       {isTall ? <ChevronDownIcon /> : <ChevronUpIcon />}

@@ -16,7 +16,7 @@ export function measureTitle(measure: Measure, units: Units): string {
   const { kind, name } = measure;
   if (kind === "check") return `${name}: runs in which it holds, %`;
   if (kind === "claim") return `“${name.replace(/\.$/, "")}”: runs that meet its condition, %`;
-  if (isProportionMeasure(measure, units)) return `${name}: share of runs, %`;
+  if (isProportionMeasure(measure, units)) return `${name}: fraction of runs, %`;
   const unit = units[name] ?? "";
   return `${name}: average of runs${unit === "" ? "" : `, ${unit}`}`;
 }
@@ -53,7 +53,7 @@ export function formatCellEstimate(
   const { value, low, high, runs = 0, tooFew } = estimate;
   if (tooFew !== undefined) return formatTooFew(tooFew, estimate.coverage);
   if (all === 0) return "no run yet";
-  const gave = measure.kind === "metric" ? "gave a number" : "could decide it";
+  const gave = measure.kind === "metric" ? "had a value" : "were conclusive";
   const stoppedEarly = all - runs - (estimate.missing ?? all - runs);
   const stopped =
     stoppedEarly === 0 ? "" : `; ${formatInteger(stoppedEarly)} stopped early (raise run.limits)`;

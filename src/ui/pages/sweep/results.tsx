@@ -106,8 +106,8 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
                 {`${isNumericAxis(vary[0]![1]) ? "Band" : "Line"}: 95% confidence.`}
                 {hasDeciles &&
                   isNumericAxis(vary[0]![1]) &&
-                  " Dashed: at most one run in ten is worse or has no number."}
-                {summaries.some((one) => isPartial(one, measure)) && " Hollow: not every run has a number."}
+                  " Dashed: at most one run in ten is worse or has no value."}
+                {summaries.some((one) => isPartial(one, measure)) && " Hollow: some runs have no value."}
               </span>
             </figcaption>
             <Curve {...common} axis={0} height={280} />

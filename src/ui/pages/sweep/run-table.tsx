@@ -64,7 +64,7 @@ export function RunTable(props: Props): ReactNode {
         </span>
         {all.length > INITIAL_ROWS && (
           <button type="button" className="textual" onClick={() => setLong(!isLong)}>
-            {isLong ? "Few" : `All ${formatInteger(all.length)}`}
+            {isLong ? "Fewer" : `All ${formatInteger(all.length)}`}
           </button>
         )}
       </p>

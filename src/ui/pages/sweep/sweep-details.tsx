@@ -49,9 +49,9 @@ export function SweepDetails({ document, address, sweep, onChange }: Props): Rea
             : [...lists, ["a sample", `${formatInteger(plan.points)}, ${SAMPLE_METHOD_LABELS[plan.method]}`]]
         }
       />
-      {allHeld.length > 0 && <h3>Held</h3>}
+      {allHeld.length > 0 && <h3>Fixed</h3>}
       <DefinitionList facts={allHeld} />
-      <h3>Repeated</h3>
+      <h3>Replications</h3>
       <DefinitionList facts={[["seeds", seeds === 1 ? "1" : `1 to ${formatInteger(seeds)}`]]} />
       <RunLength {...{ document, vary }} />
       <Progress sweep={sweep} />
@@ -123,7 +123,7 @@ function Progress({ sweep }: Pick<Props, "sweep">): ReactNode {
       )}
       {(phase === "paused" || phase === "failed") && (
         <button type="button" className="textual" onClick={goOn}>
-          Go on
+          Resume
         </button>
       )}
     </div>

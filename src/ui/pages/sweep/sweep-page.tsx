@@ -28,7 +28,7 @@ export function SweepPage({ of, query }: { readonly of: string; readonly query: 
   const document = useSweepScenario(address);
   return (
     <>
-      <PageHead title="Sweep: what do the settings change?" />
+      <PageHead title="Parameter sweep" />
       {typeof document === "string" ? (
         <main className="sweep-refused">
           <p className="sweep-answer">There is nothing to sweep.</p>
@@ -158,8 +158,8 @@ function SweepView({ document, address, asked, setAddress }: SweepProps): ReactN
       <main>
         {plan === undefined || sweep?.runs === undefined || sweep.prepared === undefined ? (
           <p className="sweep-empty">
-            Every combination of values is run with every seed. Whatever a number is made of can be opened as
-            a run, at the moment that it is about.
+            Every combination of values is run with every seed. You can open each run behind a result at the
+            relevant time.
           </p>
         ) : (
           <Results

@@ -18,12 +18,12 @@ const PROJECTOR_CHAR_WIDTH = 10;
 /** Candidate labels for each zone, longest first. The first one that fits is shown. */
 const ZONE_LABELS = {
   unknown: [],
-  back: ["comes back by itself", "comes back"],
+  back: ["recovers on its own", "recovers"],
   unconfirmed: ["most runs recover, no safe load confirmed", "most runs recover"],
   risky: ["may not recover", "at risk"],
-  fragile: ["works until something happens, then stays down", "stays down after a fault", "stays down"],
+  fragile: ["works until a fault, then stays down", "stays down after a fault", "stays down"],
   nearCapacity: ["stays down, may be over capacity", "may be over capacity"],
-  tooMuch: ["too much at any time", "too much"],
+  tooMuch: ["over capacity even without faults", "over capacity"],
 } as const satisfies Record<string, readonly string[]>;
 
 interface Props {
@@ -111,7 +111,7 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
       {isFree(top) && (
         <text className="quiet" x={scale(top)} y="64" textAnchor="end">
           {formatInteger(top)}
-          {scale(top) - here > 2 * NUMBER_WIDTH && " a second"}
+          {scale(top) - here > 2 * NUMBER_WIDTH && " per second"}
         </text>
       )}
     </>
@@ -134,7 +134,7 @@ export function BandLegend({ load }: Pick<LoadSearchPlan, "load">): ReactNode {
         <svg width="28" height="16" aria-hidden="true">
           <circle cx="14" cy="8" r="6" />
         </svg>
-        this run, {formatRequestRate(load)} a second
+        this run, {formatRequestRate(load)} per second
       </li>
     </ul>
   );

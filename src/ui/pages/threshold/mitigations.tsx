@@ -17,8 +17,8 @@ export function MitigationList({ tried }: { readonly tried: MitigationResults })
   return (
     <section className="remedies">
       <h2>
-        {list.length === 1 ? "A remedy" : `${spellNumber(list.length)} remedies`} at {formatRequestRate(load)}{" "}
-        requests a second
+        {list.length === 1 ? "One mitigation" : `${spellNumber(list.length)} mitigations`} at{" "}
+        {formatRequestRate(load)} requests per second
       </h2>
       <p className="second">
         {list.every(({ isFromStart }) => isFromStart)
@@ -27,10 +27,10 @@ export function MitigationList({ tried }: { readonly tried: MitigationResults })
             !list.some(({ isFromStart }) => isFromStart) &&
             `Each starts at ${formatTimestamp(list[0]!.atUs)} of the same run. `}
         {times.size === 1 && `Requests are counted from ${formatTimestamp(list[0]!.atUs)}. `}
-        Recovery time counts from the end of the last fault; a remedy does not restart it. Green are the
-        requests of each moment that succeed; the dotted line is what is asked.
+        Recovery time counts from the end of the last fault; a mitigation does not restart it. Green shows
+        goodput; the dotted line shows the request rate.
         {baseline !== undefined &&
-          ` Left alone, ${formatInteger(baseline.errors)} of ${formatInteger(baseline.asked)} requests end in an error, after ${formatInteger(baseline.retries)} retries.`}
+          ` Without mitigation, ${formatInteger(baseline.errors)} of ${formatInteger(baseline.asked)} requests end in an error, after ${formatInteger(baseline.retries)} retries.`}
       </p>
       <ol>
         {list.map((remedy) => (

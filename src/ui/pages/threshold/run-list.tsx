@@ -18,8 +18,8 @@ export function RunList({ runs, onOpen }: Props): ReactNode {
         <table>
           <thead>
             <tr>
-              <th scope="col">a second</th>
-              <th scope="col">came back: seeds</th>
+              <th scope="col">requests/s</th>
+              <th scope="col">recovered: seeds</th>
               <th scope="col">stayed down: seeds</th>
               <th scope="col">inconclusive: seeds</th>
             </tr>

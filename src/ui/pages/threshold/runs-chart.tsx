@@ -135,8 +135,8 @@ const MARKS = {
 } as const;
 
 function formatRunTitle({ at, seed, didHold }: ThresholdRun): string {
-  const end = didHold === undefined ? "inconclusive" : didHold ? "comes back" : "stays down";
-  return `${formatTestedLoad(at)} a second, seed ${seed}: ${end}`;
+  const end = didHold === undefined ? "inconclusive" : didHold ? "recovers" : "stays down";
+  return `${formatTestedLoad(at)} per second, seed ${seed}: ${end}`;
 }
 
 interface IntervalProps {

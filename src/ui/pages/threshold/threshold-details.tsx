@@ -33,14 +33,14 @@ export function ThresholdDetails({ boundary }: { readonly boundary: ThresholdPag
       <DefinitionList
         facts={[[parameter, `${rangeValue(range, range.low)} to ${rangeValue(range, range.high)}`]]}
       />
-      <h3>Held</h3>
+      <h3>Fixed</h3>
       <DefinitionList facts={held} />
-      <h3>Comes back</h3>
+      <h3>Recovery condition</h3>
       <p>
         goodput, latency and backlogs return to normal; a run that is still draining is extended up to
         eightfold
       </p>
-      <h3>Repeated</h3>
+      <h3>Replications</h3>
       <DefinitionList
         facts={[
           ["runs with faults", formatInteger(soFar?.runs.length ?? 0)],

@@ -50,7 +50,7 @@ export function summarizeThreshold(
   const [, { low, high }] = question.vary;
   if (result === undefined)
     return {
-      says: "Up to which load?",
+      says: "No result yet.",
       more: `The first runs are spread from ${formatRequestRate(low)} to ${formatRequestRate(high)} requests per second.`,
     };
   const threshold = describeThreshold(question, result);
@@ -130,7 +130,7 @@ function describeThreshold(
         says: "Recovery is not monotonic in the load.",
         more: `${formatLoadRange(lower)} the system recovers in ${formatPassed(lower)} conclusive runs, ${formatLoadRange(higher).toLowerCase()} in ${formatPassed(higher)}.`,
         ...(end > range.low && {
-          next: { words: "Look at the lower loads alone", change: { range: between(range.low, end) } },
+          next: { words: "Search only the lower loads", change: { range: between(range.low, end) } },
         }),
       };
     }

@@ -29,7 +29,7 @@ export function BoundaryPage({ of, query }: { readonly of: string; readonly quer
   const isRefused = question === undefined && error !== undefined;
   return (
     <>
-      <PageHead title="Up to which load does it come back by itself?" />
+      <PageHead title="Recovery threshold" />
       <div className="boundary-page">
         {!isRefused && (
           <aside className="boundary-facts" aria-label="What was run">
@@ -46,7 +46,7 @@ export function BoundaryPage({ of, query }: { readonly of: string; readonly quer
         <main>
           {isRefused ? (
             <>
-              <p className="boundary-answer">There is no breaking point to look for.</p>
+              <p className="boundary-answer">There is no recovery threshold to search for.</p>
               <p className="boundary-more" role="alert">
                 {error}
               </p>
@@ -73,7 +73,7 @@ interface ThresholdResultsProps {
 function ThresholdResults({ address, boundary }: ThresholdResultsProps): ReactNode {
   const { from, question, soFar } = boundary;
   if (from === undefined || question === undefined || soFar === undefined)
-    return <p className="boundary-answer">Up to which load?</p>;
+    return <p className="boundary-answer">No result yet.</p>;
   const { says, more, caveat, next } = summarizeThreshold(question, soFar.result, soFar.isSettled);
   // A longer duration does not help runs that exceed their budget.
   const isOverBudget = soFar.result?.kind === "undecided" && soFar.runs.some((run) => run.hasStoppedEarly);
@@ -136,7 +136,7 @@ function Progress({ boundary }: Pick<ThresholdResultsProps, "boundary">): ReactN
         {soFar?.isSettled === true ? (
           <>
             <progress aria-label="Further runs" />
-            {tried === undefined ? "Which load is too much without any fault?" : "What would help?"}
+            {tried === undefined ? "Measuring capacity without faults…" : "Trying mitigations…"}
           </>
         ) : (
           <>
@@ -153,10 +153,10 @@ function Progress({ boundary }: Pick<ThresholdResultsProps, "boundary">): ReactN
   return (
     <p className="boundary-progress" role={phase === "failed" ? "alert" : undefined}>
       {phase === "failed"
-        ? `The computation broke off: ${error}.`
+        ? `The computation failed: ${error}.`
         : `Cancelled after ${formatInteger(runs)} runs.`}
       <button type="button" className="textual" onClick={goOn}>
-        Go on
+        Resume
       </button>
     </p>
   );

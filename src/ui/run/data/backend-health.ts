@@ -9,7 +9,7 @@ interface Change {
 /**
  * Matches a load balancer's notes about its backends. A backend that is out, ejected, or draining gets no new requests.
  */
-const HEALTH = /^(.+) (is out|is ejected|drains|is back)$/;
+const HEALTH = /^(.+) (is marked unhealthy|is ejected|is draining|is back in rotation)$/;
 
 /** Tracks when backends were out of a load balancer's rotation, based on its `health` notes. */
 export class BackendHealthHistory {
@@ -23,7 +23,7 @@ export class BackendHealthHistory {
     this.#changes.set(name, byBalancer);
     const changes = byBalancer.get(node) ?? [];
     byBalancer.set(node, changes);
-    changes.push({ timeUs, isOut: what !== "is back" });
+    changes.push({ timeUs, isOut: what !== "is back in rotation" });
   }
 
   /** Returns whether any load balancer has the backend out of rotation at the given time. */

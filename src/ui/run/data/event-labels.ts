@@ -10,12 +10,12 @@ export function formatEventLabel(info: RunInfo, { columns, faults }: RunData, ev
   const peer = info.nodes[columns.peer[event]!]?.name ?? "";
   const tag = info.tags[columns.tag[event]!]?.name ?? "";
   if (kind === EventKind.start) return `${node} starts`;
-  if (kind === EventKind.deliver) return `${node} hears ${tag} from ${peer}`;
+  if (kind === EventKind.deliver) return `${node} receives ${tag} from ${peer}`;
   if (kind === EventKind.timer) return `${node}: the ${tag} timer fires`;
   if (kind === EventKind.disk) return `${node}: the disk has synced`;
   if (kind === EventKind.disconnect) return formatDisconnect(node, peer, tag);
   if (isDrop(kind)) return `${tag} from ${peer} to ${node} is dropped: ${formatDropReason(kind)}`;
-  return formatFaultLabel(faults.texts.get(event) ?? "a fault").replace(OPERATION, "operation by hand: ");
+  return formatFaultLabel(faults.texts.get(event) ?? "a fault").replace(OPERATION, "manual operation: ");
 }
 
 /** Prefix of the notes for operations in the fault plan. They are recorded as faults but are not faults. */

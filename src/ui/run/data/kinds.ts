@@ -37,7 +37,7 @@ export function formatDropReason(kind: number): string {
   if (kind === EventKind.dropCut) return "no link";
   if (kind === EventKind.dropDown) return "node is down";
   if (kind === EventKind.dropOverflow) return "buffer full";
-  if (kind === EventKind.dropFault) return "dropped by hand";
+  if (kind === EventKind.dropFault) return "dropped manually";
   if (kind === EventKind.dropClosed) return "connection closed";
   return "lost";
 }

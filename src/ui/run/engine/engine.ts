@@ -36,6 +36,6 @@ export function startEngine(onCrash: (message: string) => void): Engine {
     event.preventDefault();
     crash(event.message || "the engine's worker could not be loaded");
   });
-  worker.addEventListener("messageerror", () => crash("an answer of the engine could not be read"));
+  worker.addEventListener("messageerror", () => crash("a response from the engine could not be read"));
   return { ask: (request) => tracker.await(request(api)), stop };
 }

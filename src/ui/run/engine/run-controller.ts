@@ -115,7 +115,7 @@ export function inject(faultYaml: string): Promise<readonly InputError[]> {
  */
 export async function edit(change: Change, showsErrors = true): Promise<readonly InputError[]> {
   if (isHidden("changes")) {
-    notify({ subject: "class", text: "This run was prepared for a class and is not to be changed." });
+    notify({ subject: "class", text: "This run was prepared for a class and is read-only." });
     return [];
   }
   const { untilUs = Infinity } = runNow().info ?? {};

@@ -12,13 +12,13 @@ export async function pack(text: string): Promise<string> {
 
 /** Decodes packed text, or returns an error message. */
 export async function unpack(packed: string): Promise<Result<string, string>> {
-  if (!/^[\w-]*$/.test(packed)) return err("it has characters that no link has");
+  if (!/^[\w-]*$/.test(packed)) return err("it contains invalid characters");
   try {
     const bytes = fromBase64Url(packed);
     const inflated = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
     return await readText(inflated);
   } catch {
-    return err("it is cut off or damaged");
+    return err("it is truncated or corrupted");
   }
 }
 
@@ -31,7 +31,7 @@ async function readText(stream: ReadableStream<Uint8Array>): Promise<Result<stri
     size += part.value.length;
     if (size > MAX_BYTES) {
       void reader.cancel().catch(() => undefined);
-      return err(`it unfolds into more than ${MAX_BYTES / 1e6} MB`);
+      return err(`it decompresses to more than ${MAX_BYTES / 1e6} MB`);
     }
     text += decoder.decode(part.value, { stream: true });
   }

@@ -93,7 +93,7 @@ async function compareState(expected: string, isCanceled: () => boolean): Promis
   if (found !== expected)
     notify({
       subject: "result",
-      text: `This is another state than the one that was shared: ${found} here, ${expected} there.`,
+      text: `This state differs from the one that was shared: found ${found}, expected ${expected}.`,
     });
 }
 
@@ -109,7 +109,7 @@ export function compareFingerprint(expected: string | undefined): void {
       if (fingerprint !== expected)
         notify({
           subject: "result",
-          text: `This is another run than the one that was shared: ${fingerprint} here, ${expected} there.`,
+          text: `This run differs from the one that was shared: found ${fingerprint}, expected ${expected}.`,
         });
     }
   };

@@ -25,7 +25,7 @@ export async function readLink(packed: string, findText: FindText): Promise<Resu
   try {
     json = JSON.parse(text.value);
   } catch {
-    return err("This link cannot be read: it is cut off or damaged");
+    return err("This link cannot be read: it is truncated or corrupted");
   }
   return readState(json, "This link", findText);
 }
@@ -50,15 +50,15 @@ export async function readState(
   });
 }
 
-const SCENARIO_CHANGED_NOTICE = "The scenario was changed since this was made: the run may be another one.";
+const SCENARIO_CHANGED_NOTICE = "The scenario has changed since this was created, so the run may differ.";
 
 function migrate(json: unknown): Result<JsonObject, string> {
   const version = isObject(json) ? json["link"] : undefined;
   if (!isObject(json) || typeof version !== "number" || !Number.isInteger(version) || version < 0)
-    return err("it is not one of Lightcone's");
+    return err("it is not in a Lightcone format");
   if (version > LINK_VERSION)
     return err(
-      `it was made by a newer Lightcone (format ${version}; this one knows up to ${LINK_VERSION}). Reload the page to get the newest`,
+      `it was created by a newer Lightcone (format ${version}; this version supports up to ${LINK_VERSION}). Reload the page to update`,
     );
   return ok(migrations.slice(version).reduce((older, step) => step(older), json));
 }

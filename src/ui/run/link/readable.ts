@@ -41,8 +41,7 @@ export function fromReadable(
   if (!timeUs.ok) return timeUs;
   const seenUs = seen === undefined ? ok(undefined) : parseTime(seen);
   if (!seenUs.ok) return seenUs;
-  if (event !== undefined && !/^\d{1,15}$/.test(event))
-    return err(`"${event}" is not the number of an event`);
+  if (event !== undefined && !/^\d{1,15}$/.test(event)) return err(`"${event}" is not an event number`);
   const selected = select === undefined ? selection : parseSelection(select, nodes);
   if (selected === undefined) return err(`there is nothing called "${select}" to select`);
   return ok({

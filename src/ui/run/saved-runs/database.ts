@@ -64,11 +64,11 @@ function openRunDatabase(): Promise<RunDatabase> {
 function formatStorageError(error: unknown): string {
   const name = error instanceof DOMException ? error.name : "";
   if (name === "QuotaExceededError")
-    return "There is no room left for this page on this device. Delete something that is kept, or download a run file.";
+    return "Browser storage for this page is full. Delete a saved run, or download a run file.";
   const isForbidden = ["SecurityError", "InvalidStateError", "NotAllowedError", "UnknownError"].includes(
     name,
   );
   if (isForbidden || globalThis.indexedDB === undefined)
-    return "This browser keeps nothing for this page: the window is private, or storage is switched off. A run file keeps as much.";
-  return `Nothing can be kept in this browser: ${error instanceof Error ? error.message : String(error)}.`;
+    return "Browser storage is unavailable: the window is private, or storage is disabled. Download a run file instead.";
+  return `Cannot save in this browser: ${error instanceof Error ? error.message : String(error)}.`;
 }

@@ -7,7 +7,7 @@ import { findStoredRun } from "./stored-runs.ts";
 export async function loadStoredRun(id: string): Promise<Result<DecodedLink, string>> {
   const found = await findStoredRun(id);
   if (!found.ok) return found;
-  if (found.value === undefined) return err("The run kept under this address is no longer on this device");
-  const { state, name = "What was kept" } = found.value;
+  if (found.value === undefined) return err("The saved run at this URL is no longer on this device");
+  const { state, name = "The saved run" } = found.value;
   return readState(state, name, galleryText);
 }

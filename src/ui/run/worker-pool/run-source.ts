@@ -56,7 +56,7 @@ async function fromLink({ of, set: common = [] }: ScenarioRef): Promise<Result<R
   if (!read.ok) return err(`${read.error}.`);
   const { run } = read.value.state;
   if (run.shown !== 0)
-    return err("This link shows a branch: open it in the laboratory, and come here from there.");
+    return err("This link points to a branch. Open it on the run page, and start the experiment from there.");
   const { file, text, engine } = run;
   const source = { file, text, set: [...run.set, ...common] };
   return ok({

@@ -13,7 +13,7 @@ export function CopyByHand(): ReactNode {
       className="copy-by-hand"
       onClose={() => useDeniedCopy.setState({ refused: undefined })}
     >
-      <p>The browser does not let this page copy. The text is selected: press Ctrl+C, or ⌘C on a Mac.</p>
+      <p>The browser blocked clipboard access. The text is selected: press Ctrl+C, or ⌘C on a Mac.</p>
       <textarea
         readOnly
         rows={4}

@@ -44,7 +44,7 @@ export function onDemandWithoutSuspense<P extends object>(
 function NotLoaded(): ReactNode {
   return (
     <p className="not-loaded" role="alert">
-      This part of the page could not be loaded. Reload the page when the network is back.
+      This part of the page could not be loaded. Reload the page when you are back online.
     </p>
   );
 }

@@ -11,9 +11,9 @@ export async function registerServiceWorker(): Promise<void> {
   const offer = (waiting: ServiceWorker): void =>
     notify({
       subject: "version",
-      text: "A newer Lightcone is here.",
+      text: "A new version of Lightcone is available.",
       action: {
-        word: "Reload with it",
+        word: "Reload to update",
         run: () => {
           isReloadRequested = true;
           // `ServiceWorker.postMessage` takes no target origin.
@@ -39,5 +39,5 @@ export async function registerServiceWorker(): Promise<void> {
 const changedElsewhere = {
   subject: "version",
   text: "Another tab has loaded a newer Lightcone.",
-  action: { word: "Reload with it", run: () => location.reload() },
+  action: { word: "Reload to update", run: () => location.reload() },
 };

@@ -5,5 +5,5 @@ import { addBookmarkAtPlayhead } from "../../run/state/bookmarks-store.ts";
 /** Bookmarks the playhead position and announces it to screen readers. */
 export function bookmarkAndAnnounce(): void {
   const mark = addBookmarkAtPlayhead();
-  if (mark !== undefined) announce(`Marked ${formatTimestamp(mark.timeUs)}: ${mark.name}`);
+  if (mark !== undefined) announce(`Bookmarked ${formatTimestamp(mark.timeUs)}: ${mark.name}`);
 }

@@ -10,11 +10,11 @@ import "./marks.css";
 export function BookmarkList(): ReactNode {
   const marks = useBookmarks((state) => state.marks);
   return (
-    <section className="panel marks" aria-label="Marks">
+    <section className="panel marks" aria-label="Bookmarks">
       <h2 className="panel-label">
-        <span>Marks</span>
+        <span>Bookmarks</span>
         <button type="button" className="textual" onClick={bookmarkAndAnnounce}>
-          Mark this moment
+          Bookmark this time
         </button>
       </h2>
       <ul>
@@ -26,14 +26,14 @@ export function BookmarkList(): ReactNode {
             </button>
             <input
               type="text"
-              aria-label={`Name of the mark at ${formatSeconds(mark.timeUs)} s`}
+              aria-label={`Name of the bookmark at ${formatSeconds(mark.timeUs)} s`}
               value={mark.name}
               onChange={(event) => renameBookmark(mark.event, event.currentTarget.value)}
             />
             <button
               type="button"
               className="small"
-              aria-label={`Forget ${mark.name}`}
+              aria-label={`Delete ${mark.name}`}
               onClick={() => deleteBookmark(mark.event)}
             >
               <CloseIcon />

@@ -25,7 +25,7 @@ export function BranchList({ children }: { readonly children: ReactNode }): Reac
           onInteractOutside={(event) => isOpener(event.target) && event.preventDefault()}
         >
           <h2>Branches</h2>
-          <p className="quiet">Each change in the past makes a branch; the old future stays here.</p>
+          <p className="quiet">Changing the past creates a branch. The original run stays here.</p>
           <ul>
             {inTreeOrder(info?.branches ?? []).map(({ branch, depth }) => (
               <Branch key={branch.id} branch={branch} depth={depth} isShown={branch.id === info?.branch} />
@@ -105,13 +105,9 @@ function BranchDetails({ branch, isShown }: Omit<BranchProps, "depth">): ReactNo
   const fingerprint = useRun((state) => (isShown ? state.fingerprint : undefined)) ?? branch.fingerprint;
   const { name, what, divergeUs, parent, computedUs } = branch;
   const facts = [
-    isShown ? "on the page" : "",
+    isShown ? "shown" : "",
     what === name ? "" : what,
-    parent === undefined
-      ? ""
-      : divergeUs === Infinity
-        ? "changes nothing"
-        : `from ${formatSeconds(divergeUs)} s`,
+    parent === undefined ? "" : divergeUs === Infinity ? "no changes" : `from ${formatSeconds(divergeUs)} s`,
   ].filter(Boolean);
   return (
     <span className="branch-facts">
@@ -176,7 +172,7 @@ function NameField({
         }}
       />
       <button type="submit" className="small">
-        Keep
+        Save
       </button>
     </form>
   );

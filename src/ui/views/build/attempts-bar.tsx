@@ -9,7 +9,7 @@ const WIDTH = 240;
 /** Draws the timeline of a call that gets no response, with one bar per attempt that lasts until its timeout. */
 export function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
   const attempts = attemptsOf(policy);
-  if (attempts === undefined) return <p className="attempts second">It waits until there is an answer.</p>;
+  if (attempts === undefined) return <p className="attempts second">Waits indefinitely for a response.</p>;
   const { timeoutUs, waitsUs, tries } = attempts;
   const starts = [0];
   for (const waitUs of waitsUs) starts.push(starts.at(-1)! + timeoutUs + waitUs);
@@ -32,10 +32,10 @@ export function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
       </svg>
       <figcaption className="xs second">
         {isWhole
-          ? `No answer: an error within ${formatTime(endUs)}`
+          ? `No response: fails within ${formatTime(endUs)}`
           : tries === Infinity
-            ? "No answer: it asks again and again"
-            : `No answer: an error after ${tries} tries`}
+            ? "No response: retries indefinitely"
+            : `No response: fails after ${tries} attempts`}
       </figcaption>
     </figure>
   );

@@ -10,12 +10,12 @@ import type { Kind } from "./systems.ts";
 import "./build.css";
 
 const COMPONENT_TYPES: readonly { readonly kind: Kind; readonly title: string; readonly says: string }[] = [
-  { kind: "clients", title: "Clients", says: "ask, give up, ask again" },
-  { kind: "load-balancer", title: "Balancer", says: "spreads requests over many" },
-  { kind: "service", title: "Service", says: "works in slots, lets the rest wait" },
-  { kind: "cache", title: "Cache", says: "answers what it has seen" },
-  { kind: "queue", title: "Queue", says: "keeps updates for later" },
-  { kind: "store", title: "Store", says: "five nodes that agree" },
+  { kind: "clients", title: "Clients", says: "request, time out, retry" },
+  { kind: "load-balancer", title: "Balancer", says: "distributes requests" },
+  { kind: "service", title: "Service", says: "serves and queues requests" },
+  { kind: "cache", title: "Cache", says: "serves repeated reads" },
+  { kind: "queue", title: "Queue", says: "buffers updates" },
+  { kind: "store", title: "Store", says: "five-node consensus" },
 ];
 
 /** Lists the available components. Clicking one adds it to the running scenario, wired to the selected component. */
@@ -40,7 +40,7 @@ export function BuildPanel(): ReactNode {
       <Trial />
       <DragWire />
       <p className="build-foot">
-        <a href="#/gallery">Begin with an example</a>
+        <a href="#/gallery">Start with an example</a>
       </p>
     </section>
   );

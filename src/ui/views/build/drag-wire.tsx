@@ -30,7 +30,7 @@ export function DragWire(): ReactNode {
       <circle cx={x0} cy={y0} r="4.5" />
       <path d={`M${x0} ${y0}C${x0 + bend} ${y0} ${x1 - bend} ${y1} ${x1} ${y1}`} />
       <text x={x1} y={y1 - 14} className="mid tb halo">
-        {to === undefined ? `${from} calls …` : `let go: ${from} calls ${to}`}
+        {to === undefined ? `${from} calls …` : `release: ${from} calls ${to}`}
       </text>
     </svg>
   );

@@ -7,7 +7,7 @@ export function EditError({ at }: { readonly at: BuilderSection }): ReactNode {
   useEffect(() => () => useRejectedEdit.setState({ why: "" }), []);
   return (
     <p className="build-refused" role="alert">
-      {why !== "" && `Not done: ${why}.`}
+      {why !== "" && `Not applied: ${why}.`}
     </p>
   );
 }

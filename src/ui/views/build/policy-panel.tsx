@@ -40,21 +40,21 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
         call policy
       </legend>
       <label className="build-like">
-        Who gets no answer behaves
+        Policy preset
         <select
           value={preset}
           onChange={({ currentTarget: { value } }) =>
             change(
               (before) => withPreset(before, value),
-              value === "" ? `${name} behave as written` : `${name} behave as ${value} does`,
+              value === "" ? `${name} uses a custom policy` : `${name} uses the ${value} preset`,
             )
           }
         >
-          <option value="">as written here</option>
-          {preset !== "" && !presetNames.includes(preset) && <option value={preset}>as {preset} does</option>}
+          <option value="">custom</option>
+          {preset !== "" && !presetNames.includes(preset) && <option value={preset}>{preset}</option>}
           {presetNames.map((one) => (
             <option key={one} value={one}>
-              as {one} does
+              {one}
             </option>
           ))}
         </select>
@@ -70,7 +70,7 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
           commit={(text) =>
             change(
               (before) => withValue(before, field, text),
-              `${field.label} of ${name}: ${text || "as usual"}`,
+              `${field.label} of ${name}: ${text || "default"}`,
             )
           }
         />

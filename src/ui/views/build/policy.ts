@@ -52,7 +52,7 @@ export const POLICY_FIELDS: readonly PolicyField[] = [
 ];
 
 /** Shown instead of a number when attempts are unlimited. */
-const UNLIMITED = "no end";
+const UNLIMITED = "unlimited";
 
 export const presetNames: readonly string[] = Object.keys(policyPresets);
 

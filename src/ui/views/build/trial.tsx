@@ -40,7 +40,7 @@ export function Trial(): ReactNode {
           <button
             type="button"
             className="textual xs"
-            onClick={() => void applyBuilderEdit("trial", withoutTrial, "Without a trial")}
+            onClick={() => void applyBuilderEdit("trial", withoutTrial, "Trial ended")}
           >
             End the trial
           </button>
@@ -81,7 +81,7 @@ function Result({ text, what }: { readonly text: string; readonly what: string }
         </b>
       )}
       {words !== undefined && summary?.before !== undefined && summary.before !== summary.words && (
-        <span className="xs second">before your last move: {summary.before}</span>
+        <span className="xs second">before your last edit: {summary.before}</span>
       )}
     </output>
   );

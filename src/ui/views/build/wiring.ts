@@ -34,7 +34,7 @@ export function removeComponent(data: Data, name: string): Data | string {
   if (gone === undefined) return data;
   const callers = componentsOf(data).filter(({ calls }) => calls.includes(name));
   const stranded = callers.find(({ kind }) => kind !== "service" && gone.calls.length === 0);
-  if (stranded !== undefined) return `${stranded.name} would have nobody to call`;
+  if (stranded !== undefined) return `${stranded.name} would have no system to call`;
   const rewired = callers.reduce((all, caller) => rewire(all, caller, name, gone.calls[0]), data);
   const { faults, ...rest } = withSettings(rewired, gone, undefined);
   if (!Array.isArray(faults)) return rest;
@@ -47,7 +47,7 @@ const REFERENCING_SECTIONS = ["faults", "metrics", "claims", "params", "view"];
 
 /** Renames a component throughout the scenario. Returns an error message if the name is taken. */
 export function renameComponent(data: Data, name: string, next: string): Data | string {
-  if (componentsOf(data).some((one) => one.name === next)) return `there is another "${next}" already`;
+  if (componentsOf(data).some((one) => one.name === next)) return `the name "${next}" is already in use`;
   const renamedCalls = componentsOf(data)
     .filter(({ calls }) => calls.includes(name))
     .reduce((all, caller) => rewire(all, caller, name, next), data);

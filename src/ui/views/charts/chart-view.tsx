@@ -20,7 +20,7 @@ export function ChartView({ chart, bins, shown }: Props): ReactNode {
   const nowBin = usePlayhead((state) => binOf(bins, state.timeUs));
   const bin = Math.min(pointed >= 0 ? pointed : nowBin, Math.max(0, shown - 1));
   const go = (at: number): void => {
-    if (at >= shown || !chart.goTo(at)) announce("Nothing of this happened there");
+    if (at >= shown || !chart.goTo(at)) announce("No such event in this interval");
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     const by = { ArrowLeft: -1, ArrowRight: 1, PageUp: -10, PageDown: 10 }[event.key];
@@ -44,7 +44,7 @@ export function ChartView({ chart, bins, shown }: Props): ReactNode {
         // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
         role="slider"
         tabIndex={0}
-        aria-label={`${chart.title}: moments`}
+        aria-label={`${chart.title}: events`}
         aria-valuemin={0}
         aria-valuemax={bins.count - 1}
         aria-valuenow={bin}

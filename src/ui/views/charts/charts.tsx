@@ -43,7 +43,7 @@ function RunCharts({ children }: { readonly children?: ReactNode }): ReactNode {
       <div className="charts-tools">
         {children}
         <span className="quiet">
-          {shown === 0 ? "Play to see them grow." : "A click goes to the event behind the value."}
+          {shown === 0 ? "Play the run to fill the charts." : "Click a value to go to its event."}
         </span>
         <button type="button" className="small" aria-pressed={isTable} onClick={() => setTable(!isTable)}>
           As a table

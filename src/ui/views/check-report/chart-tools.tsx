@@ -20,7 +20,7 @@ export function ChartTools({ kind, onKind, isAlone, onAlone, zoom, showWitness, 
   return (
     <figcaption className="chart-tools">
       {onKind === undefined ? (
-        <span className="quiet">No clock: the axis is the order of the entries</span>
+        <span className="quiet">No timestamps: the axis shows entry order</span>
       ) : (
         Object.entries(KINDS).map(([name, title]) => (
           <button
@@ -36,7 +36,7 @@ export function ChartTools({ kind, onKind, isAlone, onAlone, zoom, showWitness, 
       )}
       {onAlone !== undefined && (
         <button type="button" className="small" aria-pressed={!isAlone} onClick={() => onAlone(!isAlone)}>
-          Neighbours
+          Neighbors
         </button>
       )}
       <span className="push">

@@ -67,7 +67,7 @@ function Level({ judgement, name, level, onLevel }: LevelProps): ReactNode {
         </h2>
         <p className="read">{why}</p>
         {verdict === "valid" && <StrongerLevel {...{ judgement, name, onLevel }} />}
-        {budget !== undefined && <p className="quiet">More time may decide it.</p>}
+        {budget !== undefined && <p className="quiet">A longer time limit may yield a verdict.</p>}
         {witness?.pattern !== undefined && (
           <p className="quiet">Known as {formatAnomalyPattern(witness.pattern)}</p>
         )}

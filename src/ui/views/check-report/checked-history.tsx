@@ -36,11 +36,7 @@ export function CheckedHistory({ judgement, children, question }: Props): ReactN
           </span>
         )}
         <p className="judged-actions">
-          <CopyButton
-            className="outline"
-            what="judgement as text"
-            text={formatReportMarkdown(judgement, shown)}
-          >
+          <CopyButton className="outline" what="report as text" text={formatReportMarkdown(judgement, shown)}>
             Copy as text
           </CopyButton>
           {children}

@@ -19,9 +19,9 @@ export function Elements({ elements: report }: { readonly elements: ElementsSumm
     [report.stable, "stable"],
     [report.lost, "lost"],
     [report.unexpected, "unexpected"],
-    [report.duplicated, "returned twice"],
-    [report.returned, "came back"],
-    [report.stale, "seen late"],
+    [report.duplicated, "duplicated"],
+    [report.returned, "resurrected"],
+    [report.stale, "stale"],
     [report.neverRead, "never read"],
   ] as const;
   const countLabels = counts
@@ -51,9 +51,9 @@ export function Elements({ elements: report }: { readonly elements: ElementsSumm
 
 function formatElementOutcome({ outcome, duplicated, returned, isStale }: ReportedElement): string {
   if (outcome === "lost" || outcome === "unexpected") return outcome;
-  if (duplicated !== undefined) return "returned twice";
-  if (returned !== undefined) return "came back";
-  return isStale ? "seen late" : "never read";
+  if (duplicated !== undefined) return "duplicated";
+  if (returned !== undefined) return "resurrected";
+  return isStale ? "stale" : "never read";
 }
 
 function formatLocations({ add, firstRead, lastRead, lastMissing }: ReportedElement): string {
@@ -76,7 +76,7 @@ export function Convergence({ convergence }: { readonly convergence: Convergence
       <h3>Last reads</h3>
       <p>
         {keys === agreeing
-          ? "All processes read the same after the last write."
+          ? "All processes read the same values after the last write."
           : keys === 1
             ? "After the last write processes read different values."
             : `After the last write processes read different values of ${formatInteger(keys - agreeing)} of ${formatInteger(keys)} keys.`}

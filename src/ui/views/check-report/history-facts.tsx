@@ -16,14 +16,14 @@ export function HistoryFacts({ judgement }: { readonly judgement: CheckReport })
     <div className="history-facts">
       {hints.length > 0 && (
         <section>
-          <h3>What the verdict hangs on</h3>
+          <h3>Assumptions behind the verdict</h3>
           {hints.map((hint) => (
             <p key={uniqueKey(hint)}>{hint}</p>
           ))}
         </section>
       )}
       <section>
-        <h3>How the file was read</h3>
+        <h3>How the file was parsed</h3>
         <p>
           {pluralize(read.operations, "operation")} of {pluralize(read.processes, "process", "processes")}
           {read.keys > 1 && ` on ${pluralize(read.keys, "key")}`} from {FORMAT_TITLES[read.format]}, as{" "}
@@ -105,7 +105,7 @@ function Faults({
   const uniqueKey = createUniqueKeys();
   return (
     <section>
-      <h3>Faults while it was recorded</h3>
+      <h3>Faults during the recording</h3>
       <ul>
         {faults.slice(0, MAX_FAULTS).map(({ name, text, fromLine, fromUs, toUs }) => (
           <li key={uniqueKey(`${fromLine} ${name}`)}>

@@ -43,11 +43,11 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
       <p className="second">
         {name === undefined ? caller : `${name}, by ${caller}`}
         {OUTCOMES[operation.type]}
-        {witnessIndex < 0 && witness !== NO_WITNESS && ", beside the witness"}
+        {witnessIndex < 0 && witness !== NO_WITNESS && ", not in the witness"}
       </p>
       {answers.length > 0 && (
         <ExpectedResults
-          title={isWitness && isWrongRead(operation) ? "Right would have been" : "It could have returned"}
+          title={isWitness && isWrongRead(operation) ? "Expected result" : "It could have returned"}
           answers={answers}
           onSelect={onSelect}
         />
@@ -129,7 +129,7 @@ function ExpectedResults({ title, answers, onSelect }: ExpectedResultsProps): Re
         {Array.from(byAnswer, ([answer, all]) => (
           <li key={answer}>
             <code className="strong">{answer}</code>{" "}
-            {all.some(({ isGiven }) => isGiven === true) && <span className="quiet">as it did</span>}
+            {all.some(({ isGiven }) => isGiven === true) && <span className="quiet">actual result</span>}
             <ul>
               {all
                 .filter(({ isRule }) => isRule !== true)

@@ -27,7 +27,7 @@ export function formatReportMarkdown(report: CheckReport, name: string): string 
     ...(operations.length > 0 ? [""] : []),
     ...(anomalies.length > 0 ? [`Anomalies: ${anomalies.join(", ")}.`] : []),
     ...hints,
-    `${pluralize(read.operations, "operation")} of ${pluralize(read.processes, "process", "processes")}, judged as ${model} by Lightcone.`,
+    `${pluralize(read.operations, "operation")} of ${pluralize(read.processes, "process", "processes")}, checked as ${model} by Lightcone.`,
     "",
   ].join("\n");
 }
@@ -40,9 +40,9 @@ function operationLines(operation: WitnessOperation, count: number, startUs: num
     times === undefined ? formatOperationLines(operation) : `${formatOperationLines(operation)}, ${times}`;
   const answers = (isWrongRead(operation) ? operation.expected! : []).map(({ key, text, after, isRule }) => {
     const answer = key === undefined ? text : `${key} = ${text}`;
-    if (isRule) return `  - right would be ${answer}`;
+    if (isRule) return `  - expected ${answer}`;
     const from = after === undefined ? "the initial value" : `after ${after.text} by ${after.caller}`;
-    return `  - right would be \`${answer}\`, ${from}`;
+    return `  - expected \`${answer}\`, ${from}`;
   });
   return [`- ${name}${operation.caller}: \`${operation.text}\` (${place})`, ...answers];
 }

@@ -18,7 +18,7 @@ export function WholeHistory({ judgement }: { readonly judgement: CheckReport })
         {operations.length < read.operations && (
           <p className="quiet">
             The first {formatInteger(operations.length)} of {formatInteger(read.operations)} operations are
-            drawn; all were judged.
+            drawn; all were checked.
           </p>
         )}
       </div>

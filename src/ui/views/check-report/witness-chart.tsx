@@ -64,7 +64,7 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
         className="witness-chart"
         // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
         role="group"
-        aria-label="Drawing of the operations: arrow keys go from one to the next, + and − zoom, A and D move. The list below has the same as text."
+        aria-label="Drawing of the operations: arrow keys go from one to the next, + and − zoom, A and D move. The list below shows the same operations as text."
         // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
         tabIndex={0}
         onKeyDown={onKeyDown}

@@ -15,7 +15,7 @@ export function CompareDiagram(): ReactNode {
       <DiagramFilter />
       <div className="compare-diagram">
         <b aria-hidden="true">A</b>
-        <SpaceTimePlot label="Space-time diagram of run A. The Events tab has the same as a table." />
+        <SpaceTimePlot label="Space-time diagram of run A. The Events tab shows the same events as a table." />
       </div>
       <div className="compare-diagram">
         <b aria-hidden="true">B</b>

@@ -30,7 +30,7 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
           </tr>
         ))}
       </tbody>
-      <caption>{same === 0 ? "" : `${same} more are alike.`}</caption>
+      <caption>{same === 0 ? "" : `${same} more are identical.`}</caption>
     </table>
   );
 }
@@ -119,7 +119,7 @@ function CheckCell({ check }: { readonly check: CheckView | undefined }): ReactN
 function Numbers({ a, b }: ReportPair): ReactNode {
   const [left, right] = [numbersOf(a), numbersOf(b)];
   const names = [...new Set([...left.keys(), ...right.keys()])];
-  if (names.length === 0) return <p className="quiet">Judged once the runs are over.</p>;
+  if (names.length === 0) return <p className="quiet">Computed when both runs finish.</p>;
   return (
     <table className="compare-table numbers">
       <TableHeader what="metric" />
@@ -148,7 +148,7 @@ function numbersOf(judgement: RunReport | undefined): Map<string, string> {
   if (judgement === undefined) return new Map();
   const { invoke, ok, fail, info, inFlight } = judgement.operations;
   const counts = {
-    "operations begun": invoke,
+    "operations invoked": invoke,
     ok,
     fail,
     unknown: info - inFlight,

@@ -26,7 +26,7 @@ export function CompareTopology(): ReactNode {
     };
   }, []);
   return (
-    <section className="stage comparing" aria-label="Stages of two runs">
+    <section className="stage comparing" aria-label="Topologies of two runs">
       <TopologyHeader>
         <DivergenceSummary />
       </TopologyHeader>
@@ -101,11 +101,11 @@ function DivergenceSummary(): ReactNode {
   const goThere = (): void => {
     pause();
     seekEvent(at.event);
-    announce(`The runs part at ${time} seconds. A: ${at.a}. B: ${at.b}`);
+    announce(`The runs diverge at ${time} seconds. A: ${at.a}. B: ${at.b}`);
   };
   // Two scenarios may differ from time 0. The first difference visible to a client is then more informative.
   const isFromStart = at.timeUs === 0 && seeds === undefined && outcome !== undefined;
-  const divergenceText = `${seeds === undefined ? "They part" : `Seeds ${seeds} draw other luck from the start and part`} at ${time} s`;
+  const divergenceText = `${seeds === undefined ? "They diverge" : `Seeds ${seeds} give different random values from the start; the runs diverge`} at ${time} s`;
   return (
     <p className="compare-parting">
       {isFromStart ? <OtherOutcome {...outcome} isFirst /> : <b>{divergenceText}</b>}{" "}
@@ -139,7 +139,7 @@ interface OutcomeProps extends DifferingOperation {
 function OtherOutcome({ client, a, b, isFirst = false }: OutcomeProps): ReactNode {
   return (
     <span>
-      {isFirst ? `They differ from the start; for ${client}:` : `First other outcome, for ${client}:`}{" "}
+      {isFirst ? `They differ from the start; for ${client}:` : `First differing outcome, for ${client}:`}{" "}
       <b>A</b> {a} · <b>B</b> {b}
     </span>
   );

@@ -28,7 +28,7 @@ export function CostFacts(): ReactNode {
       <table className="cost">
         <thead>
           <tr>
-            <th scope="col">answered</th>
+            <th scope="col">completed</th>
             <th scope="col" className="number">
               p50
             </th>
@@ -72,5 +72,5 @@ function Row({ name, latency }: { readonly name: string; readonly latency: Laten
 /** Formats availability as a sentence, optionally prefixed with `when`. */
 function formatAvailability(when: string, { share, operations }: AvailabilityStats, noun: string): string {
   const percent = formatPercent(share === 1 ? 1 : Math.min(0.999, share), 1);
-  return `${when}${percent} of ${pluralize(operations, noun)} ${operations === 1 ? "was" : "were"} answered.`;
+  return `${when}${percent} of ${pluralize(operations, noun)} ${operations === 1 ? "was" : "were"} completed.`;
 }

@@ -26,7 +26,7 @@ const convergence: MapModel = {
   title: "Convergence",
   family: "end",
   definition:
-    "Once nothing is written and nothing is broken any more, all replicas come to hold the same. When that is, and what is read until then, it leaves open.",
+    "Once writes stop and all faults heal, all replicas reach the same state. It does not say when, or what reads return until then.",
   source: "Terry et al., SOSP 1995; Vogels, CACM 2009",
 };
 

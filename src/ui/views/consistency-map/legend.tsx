@@ -14,7 +14,7 @@ export function Legend({ lit, family }: Props): ReactNode {
   return (
     <ul className="map-legend">
       <Entry status="holds" word="holds">
-        no counter-example exists in this history
+        no counterexample exists in this history
       </Entry>
       <Entry status="violated" word="violated">
         a witness was found; dashed: it follows from a weaker model
@@ -24,12 +24,12 @@ export function Legend({ lit, family }: Props): ReactNode {
           no verdict within the budget
         </Entry>
       )}
-      <Entry status="idle" word="not judged">
+      <Entry status="idle" word="not checked">
         {family === "transactions"
           ? "the history consists of transactions"
           : family === "objects"
             ? "the history has no transactions"
-            : "it speaks of other operations, or nothing is known yet"}
+            : "it applies to other operations, or there is no verdict yet"}
       </Entry>
     </ul>
   );

@@ -61,13 +61,13 @@ export function MapPage(): ReactNode {
           </button>
         </div>
         <p className="read">
-          Stronger models stand above weaker ones. A violation spreads upwards, a promise kept spreads down.
+          Stronger models are above weaker ones. Violations propagate up, and guarantees propagate down.
         </p>
         {front !== undefined && (
           <p className="read">
-            <strong>The map checks what the clients were told, not what the store did.</strong> They reach the
-            store through “{front}”. A service can repeat a write, and a queue reports success before the
-            store applies it, even for a compare-and-set that then fails.
+            <strong>The map checks what the clients observed, not what the store did.</strong> They reach the
+            store through “{front}”. A service can retry a write, and a queue reports success before the store
+            applies it, even for a compare-and-set that then fails.
           </p>
         )}
         {withheld ? <Withheld /> : <Progress levels={levels} />}
@@ -88,7 +88,10 @@ function useUnknownName(name: string): void {
   useEffect(() => {
     if (name === "") return;
     const subject = "models";
-    notify({ subject, text: `There is no consistency model "${name}": the one that tells most is shown.` });
+    notify({
+      subject,
+      text: `There is no consistency model "${name}": the most informative model is shown instead.`,
+    });
     return () => dismiss(subject);
   }, [name]);
 }
@@ -118,8 +121,8 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
   if (!hasClients && isSeveral)
     return (
       <p className="map-progress">
-        A model speaks of one system, and the clients of this run call several: each is judged by itself under
-        Verdicts.
+        A model applies to one system, but the clients of this run call several. Each is checked separately
+        under Verdicts.
       </p>
     );
   if (!hasClients)
@@ -136,8 +139,8 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
     case "judging":
       return (
         <p className="map-progress">
-          Judging {lowercaseTitle(all.find(({ name }) => name === judging)?.title ?? "…")}: {known} of{" "}
-          {all.length} models known, {formatInteger(operations)} operations{soFar}
+          Checking {lowercaseTitle(all.find(({ name }) => name === judging)?.title ?? "…")}: {known} of{" "}
+          {all.length} models checked, {formatInteger(operations)} operations{soFar}
           <button type="button" className="textual" onClick={cancelConsistencyCheck}>
             Cancel
           </button>
@@ -150,10 +153,10 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
       return (
         <p className="map-progress" role={phase === "failed" ? "alert" : undefined}>
           {phase === "failed"
-            ? "Judging broke off."
-            : `Cancelled: ${known} of ${all.length} models are known.`}
+            ? "The check stopped early."
+            : `Canceled: ${known} of ${all.length} models checked.`}
           <button type="button" className="textual" onClick={() => void checkRunConsistency(true)}>
-            Judge again
+            Check again
           </button>
         </p>
       );

@@ -77,7 +77,7 @@ function Follows({
       <button type="button" className="textual" onClick={() => onChoose(follows)}>
         {lowercaseTitle(title)}
       </button>
-      {status === "violated" ? ", which is violated." : ", which holds and promises all of this and more."}
+      {status === "violated" ? ", which is violated." : ", which holds and implies this model."}
     </p>
   );
 }
@@ -89,7 +89,7 @@ function StillHolds({ id, lit }: { readonly id: string; readonly lit: ModelState
   if (held === undefined || less === undefined) return null;
   return (
     <section>
-      <h3>Next weaker, and it holds: {lowercaseTitle(findMapModel(held)!.title)}</h3>
+      <h3>Next weaker model that holds: {lowercaseTitle(findMapModel(held)!.title)}</h3>
       <p className="second">{less}</p>
     </section>
   );
@@ -101,7 +101,7 @@ function CheckDefinition({ id }: { readonly id: string }): ReactNode {
   if (words === undefined) return null;
   return (
     <section>
-      <h3>How it is judged</h3>
+      <h3>How it is checked</h3>
       <p className="second">{words}</p>
     </section>
   );
@@ -116,7 +116,7 @@ function CheckStats(): ReactNode {
   if (tookMs === 0) return null;
   return (
     <section>
-      <h3>Judged</h3>
+      <h3>Checked</h3>
       <ul className="model-rows">
         <li>
           <span>
@@ -125,7 +125,7 @@ function CheckStats(): ReactNode {
           </span>
           <span className="second">
             in {formatTime(tookMs * 1_000)}
-            {phase === "stopped" && ", cancelled"}
+            {phase === "stopped" && ", canceled"}
           </span>
         </li>
         {anomalies.length > 0 && (

@@ -24,8 +24,8 @@ export const MODEL_STATUS_LABELS: Readonly<Record<Status, string>> = {
   holds: "holds",
   violated: "violated",
   unknown: "unknown",
-  waiting: "being judged",
-  idle: "not judged",
+  waiting: "being checked",
+  idle: "not checked",
 };
 
 /**
@@ -45,7 +45,7 @@ export function computeModelStates(
       states[id] = {
         status: "violated",
         follows: "linearizable",
-        why: "Operations are transactions of one operation each: were the run strict serializable, it would be linearizable.",
+        why: "Each operation is a single-operation transaction, so a strict serializable run would be linearizable.",
       };
   for (const id of Object.keys(states)) states[id] = attributeToWeakerModel(id, states);
   return states;
@@ -73,7 +73,7 @@ function computeModelState(
   if (levels === undefined)
     return {
       status: "idle",
-      why: "Nothing is known of it: the run has no such operations, or none that were judged yet.",
+      why: "No verdict: the run has no such operations, or none have been checked yet.",
     };
   if (levels.family !== family)
     return {
@@ -86,8 +86,8 @@ function computeModelState(
   const result = levels.results[name];
   if (result === undefined)
     return levels.phase === "judging"
-      ? { status: "waiting", why: "It has not been its turn yet." }
-      : { status: "idle", why: "Judging ended before it was its turn." };
+      ? { status: "waiting", why: "Waiting to be checked." }
+      : { status: "idle", why: "The check stopped before reaching this model." };
   const { verdict, why, follows } = result;
   return {
     status: STATUS[verdict],

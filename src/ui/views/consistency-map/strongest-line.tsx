@@ -28,7 +28,7 @@ export function StrongestLine(): ReactNode {
   if (isSeveral)
     return (
       <p className="strongest quiet">
-        The map of consistency models is of one system, and the clients of this run call several.
+        The map of consistency models applies to one system, but the clients of this run call several.
       </p>
     );
   if (!hasClients) return null;

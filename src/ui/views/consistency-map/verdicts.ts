@@ -29,11 +29,11 @@ export function withImpliedResults(family: Family, results: Results): Results {
 }
 
 function holdsBy(stronger: string): string {
-  return `${stronger} holds, and it promises all of this and more.`;
+  return `${stronger} holds and implies this model.`;
 }
 
 function violatedBy(title: string, weaker: string): string {
-  return `${title} promises all that ${lowercaseTitle(weaker)} promises, and that is not kept: the same operations show it.`;
+  return `${title} implies ${lowercaseTitle(weaker)}, which is violated. The same witness applies.`;
 }
 
 /** Lowercases a model's title for use within a sentence. Acronyms are unchanged. */

@@ -38,7 +38,7 @@ export function parseCourseFile(text: string): Result<Course, string> {
   const read = courseSchema.safeParse(data);
   if (!read.success) {
     const [{ path, message }] = read.error.issues as [z.core.$ZodIssue];
-    return err(`${path.length === 0 ? "the path" : path.join(".")}: ${message}`);
+    return err(`${path.length === 0 ? "the course" : path.join(".")}: ${message}`);
   }
   const { title, says, steps } = read.data;
   const name = `own-${hashValue({ title, steps }).slice(0, 8)}`;

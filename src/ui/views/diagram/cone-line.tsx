@@ -26,7 +26,7 @@ export function ConeLine(): ReactNode {
         ) : (
           <span className="quiet">
             Select an event: its light cone
-            <span className="cone-hint">. Shift and drag: a stretch of time</span>
+            <span className="cone-hint">. Shift+drag: select a time range</span>
           </span>
         )}
       </p>

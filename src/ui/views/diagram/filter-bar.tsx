@@ -106,7 +106,7 @@ const COMPUTED: Choices = [
 
 /** Choices when nodes record their own timestamps. Computed ones are not offered because they could contradict them. */
 const OWN: Choices = [
-  ["own", "the nodes' stamps"],
+  ["own", "node timestamps"],
   ["none", "no timestamps"],
 ];
 
@@ -149,8 +149,8 @@ function LaneHeights(): ReactNode {
         useLaneWindow.setState({ isTall: event.currentTarget.value === "named", fromPx: undefined })
       }
     >
-      <option value="all">all lanes in sight</option>
-      <option value="named">every lane with its name</option>
+      <option value="all">fit all lanes</option>
+      <option value="named">label every lane</option>
     </select>
   );
 }

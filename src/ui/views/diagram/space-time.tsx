@@ -35,7 +35,7 @@ export function SpaceTime(): ReactNode {
     <div className="space-time">
       {isPhone && <ZoomTools isPhone />}
       <DiagramFilter />
-      <SpaceTimePlot label="Space-time diagram. The Events tab has the same as a table." />
+      <SpaceTimePlot label="Space-time diagram. The Events tab shows the same events as a table." />
       {!isPhone && <ConeLine />}
     </div>
   );

@@ -142,5 +142,5 @@ async function apply(): Promise<void> {
   sent = undefined;
   if (text !== currentDraft().text) return;
   useDraft.setState({ errors: refused, checked: text });
-  if (isSaved(currentDraft())) announce("The run follows the edited text");
+  if (isSaved(currentDraft())) announce("The run now uses the edited text");
 }

@@ -54,7 +54,7 @@ const KINDS: Readonly<Record<string, string>> = {
   array: "a list",
   boolean: "true or false",
   number: "a number",
-  integer: "a whole number",
+  integer: "an integer",
   string: "text",
 };
 

@@ -25,7 +25,7 @@ function render({ path, says, kind, fallback, accepted, isAll }: Explanation): H
   const box = document.createElement("div");
   box.className = "editor-help";
   box.append(line("editor-help-path", path), line("", says));
-  const facts = [kind, fallback === undefined ? "" : `${fallback} unless given`].filter(Boolean).join("; ");
+  const facts = [kind, fallback === undefined ? "" : `default: ${fallback}`].filter(Boolean).join("; ");
   if (facts !== "") box.append(line("quiet", facts));
   if (accepted.length > 0)
     box.append(line("quiet", `${isAll ? "one of" : "such as"} ${accepted.join(" · ")}`));

@@ -3,10 +3,10 @@ import type { YamlLocation } from "./yaml-location.ts";
 
 /** Node selectors for faults. A test checks that they match the engine's. */
 export const SELECTORS: Readonly<Record<string, string>> = {
-  leader: "whoever leads when the fault strikes",
-  follower: "the first that follows",
-  followers: "all that follow",
-  random: "one that is up, drawn from the seed",
+  leader: "the leader at the time of the fault",
+  follower: "the first follower",
+  followers: "all followers",
+  random: "a random running node, chosen by the seed",
   all: "every replica",
 };
 const LINK_ENDS: Readonly<Record<string, string>> = {
@@ -39,7 +39,7 @@ export function namesFor(
       ...groupNames(data),
       ...regionsOf(data),
       ...rolesOf(data),
-      ...(key === "partition" ? [{ name: "rest", what: "whoever is left" }] : []),
+      ...(key === "partition" ? [{ name: "rest", what: "all remaining nodes" }] : []),
     ];
   if (section === "network" && second === "links")
     return [...nodes, ...groupNames(data), ...regionsOf(data), ...toNames(LINK_ENDS)];

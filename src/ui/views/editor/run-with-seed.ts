@@ -14,6 +14,6 @@ export function anotherSeed(seed: string): string {
 export async function runWithSeed(next: string, seed: string): Promise<string> {
   if (next === "" || next === seed) return "";
   const errors = await edit({ do: "seed", seed: next }, false);
-  if (errors.length === 0) announce(`The seed is ${next}, it was ${seed}: another run, at the same time`);
+  if (errors.length === 0) announce(`Seed changed from ${seed} to ${next}: new run, same playhead time`);
   return errors[0]?.problem ?? "";
 }

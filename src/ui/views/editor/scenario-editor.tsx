@@ -14,7 +14,7 @@ import "./editor.css";
 export function ScenarioEditor(): ReactNode {
   if (useIsUnsolvedExercise())
     return (
-      <p className="table-empty quiet">The text names the mistake: it is shown once you have found it.</p>
+      <p className="table-empty quiet">The scenario text names the bug, so it is hidden until you find it.</p>
     );
   return <Editor />;
 }
@@ -41,8 +41,8 @@ function Editor(): ReactNode {
       <div className="editor-foot editor-hints">
         <AtCursor cursor={cursor} />
         <p id="editor-keys" className="editor-keys">
-          <span className="visually-hidden">Ctrl+Space offers words, F8 goes to the next problem. </span>
-          <kbd>Esc</kbd> then <kbd>Tab</kbd> leaves the text
+          <span className="visually-hidden">Ctrl+Space shows completions, F8 goes to the next problem. </span>
+          <kbd>Esc</kbd> then <kbd>Tab</kbd> leaves the editor
         </p>
       </div>
     </div>
@@ -78,10 +78,10 @@ function DraftStatus({
           <button type="button" className="textual" aria-expanded={isListed} onClick={onList}>
             {count === 1 ? "1 problem" : `${count} problems`}
           </button>{" "}
-          (F8); {isRefused ? "it opens when nothing is wrong" : "the run shown is of the last valid text"}
+          (F8); {isRefused ? "it opens once the text is valid" : "showing the last valid version"}
         </>
       ) : saved ? (
-        "The run follows this text"
+        "The run uses this text"
       ) : isChecked ? (
         "Valid; runs when you pause"
       ) : (
@@ -97,7 +97,7 @@ function Conflict(): ReactNode {
   if (theirs === undefined) return null;
   return (
     <div className="editor-conflict" role="alert">
-      <p>The run’s text changed elsewhere; what you wrote here is in no run yet.</p>
+      <p>The run’s text changed elsewhere; your edits here have not been applied.</p>
       <button type="button" className="outline small" onClick={keepMine}>
         Keep mine
       </button>
@@ -123,7 +123,7 @@ function Tools(): ReactNode {
     <p className="editor-tools">
       {opened !== undefined && opened !== text && (
         <button type="button" className="textual" onClick={() => write(opened)}>
-          Back to the text as opened
+          Revert all edits
         </button>
       )}
       {!hasOne && (

@@ -19,18 +19,18 @@ export function ExercisePanel({ name }: { readonly name: string }): ReactNode {
   const exercise = findExercise(name);
   const next = exerciseAfter(name);
   return (
-    <aside className="lesson" aria-label="Find the mistake">
+    <aside className="lesson" aria-label="Find the bug">
       {/* A scrollable region must be keyboard focusable. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
       <div className="lesson-text" tabIndex={0}>
         {exercise === undefined ? (
-          <p>This page does not have the exercise “{name}” any more.</p>
+          <p>This page no longer has the exercise “{name}”.</p>
         ) : (
           <Steps key={name} exercise={exercise} />
         )}
       </div>
       <p className="lesson-foot">
-        <a href="#/gallery">All mistakes</a>
+        <a href="#/gallery">All exercises</a>
         {next !== undefined && <a href={exerciseHash(next.name)}>Next: {next.title}</a>}
       </p>
     </aside>
@@ -107,7 +107,7 @@ function Hint({ text }: { readonly text: string }): ReactNode {
     const timer = setTimeout(() => setDue(true), HINT_AFTER_MS);
     return () => clearTimeout(timer);
   }, []);
-  if (!isDue) return <p className="quiet">A hint follows after a minute.</p>;
+  if (!isDue) return <p className="quiet">A hint appears after a minute.</p>;
   return (
     <details>
       <summary>Hint</summary>

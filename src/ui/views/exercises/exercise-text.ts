@@ -18,7 +18,7 @@ export function exerciseText(data: unknown, title: string): string {
   const { links: _, ...links } = network;
   const document = new Document({
     ...Object.fromEntries(Object.entries(rest).filter(([key]) => !REVEALING_SECTIONS.includes(key))),
-    title: `Find the mistake: ${title}`,
+    title: `Find the bug: ${title}`,
     network: links,
     checks: checks.map(withoutExpectation),
   });

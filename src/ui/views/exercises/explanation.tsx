@@ -18,15 +18,15 @@ export function Explanation({ exercise: { question, mistake }, chosen }: Props):
   const right = question.answer - 1;
   const name = `known-bad/${mistake.scenario}`;
   return (
-    <section className="predict" aria-label="The mistake">
-      <h2>{chosen === right ? "Right" : "Not this one"}</h2>
+    <section className="predict" aria-label="The bug">
+      <h2>{chosen === right ? "Correct" : "Incorrect"}</h2>
       <ul>
         {[...new Set([chosen, right])].map((index) => (
           <li key={index} className={index === right ? "chosen" : ""}>
             <span className="choice-mark">{index === right ? <DoneIcon /> : <CloseIcon />}</span>
             <span>
               {question.choices[index]}
-              {index !== right && <span className="quiet"> (this code keeps that rule)</span>}
+              {index !== right && <span className="quiet"> (this code follows that rule)</span>}
             </span>
           </li>
         ))}

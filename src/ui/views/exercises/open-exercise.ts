@@ -12,8 +12,7 @@ const TASK =
 export async function resolveExercise(name: string): Promise<Result<OpenRequest, string>> {
   const exercise = findExercise(name);
   const scenario = await scenarioFile(`known-bad/${exercise?.mistake.scenario}`);
-  if (exercise === undefined || scenario === undefined)
-    return err(`There is no mistake "${name}" to be found`);
+  if (exercise === undefined || scenario === undefined) return err(`There is no exercise named "${name}"`);
   const text = exerciseText(scenario.data, exercise.title);
   return ok({
     run: { source: { file: exerciseFile(name), text } },

@@ -1,20 +1,20 @@
 import type { ProtocolExercises } from "./exercise-bug.ts";
 
-const ACKNOWLEDGED_TOO_SOON = "A replica acknowledges a write before it is on its disk.";
+const ACKNOWLEDGED_TOO_SOON = "A replica acknowledges a write before it is on disk.";
 
 /** Hagit Attiya, Amotz Bar-Noy and Danny Dolev, "Sharing Memory Robustly in Message-Passing Systems", JACM 1995. */
 export const abd: ProtocolExercises = {
   name: "abd",
   title: "ABD register",
-  others: ["A replica replaces its value by an older one that arrives late."],
+  others: ["A replica replaces its value with an older one that arrives late."],
   mistakes: [
     {
       scenario: "abd-minority-quorum",
-      does: "An operation is complete with answers from fewer than a majority.",
-      right: "wait for answers from more than half of the nodes",
-      wrong: "wait for answers from half of the nodes",
+      does: "An operation completes with responses from fewer than a majority.",
+      right: "wait for responses from more than half of the nodes",
+      wrong: "wait for responses from half of the nodes",
       source: "Attiya, Bar-Noy and Dolev 1995",
-      hint: "Partition the nodes, so that writer and reader ask different ones.",
+      hint: "Partition the nodes, so that the writer and the reader contact different nodes.",
     },
     {
       scenario: "abd-no-write-back",
@@ -27,10 +27,10 @@ export const abd: ProtocolExercises = {
     {
       scenario: "abd-acknowledge-before-sync",
       does: ACKNOWLEDGED_TOO_SOON,
-      right: "on Update:\n  keep the value\n  wait for the disk\n  acknowledge",
+      right: "on Update:\n  keep the value\n  fsync\n  acknowledge",
       wrong: "on Update:\n  keep the value\n  acknowledge",
       source: "Attiya, Bar-Noy and Dolev 1995, with disks and restarts",
-      hint: "Let a write reach just a majority, and crash one of these nodes for a moment.",
+      hint: "Let a write reach just a majority, and crash one of these nodes briefly.",
     },
   ],
 };
@@ -40,17 +40,17 @@ export const quorum: ProtocolExercises = {
   name: "quorum",
   title: "Quorums",
   others: [
-    "A write is complete with fewer than w acknowledgements.",
+    "A write completes with fewer than w acknowledgments.",
     "A read returns the oldest of the versions that it finds.",
   ],
   mistakes: [
     {
       scenario: "quorum-ack-before-write",
       does: ACKNOWLEDGED_TOO_SOON,
-      right: "on Write:\n  keep the version\n  wait for the disk\n  acknowledge",
+      right: "on Write:\n  keep the version\n  fsync\n  acknowledge",
       wrong: "on Write:\n  keep the version\n  acknowledge",
       source: "Dynamo, §4.5: w replicas have the write",
-      hint: "Crash all nodes at once, right after a write was acknowledged.",
+      hint: "Crash all nodes simultaneously, right after a write was acknowledged.",
     },
     {
       scenario: "quorum-newest-by-arrival",
@@ -67,15 +67,15 @@ export const quorum: ProtocolExercises = {
 export const chain: ProtocolExercises = {
   name: "chain",
   title: "Chain replication",
-  others: ["A server passes updates on in another order than it received them."],
+  others: ["A server forwards updates in a different order than it received them."],
   mistakes: [
     {
       scenario: "chain-ignore-lease",
-      does: "A server that was removed from the chain goes on answering reads.",
-      right: "on a read at the tail:\n  answer if this server's lease lasts",
-      wrong: "on a read at the tail:\n  answer",
+      does: "A server that was removed from the chain continues to serve reads.",
+      right: "on a read at the tail:\n  respond if this server's lease is valid",
+      wrong: "on a read at the tail:\n  respond",
       source: "Gray and Cheriton, Leases, 1989",
-      hint: "Partition the tail and a client from the others, and wait until the others go on without it.",
+      hint: "Partition the tail and a client from the others, and wait until the others continue without it.",
     },
     {
       scenario: "chain-respond-before-tail",
@@ -83,15 +83,15 @@ export const chain: ProtocolExercises = {
       right: "acknowledge an update when the tail has applied it",
       wrong: "acknowledge an update when the head has applied it",
       source: "Chain replication, §2",
-      hint: "Look at which server answers the client, and when. A crash of that server then loses the write.",
+      hint: "Look at which server responds to the client, and when. A crash of that server then loses the write.",
     },
     {
       scenario: "chain-join-without-history",
-      does: "A server that joins the chain answers before it has the earlier updates.",
-      right: "on joining as the tail:\n  copy the earlier updates\n  answer reads",
-      wrong: "on joining as the tail:\n  answer reads",
+      does: "A server that joins the chain serves reads before it has the earlier updates.",
+      right: "on joining as the tail:\n  copy the earlier updates\n  serve reads",
+      wrong: "on joining as the tail:\n  serve reads",
       source: "Chain replication, §3: extending a chain",
-      hint: "Crash the tail during a write, and slow or cut its link when it comes back.",
+      hint: "Crash the tail during a write, and slow or cut its link when it restarts.",
     },
   ],
 };
@@ -100,7 +100,7 @@ export const chain: ProtocolExercises = {
 export const primaryBackup: ProtocolExercises = {
   name: "backup",
   title: "Primary and backups",
-  others: ["A backup acknowledges entries before they are on its disk."],
+  others: ["A backup acknowledges entries before they are on disk."],
   mistakes: [
     {
       scenario: "primary-backup-shorter-log",
@@ -112,8 +112,8 @@ export const primaryBackup: ProtocolExercises = {
     },
     {
       scenario: "primary-backup-ack-before-backup",
-      does: "The primary takes a write for copied as soon as it has sent it.",
-      right: "acknowledge a write when enough backups\n  have answered that they have it",
+      does: "The primary considers a write replicated as soon as it has sent it.",
+      right: "acknowledge a write when enough backups\n  have confirmed it",
       wrong: "acknowledge a write when it was sent\n  to enough backups",
       source: "Viewstamped Replication Revisited, §4.1",
       hint: "Cut the primary's links to its backups just before a write, and crash it afterwards.",
@@ -121,7 +121,7 @@ export const primaryBackup: ProtocolExercises = {
     {
       scenario: "primary-backup-ignore-epoch",
       does: "A backup obeys an earlier primary after it has promised to follow a later one.",
-      right: "on Append(epoch):\n  refuse if epoch < the promised one\n  else append",
+      right: "on Append(epoch):\n  reject if epoch < the promised one\n  else append",
       wrong: "on Append(epoch):\n  append",
       source: "Viewstamped Replication Revisited, §4.2",
       hint: "Cut the link between the primary and one backup in both directions: soon there are two primaries.",

@@ -1,10 +1,10 @@
 import type { ProtocolExercises } from "./exercise-bug.ts";
 
-const NOT_DURABLE = "A commit is acknowledged before it is on the disk.";
+const NOT_DURABLE = "A commit is acknowledged before it is on disk.";
 const DIRTY = "A transaction reads values that another one has not committed.";
-const EARLY_RELEASE = "A transaction gives up its write locks before it has ended.";
+const EARLY_RELEASE = "A transaction releases its write locks before it ends.";
 const NO_READ_LOCKS = "A transaction takes no locks on what it reads.";
-const MOVING = "A transaction reads the newest committed versions, not those of its start.";
+const MOVING = "A transaction reads the newest committed versions, not those in its snapshot.";
 const BOTH_COMMIT = "A transaction commits although another one has changed the same key since its start.";
 
 /** Hal Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995. */
@@ -16,16 +16,16 @@ export const transactional: ProtocolExercises = {
     {
       scenario: "transactional-ack-before-sync",
       does: NOT_DURABLE,
-      right: "commit:\n  write the transaction to the log\n  wait for the disk\n  answer the client",
-      wrong: "commit:\n  write the transaction to the log\n  answer the client",
-      source: "Durability, with a log written ahead",
+      right: "commit:\n  write the transaction to the log\n  fsync\n  respond to the client",
+      wrong: "commit:\n  write the transaction to the log\n  respond to the client",
+      source: "Durability, with a write-ahead log",
       hint: "Crash the database right after it has acknowledged a commit.",
       others: [DIRTY, EARLY_RELEASE, NO_READ_LOCKS],
     },
     {
       scenario: "transactional-no-read-locks",
       does: NO_READ_LOCKS,
-      right: "read(key):\n  take a shared lock to the end of the transaction\n  return the value",
+      right: "read(key):\n  hold a shared lock until the end of the transaction\n  return the value",
       wrong: "read(key):\n  return the value",
       source: "Berenson et al., Table 2: serializable",
       hint: "No fault is needed. Look for two transactions that each write what the other one has read.",
@@ -37,7 +37,7 @@ export const transactional: ProtocolExercises = {
       right: "read(key):\n  return the newest committed version",
       wrong: "read(key):\n  return the newest version",
       source: "Berenson et al., §3: P1, dirty read",
-      hint: "No fault is needed. Look for a value that was read and that no transaction left behind.",
+      hint: "No fault is needed. Look for a value that was read and that no transaction committed.",
       others: [NOT_DURABLE, EARLY_RELEASE, "A transaction that has committed loses its last write."],
     },
     {
@@ -72,11 +72,11 @@ export const spanner: ProtocolExercises = {
   mistakes: [
     {
       scenario: "spanner-forget-prepared",
-      does: "A shard forgets in a crash which transactions it has prepared.",
-      right: "on restart:\n  take up the prepared transactions again\n  ask for their outcome",
+      does: "A shard loses its prepared transactions when it crashes.",
+      right: "on restart:\n  restore the prepared transactions\n  ask for their outcome",
       wrong: "on restart:\n  begin without prepared transactions",
       source: "Spanner, §4.2.1: prepare records",
-      hint: "Crash a shard for a moment between the two phases of a commit.",
+      hint: "Crash a shard briefly between the two phases of a commit.",
     },
     {
       scenario: "spanner-read-past-prepared",
@@ -85,7 +85,7 @@ export const spanner: ProtocolExercises = {
         "read at time t:\n  wait while a transaction that writes the key\n  is prepared at or before t\n  return the version of t",
       wrong: "read at time t:\n  return the version of t",
       source: "Spanner, §4.1.3 and §4.2.4",
-      hint: "No fault is needed. Look for a read that arrives while a commit is under way.",
+      hint: "No fault is needed. Look for a read that arrives while a commit is in progress.",
     },
   ],
 };
@@ -95,13 +95,13 @@ export const twoPhase: ProtocolExercises = {
   name: "two-phase-commit",
   title: "Two-phase commit",
   others: [
-    "A resource manager votes before its part is on its disk.",
+    "A resource manager votes before its part is on disk.",
     "The coordinator commits when a majority has voted for it.",
   ],
   mistakes: [
     {
       scenario: "two-phase-unilateral-abort",
-      does: "A resource manager that has voted aborts when it hears nothing for a while.",
+      does: "A resource manager that has voted aborts after a timeout.",
       right: "after a vote for commit:\n  wait for the decision, however long it takes",
       wrong: "after a vote for commit:\n  abort when no decision comes in time",
       source: "Consensus on Transaction Commit, §3",
@@ -109,8 +109,8 @@ export const twoPhase: ProtocolExercises = {
     },
     {
       scenario: "two-phase-send-before-sync",
-      does: "The coordinator tells its decision before that is on its disk.",
-      right: "with all votes:\n  write the decision, wait for the disk\n  send it",
+      does: "The coordinator sends its decision before it is on disk.",
+      right: "with all votes:\n  write the decision, fsync\n  send it",
       wrong: "with all votes:\n  write the decision\n  send it",
       source: "Consensus on Transaction Commit, §3",
       hint: "Crash the coordinator right after it has sent its decision.",

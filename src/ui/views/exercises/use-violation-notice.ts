@@ -37,6 +37,6 @@ function notifyViolation(checks: readonly { readonly verdict: string }[]): void 
   notify({
     subject: SUBJECT,
     text: "A check is violated.",
-    action: { word: "Say what is wrong", run: () => setView({ tab: "lesson", isLessonOpen: true }) },
+    action: { word: "Identify the bug", run: () => setView({ tab: "lesson", isLessonOpen: true }) },
   });
 }

@@ -1,11 +1,10 @@
 import type { ProtocolExercises } from "./exercise-bug.ts";
 
-const BY_ARRIVAL =
-  "A replica applies updates in the order of arrival, also one that depends on a missing one.";
+const BY_ARRIVAL = "A replica applies updates in arrival order, even if a dependency is missing.";
 const BY_VALUE = "A removal also removes additions that its author has not seen.";
 const NOT_OF_A_SET = [
-  "Of two additions of the same element at the same time, both are lost.",
-  "A replica never receives an update that was lost on the way.",
+  "Two concurrent additions of the same element are both lost.",
+  "A replica never receives an update that was lost in transit.",
 ];
 
 /** Marc Shapiro, Nuno Preguiça, Carlos Baquero and Marek Zawirski, "Conflict-free Replicated Data Types", SSS 2011. */
@@ -24,7 +23,7 @@ export const multiLeader: ProtocolExercises = {
       others: [
         "A replica forgets its own increments when it receives another one's state.",
         "A replica sends only its own increments, not those that it has received.",
-        "A replica counts an increment before its client has asked for it.",
+        "A replica counts an increment before its client has requested it.",
       ],
     },
     {
@@ -33,7 +32,7 @@ export const multiLeader: ProtocolExercises = {
       right: "on Remove(element, tags):\n  remove the additions with these tags",
       wrong: "on Remove(element, tags):\n  remove all additions of the element",
       source: "Shapiro et al. 2011: the observed-remove set",
-      hint: "No fault is needed. Look for an addition and a removal at the same time.",
+      hint: "No fault is needed. Look for a concurrent addition and removal.",
       others: [BY_ARRIVAL, ...NOT_OF_A_SET],
     },
     {
@@ -68,7 +67,7 @@ export const causal: ProtocolExercises = {
   others: [
     "Of two writes to a key, a replica keeps the older one.",
     "A replica shows only the writes of its own clients.",
-    "A replica never receives a write that was lost on the way.",
+    "A replica never receives a write that was lost in transit.",
   ],
   mistakes: [
     {

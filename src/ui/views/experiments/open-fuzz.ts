@@ -7,7 +7,7 @@ import { fuzzHash } from "./fuzz-url.ts";
 /** Opens the fuzzer for the current run, including its edits. */
 export async function openFuzzPage(): Promise<void> {
   if (isUnsolvedExercise())
-    return notify({ subject: "link", text: "Find this run's mistake yourself first: the search shows it." });
+    return notify({ subject: "link", text: "Find this run's bug first: fuzzing would reveal it." });
   const address = await currentScenarioRef();
   if (address !== undefined) goTo(fuzzHash(address));
 }

@@ -11,62 +11,62 @@ export interface Term {
 export const terms: readonly Term[] = [
   {
     names: ["replica"],
-    says: "One of several servers that hold a copy of the same data.",
+    says: "One of several servers that store a copy of the same data.",
     lesson: "replication/synchronous-replication",
   },
   {
     names: ["primary"],
-    says: "The replica that takes all writes and sends them to the others, its backups.",
+    says: "The replica that accepts all writes and replicates them to the other replicas, its backups.",
     lesson: "replication/synchronous-replication",
   },
   {
     names: ["failover"],
-    says: "Another server takes the place of one that has failed. It needs a decision that the server is gone, which can be wrong.",
+    says: "Promoting another server to replace one that has failed. It relies on failure detection, which can be wrong.",
     lesson: "replication/async-failover",
   },
   {
     names: ["split brain"],
-    says: "Two servers both believe that they lead, and both take writes. The two histories cannot both be kept.",
+    says: "Two servers both act as leader and accept writes. Their histories diverge, and both cannot be preserved.",
     lesson: "replication/split-brain",
   },
   {
     names: ["fencing"],
-    says: "A replaced leader is locked out: the others ignore everything that it still sends. It need not know that it was replaced.",
+    says: "Preventing a deposed leader from doing harm by rejecting its messages. It works even if the old leader does not know that it was replaced.",
     lesson: "replication/fencing",
   },
   {
     names: ["quorum"],
-    says: "As many nodes as must take part before something counts. Two quorums that share a node cannot miss each other's work.",
+    says: "The minimum number of nodes that must take part in an operation. If two quorums intersect, at least one node sees both operations.",
     lesson: "replication/quorum-overlap",
   },
   {
     names: ["majority"],
-    says: "More than half of all nodes, those that are down included. Any two majorities share a node.",
+    says: "More than half of all nodes, counting those that are down. Any two majorities intersect.",
     lesson: "consensus/leader-partition",
   },
   {
     names: ["sloppy quorum"],
-    says: "Where too few owners of a key are up, other nodes take the write for them and hand it over later. It no longer overlaps with every read.",
+    says: "A quorum in which fallback nodes accept writes when too few of a key's replicas are reachable. Read and write quorums then may not intersect.",
     lesson: "replication/sloppy-quorum",
   },
   {
     names: ["hinted handoff"],
-    says: "A node keeps a write for another one that is away, and hands it over when that one is back.",
+    says: "A node stores a write on behalf of an unreachable replica and delivers it when that replica recovers.",
     lesson: "replication/sloppy-quorum",
   },
   {
     names: ["tombstone", "tombstones"],
-    says: "What a deletion leaves behind: a marker with a timestamp. It wins over older values that other replicas still have.",
+    says: "A timestamped marker that records a deletion. It supersedes older values that other replicas still store.",
     lesson: "replication/tombstone-resurrection",
   },
   {
     names: ["term", "terms"],
-    says: "In Raft, the time from one election to the next, by number. A message of an older term is refused.",
+    says: "In Raft, a numbered period that begins with an election and has at most one leader. Messages from an older term are rejected.",
     lesson: "consensus/first-election",
   },
   {
     names: ["epoch", "epochs"],
-    says: "A number that rises with every change of the leader. What carries an older one is refused.",
+    says: "A number that increases with every leader change. Messages from an older epoch are rejected.",
     lesson: "replication/fencing",
   },
   {
@@ -76,22 +76,22 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["election", "elections"],
-    says: "Nodes choose a leader by vote. Each node has one vote a term, and a majority is needed.",
+    says: "The process by which nodes choose a leader. Each node votes at most once per term, and the winner needs a majority.",
     lesson: "consensus/first-election",
   },
   {
     names: ["split vote"],
-    says: "Several candidates share the votes, and none has a majority. After random waits they try again.",
+    says: "An election in which no candidate wins a majority. The candidates retry after randomized timeouts.",
     lesson: "consensus/split-vote",
   },
   {
     names: ["heartbeat", "heartbeats"],
-    says: "A message that says no more than: I am still here. A leader whose heartbeats stay away is replaced.",
+    says: "A periodic message that shows that its sender is alive. A leader whose heartbeats stop is replaced.",
     lesson: "consensus/leader-partition",
   },
   {
     names: ["PreVote"],
-    says: "A candidate first asks whether it would be elected, without a new term. So a node that was cut off does not depose a working leader.",
+    says: "A Raft extension in which a candidate checks that it could win before incrementing its term. It keeps a rejoining node from deposing a healthy leader.",
     lesson: "consensus/flapping-link-with-prevote",
   },
   {
@@ -101,12 +101,12 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["lease", "leases"],
-    says: "A right that ends by itself after some time. Whoever holds one may act alone, as far as all clocks run equally fast.",
+    says: "A grant of authority that expires after a fixed duration. Its holder may act without coordination, provided that clock drift is bounded.",
     lesson: "consensus/lease-read",
   },
   {
     names: ["partition", "network partition"],
-    says: "Links of the network are cut, and nodes on the two sides, all of them alive, do not hear each other.",
+    says: "A network failure in which groups of nodes keep running but cannot communicate with each other.",
     lesson: "consensus/leader-partition",
   },
   {
@@ -116,22 +116,22 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["linearizable", "linearizability"],
-    says: "Every operation takes effect at one moment between its call and its answer, as if there were one copy. So a read never misses a write that was acknowledged before.",
+    says: "Every operation appears to take effect atomically between its invocation and its response, as if there were one copy of the data. A read therefore reflects every write acknowledged before it began.",
     lesson: "consistency/cp-partition",
   },
   {
     names: ["sequential consistency", "sequentially consistent", "sequential"],
-    says: "There is one order of all operations, in which each client's own come in its order. It may lag behind real time, so a read can be old.",
+    says: "All operations appear to execute in one total order that preserves each client's order. That order need not match real time, so reads can be stale.",
     lesson: "consistency/follower-reads",
   },
   {
     names: ["causal consistency", "causally consistent", "causal", "causality"],
-    says: "Nobody sees an effect without its cause, such as a reply without its question. What does not depend on each other may be seen in different orders.",
+    says: "No client observes an effect before its cause, such as a reply before its question. Concurrent operations may be observed in different orders.",
     lesson: "consistency/causal-order",
   },
   {
     names: ["eventual consistency", "eventually consistent", "converge"],
-    says: "When no more writes come and all messages have arrived, all replicas hold the same. It promises nothing about what a read returns before.",
+    says: "Once writes stop and all messages are delivered, all replicas converge to the same state. It does not constrain what reads return until then.",
     lesson: "consistency/ap-partition",
   },
   {
@@ -141,7 +141,7 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["read your writes", "read-your-writes"],
-    says: "A client finds what it has written itself.",
+    says: "A session guarantee: a client's reads reflect its own earlier writes.",
     lesson: "consistency/read-your-writes",
   },
   {
@@ -151,22 +151,22 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["serializable", "serializability"],
-    says: "The outcome is one that the transactions could have had one after the other, in some order.",
+    says: "Transactions have the same outcome as if they had executed one at a time, in some order.",
     lesson: "transactions/write-skew-serializable",
   },
   {
     names: ["snapshot isolation"],
-    says: "A transaction reads the data as they were when it began. It is aborted if somebody else has written meanwhile what it wants to write.",
+    says: "Each transaction reads from a snapshot taken when it began. It aborts if a concurrent transaction has committed a write to a key that it also writes.",
     lesson: "transactions/write-skew",
   },
   {
     names: ["write skew"],
-    says: "Two transactions read the same data and write to different places. Each would be right alone; together they break a rule.",
+    says: "An anomaly in which two concurrent transactions read the same data and write different keys. Each is correct alone, but together they violate an invariant.",
     lesson: "transactions/write-skew",
   },
   {
     names: ["lost update"],
-    says: "Two clients read a value, and both write a new one. The second write replaces the first without knowing of it.",
+    says: "An anomaly in which two clients read a value and both write a new one. The second write overwrites the first without having observed it.",
     lesson: "transactions/lost-update",
   },
   {
@@ -176,77 +176,132 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["Lamport clock", "Lamport timestamp"],
-    says: "A counter that each event raises, and each message carries. A cause always has a smaller number than its effect.",
+    says: "A logical clock: a counter that increases with each event and is carried by each message. A cause always has a smaller timestamp than its effect.",
     lesson: "clocks/lamport-and-vector",
   },
   {
     names: ["vector clock", "vector clocks"],
-    says: "One counter for each node. It tells whether an event came before another one, or neither knew of the other.",
+    says: "A logical clock with one counter per node. It determines whether one event happened before another or the two are concurrent.",
     lesson: "clocks/lamport-and-vector",
   },
   {
     names: ["hybrid logical clock"],
-    says: "A timestamp that stays close to the time of day and still puts causes before effects.",
+    says: "A clock whose timestamps stay close to physical time and still order causes before effects.",
     lesson: "clocks/hybrid-logical-clock",
   },
   {
     names: ["last write wins", "last-write-wins"],
-    says: "Of two concurrent writes the one with the later timestamp is kept, and the other one is lost. Wrong clocks decide wrongly.",
+    says: "Conflict resolution that keeps the write with the later timestamp and discards the other. Clock skew can make the older write win.",
     lesson: "consistency/lww-clock-skew",
   },
   {
     names: ["CRDT", "conflict-free"],
-    says: "A type of data whose replicas can always be merged, in any order, with the same result.",
+    says: "Conflict-free replicated data type: a data type whose replicas can be merged in any order with the same result.",
     lesson: "consistency/or-set",
   },
   {
     names: ["retry storm"],
-    says: "Clients repeat requests that were not answered in time. The repetitions are so much load that no request is answered in time.",
+    says: "A feedback loop in which clients retry requests that timed out, and the added load causes more timeouts.",
     lesson: "overload/retry-storm",
   },
   {
-    names: ["metastable"],
-    says: "A system that stays broken after the cause is gone, because its own reaction keeps it there.",
+    names: ["metastable failure", "metastable"],
+    says: "A failure that persists after its trigger is gone, because a feedback loop such as retries sustains it.",
     lesson: "overload/retry-storm",
   },
   {
     names: ["backoff"],
-    says: "A client waits before it tries again, longer each time.",
+    says: "A delay before a retry, usually increasing with each attempt.",
     lesson: "overload/thundering-herd",
   },
   {
     names: ["jitter"],
-    says: "A random part of a waiting time, so that clients do not all come back in the same instant.",
+    says: "Random variation added to a delay so that clients do not all retry at the same time.",
     lesson: "overload/thundering-herd",
   },
   {
     names: ["circuit breaker", "breaker"],
-    says: "A caller stops calling a service that fails too often. After a while it lets a few requests through to see whether it works again.",
+    says: "A client-side mechanism that stops calling a service that fails too often. After a delay, it allows a few trial requests to test for recovery.",
     lesson: "overload/circuit-breaker-false-trip",
   },
   {
     names: ["retry budget"],
-    says: "Retries may be a fixed share of all requests, and no more. It limits the load when everything fails.",
+    says: "A limit on retries, typically as a fraction of all requests. It bounds the extra load when most requests fail.",
     lesson: "overload/retry-storm-mitigations",
   },
   {
     names: ["goodput"],
-    says: "Responses per second that a client still waited for. The throughput metric counts only these.",
+    says: "The rate of requests that succeed while the client is still waiting for them. It excludes errors and late responses.",
     lesson: "overload/load-shedding",
   },
   {
+    names: ["timeout"],
+    says: "The maximum time to wait for a response or other event. A request that times out may still take effect.",
+    lesson: "overload/aggressive-timeouts",
+  },
+  {
+    names: ["deadline propagation"],
+    says: "Passing a request's deadline to downstream calls, so that services can skip work whose result is no longer needed.",
+    lesson: "overload/deadline-propagation",
+  },
+  {
+    names: ["load shedding"],
+    says: "Rejecting some requests during overload so that the rest complete in time.",
+    lesson: "overload/load-shedding",
+  },
+  {
+    names: ["bulkhead"],
+    says: "A limit on concurrent calls to one dependency. It keeps a slow dependency from exhausting the caller's capacity.",
+    lesson: "overload/thread-pool-exhaustion",
+  },
+  {
+    names: ["hedged request", "hedging"],
+    says: "A second copy of a request, sent when the first has not completed after a delay. The first response wins, which reduces tail latency.",
+    lesson: "overload/hedged-requests",
+  },
+  {
+    names: ["tail latency"],
+    says: "The latency of the slowest requests, measured at a high percentile such as p99.",
+    lesson: "overload/hedged-requests",
+  },
+  {
+    names: ["thundering herd"],
+    says: "A load spike caused by many clients sending or retrying requests at the same time.",
+    lesson: "overload/thundering-herd",
+  },
+  {
+    names: ["SLO", "service level objective"],
+    says: "Service level objective: a target for the fraction of requests that succeed, often within a latency limit. The fraction allowed to fail is the error budget.",
+    lesson: "caches/stampede",
+  },
+  {
+    names: ["TTL", "time to live"],
+    says: "Time to live: how long an entry remains valid before it expires.",
+    lesson: "caches/synchronized-expiry",
+  },
+  {
+    names: ["cache stampede"],
+    says: "A load spike that occurs when a popular cache entry expires and many concurrent requests miss and recompute it.",
+    lesson: "caches/stampede",
+  },
+  {
+    names: ["consumer lag"],
+    says: "The number of messages in a stream that a consumer group has not yet processed.",
+    lesson: "messages/consumer-lag",
+  },
+  {
     names: ["rebalance", "rebalances"],
-    says: "A consumer has come or gone, and the partitions of a stream are shared anew. Meanwhile they stand still.",
+    says: "The reassignment of a stream's partitions when a consumer joins or leaves its group. Consumption pauses until it completes.",
     lesson: "messages/consumer-lag",
   },
   {
     names: ["write-ahead log"],
-    says: "A server writes a command to its disk before it answers. After a crash it reads the log and has everything that it had acknowledged.",
+    says: "A log on disk to which a server appends each command before responding. After a crash, replaying it restores every acknowledged write.",
     lesson: "replication/single-point-of-failure",
   },
   {
     names: ["sync", "syncs"],
-    says: "Data are moved from the memory to the disk for good. What was not synced may be gone after a crash.",
+    says: "Flushing buffered writes to durable storage (fsync). Writes that were not synced may be lost in a crash.",
     lesson: "consensus/unsynced-entries",
   },
   {
@@ -271,7 +326,7 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["raft/state-machine-safety"],
-    says: "Two nodes never execute different commands at the same place in the log.",
+    says: "No two nodes apply different commands at the same log index.",
     lesson: "consensus/random-nemesis",
   },
 ];

@@ -6,8 +6,8 @@ import "./page-head.css";
 const PAGES = [
   ["#/gallery", "Gallery"],
   ["#/matrix", "Compare stores"],
-  ["#/find", "Tell models apart"],
-  ["#/history", "Judge a history"],
+  ["#/find", "Compare consistency models"],
+  ["#/history", "Check a history"],
 ] as const;
 
 interface Props {

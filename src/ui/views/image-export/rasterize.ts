@@ -13,10 +13,10 @@ export async function toPng(
   canvas.width = size.width * SCALE;
   canvas.height = size.height * SCALE;
   const context = canvas.getContext("2d");
-  if (context === null) throw new Error("this browser has no canvas to draw on");
+  if (context === null) throw new Error("this browser does not support canvas drawing");
   context.drawImage(image, 0, 0, canvas.width, canvas.height);
   return new Promise((resolve, reject) => {
-    canvas.toBlob((blob) => (blob === null ? reject(new Error("the picture is too large")) : resolve(blob)));
+    canvas.toBlob((blob) => (blob === null ? reject(new Error("the image is too large")) : resolve(blob)));
   });
 }
 

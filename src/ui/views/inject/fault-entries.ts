@@ -56,8 +56,8 @@ export function nodeFaults(
           },
         ];
   const slow: FaultChoice[] = [
-    { label: "Slow its processor…", whole: `Slow ${name}'s processor…`, form: slowNodeForm(name, atUs) },
-    { label: "Trouble its disk…", whole: `Trouble ${name}'s disk: stall, lose…`, form: diskForm(name, atUs) },
+    { label: "Slow its CPU…", whole: `Slow ${name}'s CPU…`, form: slowNodeForm(name, atUs) },
+    { label: "Disk fault…", whole: `Disk fault on ${name}: stall, lose writes…`, form: diskForm(name, atUs) },
     {
       label: "Step its clock…",
       whole: `Step ${name}'s clock, or let it drift…`,
@@ -107,8 +107,8 @@ export function systemFaults(
 /** Returns the admin commands for a leader. */
 export function leaderCommands(name: string, others: readonly string[]): FaultChoice[] {
   return others.map((other) => ({
-    label: `Hand leadership to ${other}`,
-    whole: `Hand leadership from ${name} to ${other}`,
+    label: `Transfer leadership to ${other}`,
+    whole: `Transfer leadership from ${name} to ${other}`,
     yaml: `{ admin: ${name}, command: transfer-leadership, target: ${other} }`,
   }));
 }
@@ -135,7 +135,7 @@ const HEAL_ENTRIES: readonly {
       ["duplicate", "duplicating"],
       ["reorder", "reordering"],
     ],
-    label: (words) => `Mend ${words} links`,
+    label: (words) => `Heal ${words} links`,
   },
 ];
 

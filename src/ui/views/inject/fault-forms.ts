@@ -39,7 +39,7 @@ export function createInjectionForm(
   return { title, submit: "Inject", fields, toChanges };
 }
 
-const DURATION_FIELD = { name: "for", label: "for", value: "", hint: "for ever when empty" } as const;
+const DURATION_FIELD = { name: "for", label: "for", value: "", hint: "permanent if empty" } as const;
 
 export function outageForm(node: string, atUs: number): FaultForm {
   const what = {
@@ -61,7 +61,7 @@ export function outageForm(node: string, atUs: number): FaultForm {
 export function slowNodeForm(node: string, atUs: number): FaultForm {
   const add = { name: "add", label: "each event takes longer by", value: "20ms" };
   return createInjectionForm(
-    `Slow processor of ${node}`,
+    `Slow CPU of ${node}`,
     atUs,
     [add, { ...DURATION_FIELD, value: "2s" }],
     (values) => entry(["slow-node", node], ["add", values["add"]], ["for", values["for"]]),
@@ -75,7 +75,7 @@ export function diskForm(node: string, atUs: number): FaultForm {
     value: "disk-stall",
     choices: [
       ["disk-stall", "syncs do not complete"],
-      ["disk-lose-writes", "loses what it acknowledges"],
+      ["disk-lose-writes", "loses acknowledged writes"],
     ],
   } as const;
   return createInjectionForm(
@@ -141,8 +141,8 @@ export function cutForm(from: string, to: string, atUs: number): FaultForm {
 export function slowLinkForm(from: string, to: string, atUs: number): FaultForm {
   const fields = [
     directionField(from, to),
-    { name: "factor", label: "delays times", value: "10" },
-    { name: "add", label: "and longer by", value: "0" },
+    { name: "factor", label: "latency factor", value: "10" },
+    { name: "add", label: "added latency", value: "0" },
     DURATION_FIELD,
   ];
   return createInjectionForm("Slow one direction", atUs, fields, (values) =>
@@ -163,10 +163,10 @@ export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm
     choices: [
       ["packet-loss", "are lost"],
       ["duplicate", "arrive twice"],
-      ["reorder", "are held back"],
+      ["reorder", "are reordered"],
     ],
   } as const;
-  const probability = { name: "probability", label: "how many", value: "50%" };
+  const probability = { name: "probability", label: "probability", value: "50%" };
   const fields = [directionField(from, to), what, probability, DURATION_FIELD];
   return createInjectionForm("Lose, duplicate, reorder", atUs, fields, (values) =>
     entry(

@@ -65,7 +65,7 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
           <Submenu title="Links">
             {linkTargets(info.nodes).map((link) => item(`${nameOf(link.from)} – ${nameOf(link.to)}`, link))}
           </Submenu>
-          <Submenu title="Messages on their way">
+          <Submenu title="Messages in flight">
             {inFlightTargets().map((flight) => {
               const words = `${info.tags[flight.tag]?.name} ${nameOf(flight.from)} to ${nameOf(flight.to)}`;
               const label = `${words}, sent ${formatSeconds(flight.sentUs, 6)}`;

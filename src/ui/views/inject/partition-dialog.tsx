@@ -114,7 +114,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
       <p className="partition-words" aria-live="polite">
         {isPartition(sides, isReplica)
           ? formatPartitionSides(sides, names, groups)
-          : "Replicas on both sides make a partition"}
+          : "A partition needs replicas on both sides"}
       </p>
       <label className="partition-lasts">
         for

@@ -75,7 +75,7 @@ export function PartitionLine(props: Props): ReactNode {
           ? "Drag a line between the nodes to partition them. Esc cancels."
           : isReady
             ? formatPartitionSides(sides, names, groups)
-            : "Replicas on both sides make a partition"}
+            : "A partition needs replicas on both sides"}
       </text>
     </g>
   );

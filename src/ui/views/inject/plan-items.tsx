@@ -35,19 +35,19 @@ export function PlanItems({ fault, near }: Props): ReactNode {
   return (
     <>
       <DropdownMenu.Label className="menu-label">
-        {text} at {formatSeconds(atUs)} s{disabled ? ", muted" : ""}
+        {text} at {formatSeconds(atUs)} s{disabled ? ", disabled" : ""}
       </DropdownMenu.Label>
       {yaml !== undefined && item("Edit…", () => openFaultForm(editForm(fault, atUs, yaml)))}
       {nowUs !== atUs &&
         item(`Move to the playhead, ${formatSeconds(nowUs)} s`, () =>
           applyChange({ do: "fault-time", fault, atUs: nowUs }, `Moved to ${formatSeconds(nowUs)} seconds`),
         )}
-      {item("Go to this moment", () => goToFault(atUs))}
+      {item("Go to this time", () => goToFault(atUs))}
       <DropdownMenu.Separator className="menu-line" />
-      {item(disabled ? "Unmute" : "Mute", () =>
+      {item(disabled ? "Enable" : "Disable", () =>
         applyChange(
           { do: "fault-mute", fault, muted: !disabled },
-          disabled ? `${text} strikes again` : `${text} is muted`,
+          disabled ? `${text} is enabled` : `${text} is disabled`,
         ),
       )}
       {item("Delete", () => applyChange({ do: "fault-delete", fault }, `${text} is deleted`))}

@@ -58,7 +58,7 @@ export function ClusterList(): ReactNode {
         ))
       )}
       {info.nodes.length > MAX_NODES && data.samples === undefined && (
-        <span className="quiet">and {info.nodes.length - MAX_NODES} more, on the stage</span>
+        <span className="quiet">and {info.nodes.length - MAX_NODES} more, in the topology</span>
       )}
     </fieldset>
   );

@@ -17,7 +17,7 @@ export function EntryTrailNote({ event }: { readonly event: number }): ReactNode
       {name} {state === "held" ? "appends" : "learns of the commit of"} entry {entry.index} of{" "}
       {termWord ?? "term"} {entry.term} here.{" "}
       <button type="button" className="textual" onClick={() => void goToEntry(entry, other, seenAt)}>
-        {other === "committed" ? "To its commit" : "To where it was appended"}
+        {other === "committed" ? "To its commit" : "To its append"}
       </button>
     </p>
   );

@@ -35,7 +35,7 @@ export function EventPanel({ event }: { readonly event: number }): ReactNode {
 /** Shows an event with its effects, its causes, and the size of its causal cone. */
 function EventDetails({ event }: { readonly event: number }): ReactNode {
   const detail = useEventDetail(event);
-  if (detail === undefined) return <p className="quiet">Looking…</p>;
+  if (detail === undefined) return <p className="quiet">Loading…</p>;
   const uniqueKey = createUniqueKeys();
   return (
     <>
@@ -105,7 +105,7 @@ function CauseChain({ detail, event }: { readonly detail: EventDetail; readonly 
   return (
     <>
       <h3>
-        <span>Back along the causes</span>
+        <span>Causal chain</span>
       </h3>
       <ol className="why">
         {shown.map(({ index, timeUs, text, times }) => (
@@ -138,7 +138,7 @@ function Jump({ event }: { readonly event: number }): ReactNode {
   if (isAtPlayhead) return null;
   return (
     <button type="button" className="textual" onClick={() => goToEvent(event)}>
-      Go to this moment
+      Go to this time
     </button>
   );
 }

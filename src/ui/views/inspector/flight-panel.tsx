@@ -23,7 +23,7 @@ export function FlightPanel({ record }: { readonly record: number }): ReactNode 
   return (
     <>
       <h2>
-        {info.tags[tag]?.name} <small>on its way</small>
+        {info.tags[tag]?.name} <small>in flight</small>
       </h2>
       {text !== undefined && text !== "" && <p className="event-text">{text}</p>}
       <Facts

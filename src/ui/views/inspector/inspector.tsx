@@ -8,7 +8,7 @@ import { useSelection } from "../../run/state/selection-store.ts";
 import { ClusterList } from "./cluster-list.tsx";
 import "./inspector.css";
 
-const loadingFallback = <p className="quiet">Looking…</p>;
+const loadingFallback = <p className="quiet">Loading…</p>;
 
 // Load the panels in the background so that the topology view renders first.
 const NodePanel = onDemandWithoutSuspense(

@@ -90,7 +90,7 @@ function Direction({ from, to }: Endpoints): ReactNode {
         </span>
       </h3>
       <Traffic from={from} to={to} onWay={messages.length} />
-      <MessageList title="On their way" messages={messages} names="to" />
+      <MessageList title="In flight" messages={messages} names="to" />
     </section>
   );
 }
@@ -112,7 +112,7 @@ function Traffic({ from, to, onWay }: Endpoints & { readonly onWay: number }): R
     { label: "sent", value: formatInteger(sent) },
     { label: "arrived", value: formatInteger(arrived) },
     { label: "dropped", value: formatInteger(dropped) },
-    { label: "on their way", value: formatInteger(onWay) },
+    { label: "in flight", value: formatInteger(onWay) },
   ];
   if (queued > 0) facts.push({ label: "queued at the receiver", value: formatInteger(queued) });
   if (delays.length > 0)

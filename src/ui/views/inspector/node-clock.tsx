@@ -34,7 +34,7 @@ export function NodeClock({ node, frame }: { readonly node: number; readonly fra
           </li>
         ))}
       </ul>
-      {timers.length > MAX_TIMERS && <p className="quiet">and {timers.length - MAX_TIMERS} timers more</p>}
+      {timers.length > MAX_TIMERS && <p className="quiet">and {timers.length - MAX_TIMERS} more timers</p>}
       <LocalTime clock={frame.clock} />
     </>
   );
@@ -71,7 +71,7 @@ function goToTimer(node: number, name: string, dueUs: number): void {
   }
   pause();
   seek(dueUs);
-  announce(`The ${name} timer did not fire then: it was set anew or stopped before`);
+  announce(`The ${name} timer did not fire: it was reset or canceled first`);
 }
 
 /**

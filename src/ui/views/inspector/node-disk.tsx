@@ -14,9 +14,9 @@ export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactN
   return (
     <>
       <h3>
-        <span>Disk: what a restart finds</span>
+        <span>Disk: durable state</span>
         <span className={disk.lying ? "look-fault" : ""}>
-          {disk.lying ? "loses what it acknowledges" : formatSyncStatus(disk)}
+          {disk.lying ? "loses acknowledged writes" : formatSyncStatus(disk)}
         </span>
       </h3>
       <ul className="lines">
@@ -33,6 +33,6 @@ export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactN
 
 function formatSyncStatus({ pendingWrites, pendingSyncs }: NodeFrame["disk"]): string {
   const writes = pendingWrites === 1 ? "1 write not synced" : `${pendingWrites} writes not synced`;
-  if (pendingWrites === 0) return pendingSyncs === 0 ? "all synced" : "a sync is under way";
-  return pendingSyncs === 0 ? writes : `${writes}, a sync is under way`;
+  if (pendingWrites === 0) return pendingSyncs === 0 ? "all synced" : "sync in progress";
+  return pendingSyncs === 0 ? writes : `${writes}, sync in progress`;
 }

@@ -36,7 +36,7 @@ export function NodePanel({ node }: { readonly node: number }): ReactNode {
     return (
       <>
         {head}
-        <p className="quiet">Looking…</p>
+        <p className="quiet">Loading…</p>
       </>
     );
   return (
@@ -63,8 +63,8 @@ function InFlightMessages({ node }: { readonly node: number }): ReactNode {
   );
   return (
     <>
-      <MessageList title="On their way to it" messages={inbound} names="from" />
-      <MessageList title="On their way from it" messages={outbound} names="to" />
+      <MessageList title="In flight to it" messages={inbound} names="from" />
+      <MessageList title="In flight from it" messages={outbound} names="to" />
     </>
   );
 }

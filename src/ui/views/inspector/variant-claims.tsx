@@ -29,7 +29,7 @@ export function VariantClaims(): ReactNode {
       <span>
         {description}{" "}
         <span className="quiet">
-          {set.length === 0 ? "As the scenario was." : `With ${formatSettings(set)}.`}
+          {set.length === 0 ? "With the original settings." : `With ${formatSettings(set)}.`}
         </span>
       </span>
     </li>

@@ -36,7 +36,7 @@ export function Verdicts(): ReactNode {
       <h2 id="verdicts" className="panel-label" tabIndex={-1}>
         Verdicts on the whole run
       </h2>
-      {budget !== undefined && <p className="budget">The run stopped: it exceeds its budget of {budget}.</p>}
+      {budget !== undefined && <p className="budget">The run stopped: it exceeded its limit of {budget}.</p>}
       {withheld ? (
         <p className="quiet">
           Shown once you have made your prediction.{" "}
@@ -48,7 +48,7 @@ export function Verdicts(): ReactNode {
         <ReportDetails judgement={judgement} />
       ) : (
         <p className="quiet">
-          {done ? "Checking…" : `Computed to ${formatSeconds(computedUs, 1)} s; judged at the end.`}
+          {done ? "Checking…" : `Computed to ${formatSeconds(computedUs, 1)} s; checked at the end.`}
         </p>
       )}
     </>

@@ -23,7 +23,7 @@ export function LessonBody({ text }: { readonly text: string }): ReactNode {
       <NextLesson lesson={entry?.name ?? visitNow().hash} />
       {entry !== undefined && (
         <a className="textual second" href={`#/handout/${entry.name}`}>
-          Hand-out
+          Handout
         </a>
       )}
     </>
@@ -49,7 +49,7 @@ function NextLesson({ lesson }: { readonly lesson: string }): ReactNode {
         </a>
       )}
       {next === undefined ? (
-        <span className="because">That was the last lesson of this path.</span>
+        <span className="because">That was the last lesson of this course.</span>
       ) : (
         <>
           {next.because !== undefined && <span className="because">{next.because}</span>}

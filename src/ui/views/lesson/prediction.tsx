@@ -28,7 +28,7 @@ export function PredictionForm(): ReactNode {
 function UpcomingQuestion({ predict }: { readonly predict: Prediction }): ReactNode {
   const hasText = useLesson((state) => state.status !== "none");
   return (
-    <section className="predict" aria-label="A question to come">
+    <section className="predict" aria-label="Upcoming question">
       <p className="read">
         At {formatTimestamp(askedAtUs(predict))} the run stops with a question.
         {hasText && " The lesson follows your answer."}
@@ -122,7 +122,7 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
             </span>
             <span>
               {text}
-              {index === right && <span className="visually-hidden"> (right)</span>}
+              {index === right && <span className="visually-hidden"> (correct)</span>}
               {index === answer && (
                 <span className="quiet"> (you said this{reason === "" ? "" : `: ${reason}`})</span>
               )}

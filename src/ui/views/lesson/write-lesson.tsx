@@ -74,7 +74,7 @@ function Question(): ReactNode {
         />
       </label>
       <label>
-        <span>Answers, a line each</span>
+        <span>Answers, one per line</span>
         <textarea
           rows={3}
           value={draft.choices.join("\n")}
@@ -82,7 +82,7 @@ function Question(): ReactNode {
         />
       </label>
       <label>
-        <span>Number of the right one</span>
+        <span>Correct answer number</span>
         <input
           type="number"
           min={1}
@@ -92,7 +92,11 @@ function Question(): ReactNode {
         />
       </label>
       <TimeInput words="Asked at" value={draft.at} onValue={(at) => change({ at })} />
-      <TimeInput words="Answer seen at" value={draft.revealAt} onValue={(revealAt) => change({ revealAt })} />
+      <TimeInput
+        words="Answer revealed at"
+        value={draft.revealAt}
+        onValue={(revealAt) => change({ revealAt })}
+      />
       <label>
         <span>Explanation</span>
         <textarea
@@ -103,7 +107,7 @@ function Question(): ReactNode {
       </label>
       {problem !== "" && <p role="alert">{problem}</p>}
       <button type="submit" className="outline" disabled={draft.question.trim() === ""}>
-        Put the question
+        Apply the question
       </button>
     </form>
   );

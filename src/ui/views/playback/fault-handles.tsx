@@ -75,7 +75,7 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
       {mover.moved !== undefined && <Ghost moved={mover.moved} x={x} rows={rows} />}
       <span id={helpId} hidden>
         Left and right move it by 1 ms, with Shift by 10 ms, page keys by 100 ms. Up and down go to other
-        faults. Enter opens its menu, Delete takes it out of the plan.
+        faults. Enter opens its menu, Delete removes it from the plan.
       </span>
     </div>
   );
@@ -174,8 +174,8 @@ function overlappingEntries(handle: Handle, handles: readonly Handle[], x: TimeS
 }
 
 function accessibleName({ text, fromUs, isMuted, byHand, isOperation }: Handle): string {
-  const what = isOperation ? text.replace(/^operation/, "Operation by hand:") : `Fault ${text}`;
-  const notes = `${isMuted ? ", muted" : ""}${byHand && !isOperation ? ", by hand" : ""}`;
+  const what = isOperation ? text.replace(/^operation/, "Manual operation:") : `Fault ${text}`;
+  const notes = `${isMuted ? ", disabled" : ""}${byHand && !isOperation ? ", manual" : ""}`;
   return `${what} at ${formatSeconds(fromUs)} seconds${notes}`;
 }
 

@@ -93,7 +93,7 @@ function lengthOf({ fromUs, toUs, isInstant }: FaultMark): number {
 }
 
 function fullText({ label, isMuted, byHand }: FaultMark): string {
-  return label + (isMuted ? " (muted)" : byHand ? " (by hand)" : "");
+  return label + (isMuted ? " (disabled)" : byHand ? " (manual)" : "");
 }
 
 function firstWord({ label }: FaultMark): string {

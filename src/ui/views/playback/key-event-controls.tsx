@@ -15,7 +15,7 @@ export function KeyEventControls(): ReactNode {
       <button
         type="button"
         className="icon"
-        aria-label="To the previous moment"
+        aria-label="To the previous key event"
         onClick={() => stepKeyEventAndAnnounce(-1)}
       >
         <PreviousKeyEventIcon />
@@ -24,7 +24,7 @@ export function KeyEventControls(): ReactNode {
       <button
         type="button"
         className="icon"
-        aria-label="To the next moment"
+        aria-label="To the next key event"
         onClick={() => stepKeyEventAndAnnounce(1)}
       >
         <NextKeyEventIcon />
@@ -35,7 +35,7 @@ export function KeyEventControls(): ReactNode {
 
 function KeyEventFilter(): ReactNode {
   return (
-    <Popover id="moment-filter" className="moments-word wide" panelClass="moment-filter" words="Moments">
+    <Popover id="moment-filter" className="moments-word wide" panelClass="moment-filter" words="Key events">
       <MomentChoice />
     </Popover>
   );

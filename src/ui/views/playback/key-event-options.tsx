@@ -5,9 +5,9 @@ import { setPace } from "../../run/state/player.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 
 const TITLES: Readonly<Record<KeyEventKind, string>> = {
-  leader: "somebody leads",
-  role: "another change of role",
-  told: "a protocol does what it is known for",
+  leader: "a node becomes leader",
+  role: "another role changes",
+  told: "a protocol takes a notable step",
   fault: "a fault begins or ends",
   violation: "an invariant is violated",
   commit: "an entry is committed",
@@ -30,7 +30,7 @@ function Kinds(): ReactNode {
     setView({ momentKinds: KEY_EVENT_KINDS.filter((one) => (one === kind ? isOn : chosen.includes(one))) });
   return (
     <fieldset>
-      <legend>A moment is when</legend>
+      <legend>A key event occurs when</legend>
       {KEY_EVENT_KINDS.map((kind) => (
         <label key={kind}>
           <input
@@ -65,7 +65,7 @@ function PlaybackBehavior(): ReactNode {
           checked={isAuto}
           onChange={(event) => setPace(event.currentTarget.checked ? "auto" : "fixed")}
         />
-        go slowly where roles change or something breaks
+        slow down at role changes and failures
       </label>
     </fieldset>
   );

@@ -90,8 +90,8 @@ function undoOrRedo(event: KeyboardEvent): boolean {
   const isRedo = key === "y" || event.shiftKey;
   const { info } = runNow();
   event.preventDefault();
-  if (isRedo && info?.canRedo === true) void redo().then(() => announce("Done again"));
-  if (!isRedo && info?.canUndo === true) void undo().then(() => announce("Taken back"));
+  if (isRedo && info?.canRedo === true) void redo().then(() => announce("Redone"));
+  if (!isRedo && info?.canUndo === true) void undo().then(() => announce("Undone"));
   return true;
 }
 

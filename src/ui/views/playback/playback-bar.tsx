@@ -24,7 +24,7 @@ import "./playback-bar.css";
 /** The playback bar: play, step, and speed controls, and the timeline. */
 export function PlaybackBar(): ReactNode {
   return (
-    <footer className="transport" aria-label="Transport">
+    <footer className="transport" aria-label="Playback">
       <div className="transport-bar">
         <button type="button" className="icon wide" aria-label="To the start" onClick={toStart}>
           <ToStartIcon />
@@ -145,8 +145,8 @@ function EventCounter(): ReactNode {
   if (info === undefined) return null;
   return (
     <span data-testid="count">
-      {info.isCounted ? "moment" : "event"} {formatInteger(event + 1)} of {formatInteger(computed)}{" "}
-      {budget === undefined ? "computed" : `and no more: budget of ${budget}`}
+      {info.isCounted ? "sample" : "event"} {formatInteger(event + 1)} of {formatInteger(computed)}{" "}
+      {budget === undefined ? "computed" : `then stopped: limit of ${budget}`}
       {budget === undefined && percent < 100 && `, ${percent}%`}
     </span>
   );

@@ -41,7 +41,7 @@ function Slider({ speed, isAuto }: SliderProps): ReactNode {
       <input
         type="range"
         aria-label="Speed"
-        aria-valuetext={`${formatSpeed(speed)}${isAuto ? ", by itself" : ""}`}
+        aria-valuetext={`${formatSpeed(speed)}${isAuto ? ", automatic" : ""}`}
         min={-3}
         max={3}
         step="any"

@@ -28,12 +28,12 @@ type Attempts = Pick<Exchange, "sent" | "again">;
 
 /** Formats the rate of successful requests. */
 export function formatGoodput({ inTime, hasTimeout }: Exchange, isWide = true): string {
-  return `${formatMean(inTime)} answered${isWide && hasTimeout ? " in time" : ""}`;
+  return `${formatMean(inTime)} succeeded${isWide && hasTimeout ? " in time" : ""}`;
 }
 
 /** Describes why a service rejects requests. */
 export function rejectionCause({ refused, overflowed }: Exchange): string {
-  if (refused === overflowed) return "no room left";
+  if (refused === overflowed) return "queue full";
   return overflowed === 0 ? "throttled or shed" : "full, throttled or shed";
 }
 

@@ -24,7 +24,7 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
     "waiting for CPU or resume": waiting === undefined ? queued : 0,
     "waiting for CPU": waiting === undefined ? 0 : queued - waiting,
     "waiting for a connection or resume": kind === "load-balancer" ? waiting : 0,
-    "running beyond the cores": level("waiting for cpu"),
+    "running in excess of cores": level("waiting for cpu"),
     "calls waiting in bulkheads": level("waiting for pool"),
   };
   return Object.entries(counts).flatMap(([label, count = 0]) =>
@@ -47,9 +47,9 @@ const rate = (value: number): string => `${formatMean(value)}/s`;
 function clientFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
   const { begun, ok, failed, repeated } = load.clients(name, row);
   return [
-    { label: "ask", value: rate(begun) },
-    { label: "ask again", value: rate(repeated) },
-    { label: "answered", value: rate(ok) },
+    { label: "requests", value: rate(begun) },
+    { label: "retries", value: rate(repeated) },
+    { label: "goodput", value: rate(ok) },
     { label: "errors", value: rate(failed) },
   ];
 }
@@ -59,11 +59,11 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Sampl
   const level = (measure: string): string => formatInteger(load.series(name).at(measure, row) ?? 0);
   return [
     { label: "offered", value: growth("offered") },
-    { label: "answered", value: growth("answered") },
-    { label: "no answer", value: growth("failed") },
+    { label: "responses", value: growth("answered") },
+    { label: "no response", value: growth("failed") },
     { label: "retried", value: growth("retried") },
-    { label: "under way", isLevel: true, value: level("in flight") },
-    { label: "spread over", isLevel: true, value: formatInteger(load.serversInUse(name, row)) },
+    { label: "in flight", isLevel: true, value: level("in flight") },
+    { label: "servers in use", isLevel: true, value: formatInteger(load.serversInUse(name, row)) },
   ];
 }
 
@@ -88,13 +88,13 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
       isLong: true,
     },
     {
-      label: `inside, ${load.windowUs(row) / 1e6} s mean`,
+      label: `in flight, ${load.windowUs(row) / 1e6} s mean`,
       value: `${formatMean(inside)}${littlesLaw}`,
       isLong: true,
     },
     { label: "offered", value: rate(offered) },
     { label: "estimated capacity", isLevel: true, value: capacity === undefined ? "–" : rate(capacity) },
-    { label: "repeated", value: rate(repeated) },
-    { label: "refused", value: rate(refused) },
+    { label: "retries", value: rate(repeated) },
+    { label: "rejected", value: rate(refused) },
   ];
 }

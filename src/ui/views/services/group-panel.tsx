@@ -164,7 +164,7 @@ function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): Re
               {load.statusOf(node, timeUs) !== "up" && (
                 <small className="look-fault"> {load.statusOf(node, timeUs)}</small>
               )}
-              {load.isEjected(node, row) && <small className="second"> taken out</small>}
+              {load.isEjected(node, row) && <small className="second"> ejected</small>}
             </th>
             <td>{load.isStale([node], timeUs) ? "–" : formatInteger(busy[index] ?? 0)}</td>
             <td>{load.isStale([node], timeUs) ? "–" : formatInteger(waiting[index] ?? 0)}</td>

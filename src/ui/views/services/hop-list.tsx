@@ -53,6 +53,6 @@ function formatHopOutcome(
   isShort: boolean,
 ): string {
   if (isLost) return "is lost";
-  if (answeredUs > seenUs) return isShort ? "no answer yet" : "no answer";
+  if (answeredUs > seenUs) return isShort ? "no response yet" : "no response";
   return isShort ? answer : `${answer}, ${formatTime(answeredUs - sentUs)}`;
 }

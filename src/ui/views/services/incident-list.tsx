@@ -35,9 +35,9 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
   const hasNoGoodput = clients.length > 0 && clients.every(({ name }) => load.clients(name, row).ok === 0);
   const title =
     outcome === "invalid"
-      ? "Why does it not come back?"
+      ? "Why does it not recover?"
       : outcome === "valid"
-        ? "How it came back"
+        ? "How it recovered"
         : "What happened";
   const uniqueKey = createUniqueKeys();
   return (
@@ -52,7 +52,7 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
       )}
       {times === undefined && staysUs !== undefined && (
         <p>
-          mean time inside {formatTime(staysUs)}
+          mean time in system {formatTime(staysUs)}
           {hasNoGoodput && "; no request succeeds"}
         </p>
       )}

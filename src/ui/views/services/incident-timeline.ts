@@ -74,7 +74,7 @@ function faultEvents(fault: FaultSpan, untilUs: number): readonly IncidentEvent[
   const words = formatFaultLabel(text).replace(/ \[.*\]$/, "");
   const begins: IncidentEvent = { kind: "fault", timeUs: startUs, text: words };
   const isOver = !isInstant(fault) && endUs <= untilUs;
-  return isOver ? [begins, { kind: "fault", timeUs: endUs, text: `${words}: over` }] : [begins];
+  return isOver ? [begins, { kind: "fault", timeUs: endUs, text: `${words}: ended` }] : [begins];
 }
 
 function leaderEvents({ moments }: RunData, fromUs: number, untilUs: number): readonly IncidentEvent[] {
@@ -91,7 +91,7 @@ function alertEvents(load: RunLoad, fromUs: number, untilUs: number): readonly I
   return load.alerts.firings
     .flatMap((firing): readonly IncidentEvent[] => [
       { kind: "alert", timeUs: firing.fromUs, text: formatAlertLabel(firing) },
-      { kind: "alert", timeUs: firing.toUs, text: `${formatAlertLabel(firing)}: over` },
+      { kind: "alert", timeUs: firing.toUs, text: `${formatAlertLabel(firing)}: ended` },
     ])
     .filter(({ timeUs }) => timeUs >= fromUs && timeUs <= untilUs);
 }
@@ -117,16 +117,16 @@ function overloadEvents(load: RunLoad, service: string, from: number, to: number
       since((at) => hasSlots && level("slots", at) > 0 && level("active", at) >= level("slots", at)),
       (at) => {
         const slots = level("slots", at);
-        return slots === 1 ? "the only slot is taken" : `all ${formatInteger(slots)} slots are taken`;
+        return slots === 1 ? "the only slot is busy" : `all ${formatInteger(slots)} slots are busy`;
       },
     ),
     ...eventAt(
       since((at) => growth("offered retries", at) > MIN_RETRY_FRACTION * growth("offered", at)),
-      () => "callers ask again",
+      () => "callers retry",
     ),
     ...eventAt(
       since((at) => growth("refused", at) > 0),
-      (at) => `${formatInteger(level("queue-length", at))} wait: a full queue rejects requests`,
+      (at) => `${formatInteger(level("queue-length", at))} queued: a full queue rejects requests`,
     ),
   ];
 }

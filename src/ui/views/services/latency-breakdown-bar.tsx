@@ -23,11 +23,7 @@ export function LatencyBreakdownBar({ load, group, row }: Props): ReactNode {
   return (
     <>
       <h3>
-        <span>
-          {components === clientComponents
-            ? "Where the time to an answer goes"
-            : "Where the time inside goes"}
-        </span>
+        <span>{components === clientComponents ? "Latency breakdown" : "Breakdown of time in system"}</span>
         <span>{formatTime(totalUs)}</span>
       </h3>
       <StackedBar parts={components.map(({ name, us }) => ({ name, size: us, text: formatTime(us) }))} />

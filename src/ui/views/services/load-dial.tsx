@@ -75,12 +75,12 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
         <span>Load of {clients.name}</span>
         <span>{isReadOnly ? "read-only in this class link" : "a change makes a branch"}</span>
       </h3>
-      <b>{formatMean(shown)} requests a second</b>
+      <b>{formatMean(shown)} requests per second</b>
       <input
         type="range"
         disabled={isReadOnly}
         aria-label={`Load of ${clients.name}`}
-        aria-valuetext={`${formatMean(shown)} requests a second`}
+        aria-valuetext={`${formatMean(shown)} requests per second`}
         min={0}
         max={top}
         step={stepOf(top)}
@@ -145,5 +145,7 @@ async function applyLoadChange(name: string, perSecond: number): Promise<void> {
     same?.entry === undefined ? { do: "inject", atUs, yaml } : { do: "fault-text", fault: same.entry, yaml },
   );
   if (errors.length === 0)
-    announce(`From ${formatSeconds(atUs)} seconds on ${name} ask ${formatMean(perSecond)} times a second`);
+    announce(
+      `From ${formatSeconds(atUs)} seconds, the load of ${name} is ${formatMean(perSecond)} requests per second`,
+    );
 }

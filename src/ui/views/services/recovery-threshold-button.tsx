@@ -12,12 +12,12 @@ export function RecoveryThresholdButton(): ReactNode {
     <button
       type="button"
       className="textual"
-      title="Up to which load does it come back by itself?"
+      title="What is the highest load at which it recovers on its own?"
       onClick={() =>
         openExperiment(async () => (await import("../experiments/open-threshold.ts")).openThresholdSearch())
       }
     >
-      Breaking point
+      Recovery threshold
     </button>
   );
 }

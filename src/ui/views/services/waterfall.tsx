@@ -71,8 +71,8 @@ function formatAttemptOutcome(
   isOver: boolean,
 ): string {
   if (isLost) return "is lost";
-  if (answeredUs === undefined) return isOver ? "never answers" : "works on it, or has it in its queue";
-  const words = answer === "ok" ? "answers" : answer === "fail" || answer === "info" ? "fails" : answer;
+  if (answeredUs === undefined) return isOver ? "never responds" : "is processing or queueing it";
+  const words = answer === "ok" ? "responds" : answer === "fail" || answer === "info" ? "fails" : answer;
   const late = answeredUs > abandonedUs ? `, ${formatTime(answeredUs - abandonedUs)} too late` : "";
   return `${words} after ${formatTime(answeredUs - sentUs)}${late}`;
 }

@@ -17,7 +17,7 @@ import { toAbsoluteUrl } from "./use-shared.ts";
 const PERMISSIONS = [
   ["changes", "change the run"],
   ["lesson", "read the lesson and answer its question"],
-  ["details", "look into nodes and verdicts"],
+  ["details", "inspect nodes and verdicts"],
   ["views", "see diagram, events and history"],
 ] as const;
 
@@ -67,7 +67,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
           checked={startsAtPlayhead}
           onChange={() => setStartsAtPlayhead(!startsAtPlayhead)}
         />
-        Begin at this moment, {formatSeconds(state.place.timeUs)} s
+        Start at this time, {formatSeconds(state.place.timeUs)} s
       </label>
       {state.run.branches.length > 0 && (
         <label>

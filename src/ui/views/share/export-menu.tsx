@@ -13,13 +13,13 @@ import "./export-menu.css";
 const TRACES: readonly (readonly [format: ExportFormat, name: string, opensIn: string])[] = [
   ["perfetto", "Perfetto", "ui.perfetto.dev, chrome://tracing, Speedscope"],
   ["shiviz", "ShiViz", "ShiViz: every event with its vector clock"],
-  ["otlp", "OpenTelemetry", "Jaeger, Grafana Tempo: a trace for each operation"],
+  ["otlp", "OpenTelemetry", "Jaeger, Grafana Tempo: one trace per operation"],
   ["jepsen", "Jepsen history", "Jepsen’s checkers, lightcone check"],
   ["csv", "CSV", "spreadsheets, pandas, R: a row for each event"],
 ];
 
 const PICTURES: readonly (readonly [what: ImageSubject, name: string])[] = [
-  ["stage", "Stage"],
+  ["stage", "Topology"],
   ["diagram", "Space-time diagram"],
 ];
 const PICTURE_FORMATS: readonly ImageFormat[] = ["svg", "png"];
@@ -40,7 +40,7 @@ export function ExportMenu(): ReactNode {
   };
   const picture = async (what: ImageSubject, format: ImageFormat, name: string): Promise<string> => {
     const file = await exportImage(what, format, { side, isPhone });
-    if (file === undefined) return `${name} is not on the page just now: show it, then export it.`;
+    if (file === undefined) return `${name} is not visible. Show it, then export it.`;
     saveFile(file.name, file.content);
     return `Saved ${file.name}.`;
   };
@@ -64,7 +64,7 @@ export function ExportMenu(): ReactNode {
         ))}
       </ul>
       <PartialRunNote />
-      <h3>Pictures</h3>
+      <h3>Images</h3>
       <ul>
         {PICTURES.map(([what, name]) => (
           <li key={what}>
@@ -100,5 +100,7 @@ async function exportTraceFile(format: ExportFormat): Promise<string> {
 function PartialRunNote(): ReactNode {
   const done = useRun((state) => state.done);
   const text = useRun(({ computedUs }) => formatSeconds(computedUs, 1));
-  return done ? null : <p className="quiet">The run is computed up to {text} s: files hold this part.</p>;
+  return done ? null : (
+    <p className="quiet">The run is computed up to {text} s: exports contain only this part.</p>
+  );
 }

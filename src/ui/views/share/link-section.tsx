@@ -45,13 +45,13 @@ export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode 
                 checked={startsAtPlayhead}
                 onChange={(event) => setStartsAtPlayhead(event.currentTarget.checked)}
               />
-              Open at this moment, {formatSeconds(place.timeUs)} s
+              Open at this time, {formatSeconds(place.timeUs)} s
             </label>
             <span className="quiet">
               {formatInteger(link.length)} characters{formatBranchCount(run.branches.length)}
             </span>
-            <CopyButton className="textual push" text={embedHtml(link, title)} what="HTML for a frame">
-              Copy HTML for a frame
+            <CopyButton className="textual push" text={embedHtml(link, title)} what="embed code">
+              Copy embed code
             </CopyButton>
           </p>
         </>
@@ -62,9 +62,9 @@ export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode 
 
 function whyNoLink(link: string): string | undefined {
   if (isFile())
-    return "This page is a file on your device, so a link to it opens nothing for others. Send them the run as a file: it opens in every Lightcone.";
+    return "This page is a file on your device, so others cannot open a link to it. Send them the run as a file, which opens in any copy of Lightcone.";
   if (link.length <= MAX_LINK_LENGTH) return undefined;
-  return `A link to this run would have ${formatInteger(link.length)} characters; many programs cut links over ${formatInteger(MAX_LINK_LENGTH)}. The file holds the same, whatever its size.`;
+  return `A link to this run would have ${formatInteger(link.length)} characters; many programs truncate links over ${formatInteger(MAX_LINK_LENGTH)}. A file holds the same run and has no size limit.`;
 }
 
 function formatBranchCount(branches: number): string {

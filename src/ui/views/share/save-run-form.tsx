@@ -35,22 +35,22 @@ export function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode
           type="text"
           value={name}
           maxLength={200}
-          aria-label="Name to keep it under"
+          aria-label="Name of the saved run"
           onChange={(event) => {
             setTyped(event.currentTarget.value);
             setOutcome({});
           }}
         />
         <button type="submit" className="outline" disabled={name.trim() === "" || outcome.kept !== undefined}>
-          {outcome.kept !== undefined ? "Kept" : isTaken ? "Replace" : "Keep"}
+          {outcome.kept !== undefined ? "Saved" : isTaken ? "Replace" : "Save"}
         </button>
       </p>
       <output className="quiet">
         {outcome.trouble ??
           (outcome.kept !== undefined
-            ? `Kept as “${outcome.kept}”: it is in the gallery, on this device only.`
+            ? `Saved as “${outcome.kept}”: it is in the gallery, on this device only.`
             : isTaken
-              ? "Something is kept under this name: it would be replaced."
+              ? "A saved run already has this name and will be replaced."
               : "It will be in the gallery, on this device only.")}
       </output>
     </form>

@@ -17,10 +17,10 @@ import "./share-dialog.css";
 export function ShareDialog(): ReactNode {
   const shared = useShared();
   return (
-    <Dialog title="Share and keep this run" className="share-dialog" onClose={() => setShareOpen(false)}>
+    <Dialog title="Share and save this run" className="share-dialog" onClose={() => setShareOpen(false)}>
       {shared === undefined || shared === "late" ? (
         <output className="quiet">
-          {shared === undefined ? "One moment…" : "The engine is still computing up to this moment…"}
+          {shared === undefined ? "One moment…" : "The engine is still computing up to this time…"}
         </output>
       ) : (
         <div className="share-columns">
@@ -54,15 +54,15 @@ function Files({ shared: { state } }: { readonly shared: Shared }): ReactNode {
         <DownloadScenario className="outline" />
       </p>
       <p className="quiet">
-        The run has all branches and opens here; the scenario is this branch alone, for the page and the
-        command line.
+        The run file includes all branches and opens in this app. The scenario file has only this branch and
+        also works on the command line.
       </p>
       {import.meta.env.MODE === "complete" && (
         <p className="quiet">
           <a href="lightcone.html" download>
             Lightcone itself
           </a>{" "}
-          is one file too, which runs without a network.
+          is also a single file that runs offline.
         </p>
       )}
     </section>
@@ -77,7 +77,7 @@ function ReproductionInfo({ shared: { state } }: { readonly shared: Shared }): R
   const { timeUs, stateHash } = state.place;
   return (
     <section>
-      <h3>The same run elsewhere</h3>
+      <h3>Reproduce this run</h3>
       <dl>
         <Fact term="command" text={info.command} />
         <Fact term="seed" text={info.seed} />

@@ -39,7 +39,7 @@ export function EventsTable(): ReactNode {
           onChange={(event) => setSearch(event.currentTarget.value)}
         />
         <output className="quiet">
-          {formatInteger(found.count)} events played{found.isComplete ? "" : ", looking on…"}
+          {formatInteger(found.count)} events played{found.isComplete ? "" : ", searching…"}
         </output>
       </div>
       {info !== undefined && data !== undefined && (

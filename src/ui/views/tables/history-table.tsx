@@ -60,12 +60,12 @@ export function HistoryTable(): ReactNode {
           onChange={(event) => setSearch(event.currentTarget.value)}
         />
         <output className="quiet">
-          {pluralize(found.count, "operation")} played{found.isComplete ? "" : ", looking on…"}
+          {pluralize(found.count, "operation")} played{found.isComplete ? "" : ", searching…"}
         </output>
         <Summary />
       </div>
       {played === 0 ? (
-        <p className="table-empty">No client has asked for anything yet.</p>
+        <p className="table-empty">No client has invoked an operation yet.</p>
       ) : (
         <Rows list={all} found={found} isFiltered={isMatch !== undefined} />
       )}

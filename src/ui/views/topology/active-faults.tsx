@@ -44,7 +44,7 @@ export function ActiveFaults(): ReactNode {
         <Popover
           id="standing-faults"
           className="stage-more"
-          words={shown === 0 ? `${hidden} in force` : `+${hidden} more`}
+          words={shown === 0 ? `${hidden} active` : `+${hidden} more`}
         >
           <ul className="stage-all-faults">
             {spans.map(({ id, text, startUs }) => (

@@ -254,6 +254,6 @@ function formatResult(operation: Operation, event: number, timeMs: number, isSho
     return waitsMs > 0 ? `waits ${formatNonbreakingTime(waitsMs * 1_000)}` : "waits";
   }
   if (outcome === "ok") return `ok, ${formatNonbreakingTime(operation.completeUs - operation.invokeUs)}`;
-  if (outcome === "info") return isShort ? "unknown" : "gave up: unknown";
+  if (outcome === "info") return isShort ? "unknown" : "no result: unknown";
   return operation.error === undefined ? "fail" : `fail: ${operation.error}`;
 }

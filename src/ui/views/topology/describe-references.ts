@@ -46,7 +46,7 @@ function pathAt(text: string, line: number, column: number): YamlLocation | unde
 
 function describePath(path: Path, data: unknown): string {
   const keys = path.filter((key) => typeof key === "string");
-  const last = keys.at(-1) ?? "the document";
+  const last = keys.at(-1) ?? "the scenario";
   if (keys[0] === "faults") return `the ${kindOf(path, data) ?? "fault"}`;
   const at = keys.indexOf("overrides");
   return at >= 0 && keys.length > at + 2 ? `${keys[at + 1]}'s ${last}` : last;

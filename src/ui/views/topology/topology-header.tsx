@@ -86,7 +86,7 @@ function LatestKeyEvent(): ReactNode {
     <p className={`last-moment ${moment.kind === "violation" ? "broken" : ""}`}>
       {groupTopology !== undefined && <groupTopology.RivalLeaders />}
       {isPage ? (
-        <button type="button" title="To this moment" onClick={() => goToEvent(moment.event)}>
+        <button type="button" title="Go to this event" onClick={() => goToEvent(moment.event)}>
           {words}
         </button>
       ) : (

@@ -44,7 +44,7 @@ export function TopologyView(): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   return (
-    <section className="stage" aria-label="Stage">
+    <section className="stage" aria-label="Topology">
       <TopologyHeader />
       {info !== undefined && data !== undefined ? (
         <TopologyDrawing info={info} data={data} />

@@ -49,7 +49,9 @@ test("a text that was cut in half is told, and the rest is counted", async () =>
     `${whole.slice(0, whole.length / 2)}\n${await encodeAnswers(answersOf("b", 2))}`,
   );
   expect(taken.students).toBe(1);
-  expect(taken.refused).toEqual([expect.stringMatching(/^LCA1-.* cannot be read: it is cut off or damaged/)]);
+  expect(taken.refused).toEqual([
+    expect.stringMatching(/^LCA1-.* cannot be read: it is truncated or corrupted/),
+  ]);
   expect(useClass.getState().all.map(({ id }) => id)).toEqual(["b"]);
 });
 
@@ -99,7 +101,7 @@ test("a name that begins like a formula stays a name", () => {
 test("a table has a row for each answer, in words", () => {
   const [head, row] = toCsv([answersOf("a", 1, 'it says "no"')]).split("\r\n");
   expect(head).toBe("class,student,lesson,question,answer,right,reason");
-  expect(row).toMatch(/^7b,Student a,One copy of the data,.*,1,yes,"it says ""no"""$/);
+  expect(row).toMatch(/^7b,Student a,Single point of failure,.*,1,yes,"it says ""no"""$/);
   const unknown = toCsv([{ ...answersOf("a", 2), given: [{ lesson: "no/such", choice: 2, reason: "" }] }]);
   expect(unknown.split("\r\n")[1]).toBe("7b,Student a,no/such,,answer 2,,");
 });

@@ -13,10 +13,10 @@ const source = (name: string): { file: string; text: string } => {
 
 /** The first call that ended otherwise in the second run, by the pair's title. Commit wait answers the same, only later. */
 const outcomes: Readonly<Record<string, { a: string; b: string }>> = {
-  CAP: { a: "write x 2 gets no answer", b: "write x 2 succeeds" },
-  Fencing: { a: "write x 3 succeeds", b: "write x 3 gets no answer" },
+  CAP: { a: "write x 2 gets no response", b: "write x 2 succeeds" },
+  Fencing: { a: "write x 3 succeeds", b: "write x 3 gets no response" },
   "Last write wins, or a merge": { a: "read cart = milk", b: "read cart = bread, milk" },
-  "A lease and its clock": { a: "read x = 1", b: "read x fails" },
+  "Leases and clock drift": { a: "read x = 1", b: "read x fails" },
   PreVote: { a: "read x = 25", b: "read x = 17" },
 };
 

@@ -130,8 +130,8 @@ describe("few runs, or runs without a number", () => {
       formatCellEstimate(runs === 0 ? { runs } : { runs, value: 940 }, measure, units, all);
     expect([told(20, 20), told(1, 20), told(0, 20), told(0, 0)]).toEqual([
       "940 ms",
-      "940 ms; only 1 of 20 runs gave a number",
-      "none of 20 runs gave a number",
+      "940 ms; only 1 of 20 runs had a value",
+      "none of 20 runs had a value",
       "no run yet",
     ]);
   });

@@ -63,7 +63,7 @@ describe("the cheapest combination", () => {
     expect(kept.failed.size).toBe(0);
     const none = (await ask("metric(messages) > 1000000", "2*cluster.nodes")) as OptimizationState;
     expect(formatOptimizeResult(none.result!, formatCombination)).toMatch(
-      /^No combination meets the objective for runs of \w+\.$/,
+      /^No combination meets the constraint for runs of \w+\.$/,
     );
     expect(none.failed.size).toBe(3);
   });

@@ -39,9 +39,9 @@ test("what cannot be run is no plan, and says so", () => {
     ["nodes", "3,,5"],
   ]).map((values) => (values.ok ? "" : values.error));
   expect(problems).toEqual([
-    "0 is there twice",
+    "0 is listed twice",
     "Which parameter?",
-    "loss varies already",
+    "loss is already varied",
     'a value is missing in "3,,5"',
   ]);
   expect(parseSweepPlan([["loss", "0, 0.1"]], 50_000)).toEqual([["loss", ["0", "0.1"]]]);

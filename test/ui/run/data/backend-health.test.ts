@@ -12,8 +12,8 @@ const note = (timeUs: number, text: string, node = 0) => ({
 
 test("a node is out from when a balancer takes it out until it is back", () => {
   const takenOut = new BackendHealthHistory();
-  takenOut.add(note(10, "shop2 is out"));
-  takenOut.add(note(20, "shop2 is back"));
+  takenOut.add(note(10, "shop2 is marked unhealthy"));
+  takenOut.add(note(20, "shop2 is back in rotation"));
   takenOut.add(note(30, "shop2 is ejected"));
   expect([9, 10, 19, 20, 29, 30].map((timeUs) => takenOut.isOut("shop2", timeUs))).toEqual([
     false,
@@ -28,8 +28,8 @@ test("a node is out from when a balancer takes it out until it is back", () => {
 
 test("one of two balancers is enough", () => {
   const takenOut = new BackendHealthHistory();
-  takenOut.add(note(10, "shop2 is out", 0));
-  takenOut.add(note(10, "shop2 is out", 1));
-  takenOut.add(note(20, "shop2 is back", 0));
+  takenOut.add(note(10, "shop2 is marked unhealthy", 0));
+  takenOut.add(note(10, "shop2 is marked unhealthy", 1));
+  takenOut.add(note(20, "shop2 is back in rotation", 0));
   expect(takenOut.isOut("shop2", 20)).toBe(true);
 });

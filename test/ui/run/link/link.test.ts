@@ -152,7 +152,7 @@ test("damage is told in a sentence, whatever it is, and never thrown", async () 
 test("a link cut short anywhere is said to be cut off, not to have strange characters", async () => {
   const link = await packed(start, text);
   for (let length = 0; length < link.length; length++) {
-    const error = "This link cannot be read: it is cut off or damaged";
+    const error = "This link cannot be read: it is truncated or corrupted";
     expect(await readLink(link.slice(0, length), gallery)).toEqual({ ok: false, error });
   }
 });
@@ -178,7 +178,7 @@ test("a few bytes that unfold into gigabytes are refused before they do", async 
   expect(bomb.length).toBeLessThan(100_000);
   expect(await readLink(bomb, gallery)).toEqual({
     ok: false,
-    error: "This link cannot be read: it unfolds into more than 4 MB",
+    error: "This link cannot be read: it decompresses to more than 4 MB",
   });
 });
 
@@ -195,7 +195,7 @@ test("runs that were saved at other branches are saved under other names", () =>
 test("a link of a newer format names both formats", async () => {
   const read = await readLink(packJson({ ...toLinkJson(start, text), link: 2 }), gallery);
   expect(read).toMatchObject({ ok: false });
-  expect(!read.ok && read.error).toContain("newer Lightcone (format 2; this one knows up to 1)");
+  expect(!read.ok && read.error).toContain("newer Lightcone (format 2; this version supports up to 1)");
 });
 
 test("a link of version 0 is read: its list of changes is a branch", async () => {
@@ -216,7 +216,7 @@ test("a link of version 0 is read: its list of changes is a branch", async () =>
 test("a document that the gallery has changed since is opened with a notice, one it has lost is not", async () => {
   const link = await packed(start, text);
   const changed = await readLink(link, () => Promise.resolve(`${text}\n# changed\n`));
-  expect(changed.ok && changed.value.notice).toContain("was changed since this was made");
+  expect(changed.ok && changed.value.notice).toContain("has changed since this was created");
   expect(await readLink(link, nowhere)).toEqual({
     ok: false,
     error: `This link cannot be opened: there is no scenario "${file}" here`,

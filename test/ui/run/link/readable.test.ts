@@ -80,7 +80,7 @@ test("words that cannot be used are named", () => {
   const wrong = [
     [{ at: "soon" }, '"soon" is not a duration'],
     [{ at: "-1s" }, '"-1s" is before the start'],
-    [{ at: "1s", event: "-3" }, '"-3" is not the number of an event'],
+    [{ at: "1s", event: "-3" }, '"-3" is not an event number'],
     [{ select: "n9" }, 'there is nothing called "n9" to select'],
     [{ select: "link.n1.n9" }, 'there is nothing called "link.n1.n9" to select'],
   ] as const;

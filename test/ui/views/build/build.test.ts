@@ -87,11 +87,13 @@ describe("wires", () => {
     expect(wires(around)).toBe("people>orders gateway>orders");
   });
   it("keep every store at work", () => {
-    expect(() => after(text, (data) => disconnect(data, "orders", "store"))).toThrow("nobody calls");
+    expect(() => after(text, (data) => disconnect(data, "orders", "store"))).toThrow(
+      "no client or system calls",
+    );
   });
   it("in a circle are refused in words", () => {
     expect(() => after(text, (data) => connect(data, "stock", "orders"))).toThrow(
-      "no request would ever be answered",
+      "no request in this cycle would ever get a response",
     );
   });
 });
@@ -104,9 +106,11 @@ describe("a component", () => {
     expect(dataOf(text)["faults"]).toEqual([{ at: "9s", heal: "all" }]);
   });
   it("stays where its callers would have nobody, or its name is another's", () => {
-    expect(() => after(START, (data) => removeComponent(data, "orders"))).toThrow("people would have nobody");
+    expect(() => after(START, (data) => removeComponent(data, "orders"))).toThrow(
+      "people would have no system to call",
+    );
     expect(() => after(START, add("store"), (data) => renameComponent(data, "orders", "store"))).toThrow(
-      'there is another "store" already',
+      'the name "store" is already in use',
     );
   });
   it("has another name everywhere", () => {

@@ -6,5 +6,5 @@ test("a judgement as text has the verdict, the operations with their places, and
   const text = formatReportMarkdown(judged, "linearizable");
   expect(text).toContain("**history: linearizable is invalid**");
   expect(text).toContain("- bob: `read = 1` (lines 7 and 8, 0.04 s, for 10 ms)");
-  expect(text).toContain("  - right would be `2`, after write 2 by alice");
+  expect(text).toContain("  - expected `2`, after write 2 by alice");
 });

@@ -39,7 +39,7 @@ test("a lesson of one's own leads on to the next of its path", () => {
   expect(savedCourses()).toHaveLength(1);
   expect(findCourse(read.value.name)?.title).toBe("Mine");
   expect(findNextLesson(OWN, coursePositionOfUrl(OWN))).toMatchObject({
-    title: "Two primaries",
+    title: "Split brain",
     because: "It is next.",
   });
 });
@@ -62,6 +62,6 @@ test("a link that was cut off is told", async () => {
   const hash = await courseHash(read.value);
   expect(await unpackCourse(hash.slice("#/path/".length, -20))).toEqual({
     ok: false,
-    error: "it is cut off or damaged",
+    error: "it is truncated or corrupted",
   });
 });

@@ -25,12 +25,12 @@ test("the next lesson is the path's for who is on one, and the topic's otherwise
   const lesson = "replication/async-failover";
   const onPath = findNextLesson(lesson, positionInCourse(START_COURSE, lesson));
   expect(onPath).toMatchObject({
-    title: "Two primaries",
+    title: "Split brain",
     href: "#/run/replication/split-brain?path=start-here",
   });
   const alone = findNextLesson(lesson, undefined);
   expect(alone?.href).toBe("#/run/replication/stale-primary");
-  expect(alone?.because).toMatch(/^That primary was dead/);
+  expect(alone?.because).toMatch(/^That primary crashed/);
   expect(onPath?.because).not.toBe(alone?.because);
 });
 
@@ -49,7 +49,7 @@ test("a path goes on behind a lesson that is missing, and ends", () => {
       "replication/single-point-of-failure",
       positionInCourse(path, "replication/single-point-of-failure"),
     )?.title,
-  ).toBe("Two primaries");
+  ).toBe("Split brain");
   expect(
     findNextLesson("replication/split-brain", positionInCourse(path, "replication/split-brain")),
   ).toBeUndefined();

@@ -81,7 +81,7 @@ test("what heals a link fits what is in force on it, and is named after all that
     { label: "Heal cuts and partitions", yaml: "heal: partitions" },
   ]);
   expect(offeredBy(new Set(["slow-link"]), new Set(["slow-link", "packet-loss", "cut"]))).toEqual([
-    { label: "Mend slow and lossy links", yaml: "heal: links" },
+    { label: "Heal slow and lossy links", yaml: "heal: links" },
   ]);
   expect(nodeFaults("n1", "up", new Set(["cut"]), atUs)).toContainEqual([
     { label: "Heal cuts", yaml: "heal: partitions" },
@@ -140,7 +140,7 @@ function yamlsOf(form: FaultForm): string[] {
   const others = form.fields.flatMap(({ name, choices: values = [] }) =>
     values.map(([value]): Values => ({ ...usual, [name]: value })),
   );
-  const empty = form.fields.filter(({ hint }) => hint?.includes("when empty") === true);
+  const empty = form.fields.filter(({ hint }) => hint?.includes("if empty") === true);
   return [usual, ...others].flatMap((values) => {
     const lasting = { ...values, ...Object.fromEntries(empty.map(({ name }) => [name, ""])) };
     const isStall = values["what"] === "disk-stall";

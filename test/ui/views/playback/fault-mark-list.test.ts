@@ -84,7 +84,7 @@ test("bars that overlap stand in rows of their own", () => {
 test("on the timeline a fault has fewer words, and an operation by hand is none", () => {
   const labels = [
     "drop-message n1 to n2 sent at 2.097331s [AppendEntries]",
-    "drop-message Vote n1 to n2 sent at 2s [no such message is on its way]",
+    "drop-message Vote n1 to n2 sent at 2s [no such message is in flight]",
     "delay-message AppendEntries n1 to n2 sent at 2.1s no. 2 by 5ms [AppendEntries]",
     "partition leader | rest [n1 | n2 n3]",
     "operation c1 write x 7",

@@ -28,7 +28,7 @@ test("a story tells what lasts after the last fault, in order of time", () => {
       ({ timeUs, text }) => `${timeUs / 1e6} ${text}`,
     );
   expect(story(3)).toEqual([]);
-  expect(story(59)).toEqual(["0.5 slow n1", "2 all 4 slots are taken", "3.1 callers ask again"]);
+  expect(story(59)).toEqual(["0.5 slow n1", "2 all 4 slots are busy", "3.1 callers retry"]);
   // A fault without an effect has no story.
   expect(incidentTimeline(load, data, "shop", load.timeAt(59), [0])).toEqual([]);
 });

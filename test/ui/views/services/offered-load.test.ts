@@ -84,7 +84,7 @@ test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1],
     const values = valuesAt(outage, 7e6);
     expect(values.get("asked")).toEqual(["200", "100 of them new"]);
     expect(values.get("attempts")![1]).toBe("2.0 sent per new");
-    const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "callers ask again");
+    const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "callers retry");
     // The first retry follows the fault by one timeout, and is in the next sample.
     expect([5e6, 5.1e6]).toContain(retry?.timeUs);
   },
@@ -137,11 +137,11 @@ test("counts held requests as inside, and their wait as time inside", async () =
     const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
     return Number.parseFloat(nodes[0]!.rows.find(([label]) => label === name)![1]);
   };
-  expect(await valueAt(7.002e6, "inside")).toBe(
+  expect(await valueAt(7.002e6, "in flight")).toBe(
     (await valueAt(7.002e6, "waiting")) + (await valueAt(7.002e6, "slots in use")),
   );
   // Of about 1,700 requests, the slowest 17 arrived in the first 170 ms of the 4 s pause. Histogram buckets add an error.
-  expect(Math.abs((await valueAt(9.9e6, "p99 time inside")) - 3_830)).toBeLessThan(100);
+  expect(Math.abs((await valueAt(9.9e6, "p99 time in system")) - 3_830)).toBeLessThan(100);
 });
 
 const steady = (name: string, fields: string): string =>
@@ -209,7 +209,7 @@ test("counts neither sent requests nor retries while a circuit breaker is open",
 
 test.each([
   ["concurrency: 100, serviceTime: constant(1ms), rateLimit: 50/s", "throttled or shed"],
-  ["concurrency: 1, serviceTime: constant(20ms), maxInFlight: 2", "no room left"],
+  ["concurrency: 1, serviceTime: constant(20ms), maxInFlight: 2", "queue full"],
 ])("names the cause of rejections with %s", async (settings, cause) => {
   const limited = await run("", `s: { ${settings} }`, steady("p", "rate: 100/s, policy: { timeout: 1s }"));
   const exchange = exchangeAt(limited, 9e6);
@@ -237,7 +237,10 @@ test("keeps released requests in the queue at the event that ends a pause", asyn
   const first = data.columns.lastAt(8e6 - 1) + 1;
   for (const event of [first, first + 5, first + 400]) {
     const { nodes } = await session.frame({ event });
-    expect(Number.parseFloat(nodes[0]!.rows.find(([label]) => label === "inside")![1])).toBeCloseTo(900, -1);
+    expect(Number.parseFloat(nodes[0]!.rows.find(([label]) => label === "in flight")![1])).toBeCloseTo(
+      900,
+      -1,
+    );
   }
 });
 
@@ -533,7 +536,7 @@ test("counts each server once behind a replicated load balancer", async () => {
     "",
     "s: { program: load-balancer, replicas: 2, calls: w }, w: { replicas: 3, serviceTime: 1ms }",
   );
-  expect(factsAt(balanced, 9e6)).toMatchObject({ "spread over": "3" });
+  expect(factsAt(balanced, 9e6)).toMatchObject({ "servers in use": "3" });
 });
 
 test("shows that a circuit breaker is no longer open after its open duration", async () => {
@@ -552,10 +555,10 @@ test("shows that a circuit breaker is no longer open after its open duration", a
 });
 
 test.each([
-  ["policy: {}", "100 answered", "100 answered"],
-  ["policy: { timeout: 1s }", "100 answered in time", "100 in time"],
-  ["policy: { deadline: 1s }", "100 answered in time", "100 in time"],
-  ["", "100 answered in time", "100 in time"],
+  ["policy: {}", "100 succeeded", "100 succeeded"],
+  ["policy: { timeout: 1s }", "100 succeeded in time", "100 in time"],
+  ["policy: { deadline: 1s }", "100 succeeded in time", "100 in time"],
+  ["", "100 succeeded in time", "100 in time"],
 ])("calls responses timely only if the clients have a timeout (%s)", async (policy, stage, chart) => {
   const healthy = await run("", undefined, `p: { calls: s, rate: 100/s, arrivals: constant, ${policy} }`);
   const { load } = healthy;

@@ -34,7 +34,7 @@ const wordsOf = (load: RunLoad): string =>
 
 test("a cache tells the share of reads from memory, stale ones included", () => {
   const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, room: 10 });
-  expect(wordsOf(load)).toBe("90% from memory, 10 missed a second, 10 stale");
+  expect(wordsOf(load)).toBe("90% hit ratio, 10 misses/s, 10 stale");
   const [ratio] = createLoadChart(load, load.groups[0]!, 10_000_000, false).rows();
   expect(ratio!.says(0)[0]).toBe("–");
 });
@@ -53,9 +53,7 @@ test("only all of them are 100%, and only none of them 0%", () => {
 test("a queue tells who waits, for how long, and what was given up", () => {
   const levels = { "queue-length": 12, queued: 12, out: 3, age: 2_500_000, "dead-letters": 1, room: 50 };
   const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
-  expect(wordsOf(load)).toBe(
-    "12 wait, the oldest for 2.5 s, 3 with consumers, 1 dead letter, 4 delivered again",
-  );
+  expect(wordsOf(load)).toBe("12 queued, oldest: 2.5 s, 3 with consumers, 1 dead letter, 4 redelivered");
   const now = queueLoad(load, load.groups[0]!, ROWS - 1);
   expect(queueFullScale(now, 12)).toEqual({ full: 50, isBound: true });
   // A room for a million tells nothing of twelve.
@@ -65,16 +63,16 @@ test("a queue tells who waits, for how long, and what was given up", () => {
 
 test("a stream tells how far its slowest group is behind, and its chart counts each bin once", () => {
   const load = loadWith("stream", { offered: 100, rebalances: 1 }, { "consumer-lag": 700, age: 7_000_000 });
-  expect(wordsOf(load)).toBe("700 behind, the oldest for 7 s");
+  expect(wordsOf(load)).toBe("700 behind, oldest: 7 s");
   const chart = createLoadChart(load, load.groups[0]!, 10_000_000, false);
   chart.extend(5_000_000);
   chart.extend(10_000_000);
   expect(chart.length).toBe(chart.bins.count);
   expect(chart.rows().map(({ title, says }) => [title, says(chart.length - 1)[0]])).toEqual([
-    ["arrive", "100"],
+    ["arrivals", "100"],
     ["behind", "700 behind"],
     ["age", "age 7 s"],
-    ["delivered again", "0"],
+    ["redelivered", "0"],
     ["rebalances", "10"],
   ]);
 });

@@ -35,14 +35,14 @@ test("the time inside a service has parts that add up: 100 leave a second, 30 wa
   const shares = residenceTimeBreakdown(load, load.groups[0]!, 49);
   expect(shares.map(({ name, us }) => [name, Math.round(us / 1000)])).toEqual([
     ["queue", 300],
-    ["in a slot", 50],
+    ["in service", 50],
   ]);
 });
 
 test.each([
-  [0, ["queue or calls", "in a slot"]],
-  [4, ["in a slot", "calls without a slot"]],
-  [20, ["queue or calls", "in a slot"]],
+  [0, ["queue or calls", "in service"]],
+  [4, ["in service", "non-blocking calls"]],
+  [20, ["queue or calls", "in service"]],
 ])(
   "divides the time outside a slot only if the samples (%i) match the exact mean of 4",
   (inFlight, names) => {

@@ -30,8 +30,8 @@ const PAGES: readonly PaletteItem[] = [
   page("gallery", "Gallery"),
   page("build", "Build a run by hand"),
   page("matrix", "Stores under faults: the matrix"),
-  page("find", "Find a history that separates two models"),
-  page("history", "Judge a recorded history: Jepsen, Elle, porcupine"),
+  page("find", "Compare consistency models: find a history that separates two"),
+  page("history", "Check a recorded history: Jepsen, Elle, porcupine"),
 ];
 
 function page(path: string, title: string): PaletteItem {

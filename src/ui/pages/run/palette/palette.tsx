@@ -68,12 +68,12 @@ function Search(): ReactNode {
         className="palette-search"
         type="text"
         role="combobox"
-        aria-label="Find a command, node, moment, operation, scenario or time"
+        aria-label="Find a command, node, key event, operation, scenario or time"
         aria-expanded="true"
         aria-controls={listId}
         aria-autocomplete="list"
         {...(items.length > 0 ? { "aria-activedescendant": `${listId}-${at}` } : {})}
-        placeholder="Commands, nodes, moments, operations; 2.1s or #12431"
+        placeholder="Commands, nodes, key events, operations; 2.1s or #12431"
         autoComplete="off"
         spellCheck={false}
         value={search}

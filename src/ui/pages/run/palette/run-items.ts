@@ -62,13 +62,15 @@ export function runItems(): PaletteItem[] {
   );
   const marks = useBookmarks
     .getState()
-    .marks.map((mark) => createItem("mark", mark.name, formatSeconds(mark.timeUs), () => goToBookmark(mark)));
+    .marks.map((mark) =>
+      createItem("bookmark", mark.name, formatSeconds(mark.timeUs), () => goToBookmark(mark)),
+    );
   const moments = KEY_EVENT_KINDS.filter((kind) => kind !== "operation")
     .flatMap((kind) => newest(data.moments, kind, seenEvent))
     .sort((a, b) => b.event - a.event)
     .map((moment) =>
       createItem(
-        "moment",
+        "key event",
         moment.text,
         formatSeconds(moment.timeUs),
         () => goToEvent(moment.event),

@@ -37,17 +37,17 @@ export function shareItems(): PaletteItem[] {
 function runActions(info: RunInfo): (readonly [title: string, detail: string, run: () => void])[] {
   const { seed, command, fileName } = info;
   return [
-    ["Copy link to this moment", "", () => void copyLink()],
+    ["Copy link to this time", "", () => void copyLink()],
     ["Copy command", command, () => copy(command, "command")],
     ["Copy seed", seed, () => copy(seed, "seed")],
-    ["Another seed", `it is ${seed}`, () => void runWithSeed(anotherSeed(seed), seed)],
+    ["Another seed", `currently ${seed}`, () => void runWithSeed(anotherSeed(seed), seed)],
     ["Download run", "", () => void downloadRun(info)],
     ["Download scenario", fileName, () => void saveScenario(info)],
   ];
 }
 
 function copy(text: string, what: string): void {
-  void copyText(text, `the ${what}`).then((isCopied) => isCopied && announce(`The ${what} is copied`));
+  void copyText(text, `the ${what}`).then((isCopied) => isCopied && announce(`Copied the ${what}`));
 }
 
 /**

@@ -32,7 +32,7 @@ export function HeatMaps(props: Omit<MapProps, "scale" | "rest">): ReactNode {
         <b>{measureTitle(measure, units)}</b>
         {scale.isLogarithmic && scale.bounds[0]! < scale.bounds.at(-1)! && <span>Colors: log scale.</span>}
         {runs.points.some((_, cell) => isPartial(runs.summaryOf(cell), measure)) && (
-          <span>* Not every run has a number.</span>
+          <span>* Some runs have no value.</span>
         )}
       </figcaption>
       <div className={others.length > 0 ? "multiples" : undefined}>

@@ -55,7 +55,7 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
         <b>
           {measure.name} against {against.name}
         </b>
-        <span>Line: combinations than which no other is better in both</span>
+        <span>Line: Pareto front (no other combination is better in both)</span>
       </figcaption>
       <div ref={frame} className="sweep-curve" style={{ height: HEIGHT }}>
         {order.length > 0 && (

@@ -14,7 +14,7 @@ export function parseVariedValues(vary: Settings): readonly Result<readonly stri
     const values = parseValueList(text);
     if (!values.ok) return values;
     const duplicate = values.value.find((value, at) => values.value.indexOf(value) < at);
-    return duplicate === undefined ? values : err(`${duplicate} is there twice`);
+    return duplicate === undefined ? values : err(`${duplicate} is listed twice`);
   });
 }
 
@@ -25,7 +25,7 @@ export function parseEachParam<T>(
 ): readonly Result<T, string>[] {
   return vary.map(([name, text], index) => {
     if (name.trim() === "") return err("Which parameter?");
-    if (vary.findIndex((other) => other[0] === name) < index) return err(`${name} varies already`);
+    if (vary.findIndex((other) => other[0] === name) < index) return err(`${name} is already varied`);
     return read(name, text);
   });
 }

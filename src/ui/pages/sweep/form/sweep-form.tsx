@@ -105,7 +105,7 @@ export function SweepForm({
             onChange({ ...draft, vary: [...vary, next] });
           }}
         >
-          {vary.length === 0 ? "Vary a setting" : "Vary another one, too"}
+          {vary.length === 0 ? "Vary a setting" : "Vary another setting"}
         </button>
       )}
       {vary.length >= 2 && (
@@ -118,7 +118,7 @@ export function SweepForm({
         />
       )}
       <label className="sweep-seeds">
-        Seeds of each
+        Seeds per combination
         <input
           type="number"
           min={1}
@@ -136,7 +136,7 @@ export function SweepForm({
         ))}
       </datalist>
       <label className="sweep-metrics">
-        Measure also
+        Extra metrics
         <input
           type="text"
           list={`${id}-metrics`}
@@ -158,7 +158,7 @@ export function SweepForm({
         </button>
         {vary.length >= 2 && (
           <button type="button" className="outline" disabled={!read.every(({ ok }) => ok)} onClick={onScreen}>
-            Which of them matter?
+            Sensitivity analysis
           </button>
         )}
         {onLeave !== undefined && (
@@ -193,8 +193,8 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
   if (vary.length > MAX_VARIED_PARAMS && points === undefined)
     return (
       <p className="sweep-forecast">
-        No picture shows all combinations of {vary.length} settings. Take a sample of them, or find out first
-        which settings matter.
+        No chart can show all combinations of {vary.length} settings. Sample them, or run a sensitivity
+        analysis first.
       </p>
     );
   const lengths =
@@ -207,8 +207,8 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
     return (
       <div className="sweep-forecast refused" role="alert">
         <p>
-          That would be {formatInteger(runs)} runs; a page takes up to {formatInteger(MAX_SWEEP_RUNS)}. Choose
-          fewer values or seeds, or run it from a terminal:
+          That would be {formatInteger(runs)} runs; the browser limit is {formatInteger(MAX_SWEEP_RUNS)}.
+          Choose fewer values or seeds, or run it from a terminal:
         </p>
         <code>
           {sweepCommand(document.from.source, { ...draft, metrics: metricsOf(draft) }, document.params)}
@@ -231,7 +231,7 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
         {formatInteger(runs)} {runs === 1 ? "run" : "runs"}
       </b>
       {runMs === undefined
-        ? ", trying how long they take…"
+        ? ", estimating the time…"
         : `, ${formatTimeEstimate((runs * runMs) / workerPoolSize())}`}
     </p>
   );

@@ -28,7 +28,7 @@ interface Props {
 const ENDS = ["low", "high"] as const;
 const KINDS = [
   ["list", "List"],
-  ["linear", "Even steps"],
+  ["linear", "Linear steps"],
   ["log", "Log steps"],
 ] as const;
 
@@ -114,7 +114,7 @@ export function VaryField({
       <p id={`${id}-values`} className={values.ok ? "vary-values" : "vary-values refused"}>
         {values.ok
           ? isSampled && form.kind !== "list"
-            ? "Any value between"
+            ? "Any value in the range"
             : formatValuesSummary(values.value, form.kind)
           : formatFieldError(values.error, form)}
       </p>
@@ -127,7 +127,7 @@ function formatFieldError(error: string, form: ValuesForm): string {
   if (form.kind === "list" && form.text.trim() === "") return "Which values?";
   const isIncomplete =
     form.kind !== "list" && [form.low, form.high, form.count].some((part) => part.trim() === "");
-  return isIncomplete ? "From where to where, and how many values?" : error;
+  return isIncomplete ? "Enter the range and the number of values." : error;
 }
 
 const MAX_LISTED_VALUES = 6;

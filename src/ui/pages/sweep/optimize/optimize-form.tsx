@@ -15,9 +15,9 @@ export function OptimizeForm({ example, isReady, onAsk, ...first }: Props): Reac
   const isComplete = keep.trim() !== "" && cost.trim() !== "";
   return (
     <details className="sweep-cheapest" open={first.keep !== undefined}>
-      <summary>The cheapest that is good enough</summary>
+      <summary>Optimize cost under a constraint</summary>
       <label>
-        Keep
+        Constraint
         <input
           type="text"
           spellCheck={false}
@@ -28,7 +28,7 @@ export function OptimizeForm({ example, isReady, onAsk, ...first }: Props): Reac
         />
       </label>
       <label>
-        at the lowest
+        Minimize
         <input
           type="text"
           spellCheck={false}
@@ -44,7 +44,7 @@ export function OptimizeForm({ example, isReady, onAsk, ...first }: Props): Reac
         disabled={!isReady || !isComplete}
         onClick={() => onAsk({ keep: keep.trim(), cost: cost.trim() })}
       >
-        Find it
+        Optimize
       </button>
     </details>
   );

@@ -54,9 +54,9 @@ export function OptimizeView({ document, address, vary, onChange }: Props): Reac
     <>
       <aside aria-label="What was run">
         <h2>{document.title}</h2>
-        <h3>To be kept in 95% of the runs</h3>
+        <h3>Constraint, in 95% of runs</h3>
         <p>{keep}</p>
-        <h3>At the lowest</h3>
+        <h3>Minimize</h3>
         <p>{cost}</p>
         <ExperimentProgress work={work} />
         <p className="sweep-actions">
@@ -72,7 +72,7 @@ export function OptimizeView({ document, address, vary, onChange }: Props): Reac
         <Warnings warnings={work.found.warnings} />
         {result === undefined ? (
           <p className="sweep-empty">
-            All combinations are tried with the same few seeds. Those that surely fail drop out, and the
+            All combinations are tried with the same few seeds. Those that clearly fail are dropped, and the
             cheaper half of the others is tried again.
           </p>
         ) : (
@@ -98,9 +98,9 @@ function formatCostValue(cost: number): string {
 const MAX_ROWS = 12;
 const VERDICTS = { holds: "valid", fails: "invalid", open: "unknown", undecided: "unknown" } as const;
 const VERDICT_LABELS = {
-  holds: "kept",
-  fails: "not kept",
-  open: "not sure",
+  holds: "met",
+  fails: "not met",
+  open: "uncertain",
   undecided: "undecided",
 } as const;
 
@@ -116,16 +116,16 @@ function CandidateTable({
     void document.from.hashOf(set, failed.get(JSON.stringify(set)) ?? "1").then(goTo);
   return (
     <div className="sweep-runs sweep-runs-frame">
-      <table aria-label="Combinations, the cheapest first">
+      <table aria-label="Combinations, cheapest first">
         <thead>
           <tr>
             <th scope="col">combination</th>
             <th scope="col" className="number">
               cost
             </th>
-            <th scope="col">objective</th>
+            <th scope="col">constraint</th>
             <th scope="col" className="number wide-only">
-              runs that kept it
+              runs that met it
             </th>
             <th scope="col">
               <span className="visually-hidden">a run</span>

@@ -39,7 +39,7 @@ export function ChooseSample({ sample, onChange }: Props): ReactNode {
       </label>
       {known !== undefined && (
         <label className="sweep-seeds">
-          Points of the sample
+          Sample size
           <input
             type="number"
             min={2}

@@ -37,7 +37,7 @@ export function Scatters(props: Props): ReactNode {
       <figcaption>
         <b>{measureTitle(measure, units)}</b>
         <span>
-          Each point is one combination; it is in every picture. Hollow: not every run has a number.
+          Each point is one combination and appears in every chart. Hollow: some runs have no value.
         </span>
       </figcaption>
       <div className="multiples">

@@ -71,7 +71,7 @@ function Analysis({ document, address, onVary, effort, shown, onShow, onMore }: 
     <>
       <aside aria-label="What was run">
         <h2>{document.title}</h2>
-        <h3>Varied, all at once</h3>
+        <h3>Varied together</h3>
         <dl>
           {toFactorTexts(vary).map(([name, text]) => (
             <div key={name}>

@@ -139,7 +139,7 @@ export function drawTimeLabels(scene: Scene): void {
     putLabel(
       scene,
       taken,
-      `parts ${formatSeconds(difference.atUs)}`,
+      `diverges ${formatSeconds(difference.atUs)}`,
       scene.x(difference.atUs),
       palette.ink2,
       true,
@@ -213,5 +213,5 @@ function clientLabel(scene: Scene, node: number, event: number): [string, string
   const last = list[Operations.countUntil(list, event) - 1];
   const waits = last !== undefined && outcomeAt(last, event) === "open";
   const isShort = scene.isPhone || scene.textSize > 14;
-  return [waits ? (isShort ? "waits" : "waits for an answer") : "", scene.palette.ink3, false];
+  return [waits ? (isShort ? "waits" : "awaits a response") : "", scene.palette.ink3, false];
 }

@@ -38,7 +38,7 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
     const validationErrors = await edit({ do: "set", path, value: next }, false);
     setErrors(validationErrors);
     if (validationErrors.length === 0)
-      announce(`${label} is ${next}, it was ${value}: another run, at the same time`);
+      announce(`${label} changed from ${value} to ${next}: new run, same playhead time`);
   };
   const props = { id, setting, disabled: isReadOnly, commit: (next: string) => void commit(next) };
   return (

@@ -32,7 +32,7 @@ export function ParameterSettings(): ReactNode {
           ),
     [root, data, text, source, params, isSealed],
   );
-  if (root === undefined) return <p className="quiet">Reading the format…</p>;
+  if (root === undefined) return <p className="quiet">Loading the schema…</p>;
   const omitted = countOmittedGroups(data);
   const sections = groups.map(({ title, settings }) => (
     <section key={title} aria-label={title}>

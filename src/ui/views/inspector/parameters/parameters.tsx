@@ -12,7 +12,7 @@ export function Parameters(): ReactNode {
   return (
     <>
       <h2 className="panel-label">
-        Parameters <span>a change makes another run</span>
+        Parameters <span>a change starts a new run</span>
       </h2>
       {params.map(({ name, label, value, range, choices }) => (
         <ParameterField

@@ -13,7 +13,7 @@ export function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly L
     return {
       id,
       title: id,
-      detail: "a second",
+      detail: "per second",
       shapes: [{ look: "flow", values }],
       says: (bin) => [text(values, bin), ""],
     };
@@ -21,8 +21,8 @@ export function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly L
   return [
     {
       id: "hit-ratio",
-      title: "from memory",
-      detail: "share of reads",
+      title: "hit ratio",
+      detail: "of all reads",
       shapes: [{ look: "line", values: ratio }],
       top: 1,
       says: (bin) => [formatWholePercent(ratio[bin]), ""],
@@ -30,7 +30,7 @@ export function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly L
     {
       id: "misses",
       title: "misses",
-      detail: "a second",
+      detail: "per second",
       shapes: [
         { look: "flow", values: misses },
         { look: "outline", values: reads },

@@ -31,7 +31,7 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
   const latencyStats = (bin: number): readonly string[] => {
     const [from, to] = binSpan(bins, bin).map((us) => Math.round(us / BIN_US));
     const all = clients.flatMap(({ name }) => load.latencies(name).between(from!, to!)).sort((a, b) => a - b);
-    if (all.length === 0) return ["no answers"];
+    if (all.length === 0) return ["no responses"];
     const formatPercentile = (part: number): string => formatTime(percentile(all, part));
     return [
       `p50 ${formatPercentile(0.5)}`,
@@ -40,11 +40,11 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
     ];
   };
   const words = (bin: number): string =>
-    `${latencyStats(bin).join(", ")}, ${grid.failed[bin] ?? 0} without an answer`;
+    `${latencyStats(bin).join(", ")}, ${grid.failed[bin] ?? 0} without a response`;
   const ids = clients.flatMap(({ nodes }) => nodes);
   return (
     <BinSlider
-      label={`Times to an answer of ${service}`}
+      label={`Latencies of ${service}`}
       {...{ bins, untilUs, shown, words }}
       onChoose={(bin, height) => {
         const [low, high] = grid.span(shown);

@@ -29,7 +29,7 @@ export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
     <g style={{ fontSize: size }}>
       <Cells {...{ grid, shown, x, top, height, yOf }} />
       <text x={isPhone ? from + 2 : 0} y={top + height / 2 + size * 0.35} className="t2 halo">
-        no answer
+        no response
       </text>
       {decades.map((row) => (
         <g key={row}>
@@ -44,7 +44,7 @@ export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
         </g>
       ))}
       <text x={right + 10} y={top + size * 1.2} className="t2">
-        in a cell
+        per cell
       </text>
       {COLOR_THRESHOLDS.map((count, step) => (
         <g key={count} transform={`translate(${right + 10} ${top + size * 1.6 + step * key})`}>

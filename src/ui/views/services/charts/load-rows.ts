@@ -97,8 +97,8 @@ export function loadRowsOf(
   const rows: LoadRow[] = [
     {
       id: "asked",
-      title: "asked",
-      detail: "a second",
+      title: "offered",
+      detail: "per second",
       shapes: [
         { look: "flow", values: first },
         { look: "again", values: offered, from: first },
@@ -108,8 +108,8 @@ export function loadRowsOf(
     },
     {
       id: "answered",
-      title: "answered",
-      detail: "a second",
+      title: "completed",
+      detail: "per second",
       shapes: [
         ...(hasClients && inTime.some((value) => value !== undefined)
           ? [{ look: "good", values: inTime } as const]
@@ -118,7 +118,7 @@ export function loadRowsOf(
       ],
       says: (bin) =>
         hasClients && inTime[bin] !== undefined
-          ? [`${rate(inTime, bin)} ${hasTimeout ? "in time" : "answered"}`, `${rate(done, bin)} done`]
+          ? [`${rate(inTime, bin)} ${hasTimeout ? "in time" : "succeeded"}`, `${rate(done, bin)} done`]
           : [rate(done, bin), ""],
     },
     gaugeRow("waiting", "queued", waiting, peaks),
@@ -129,14 +129,14 @@ export function loadRowsOf(
     isCounted
       ? {
           id: "latency",
-          title: "time inside",
+          title: "time in system",
           detail: "mean",
           shapes: [{ look: "line", values: residenceUs }],
           says: (bin) => [time(residenceUs[bin]), ""],
         }
       : {
           id: "latency",
-          title: "time to answer",
+          title: "latency",
           detail: "p50, p99",
           isQualified: true,
           shapes: [
@@ -150,7 +150,7 @@ export function loadRowsOf(
                   `${time(p50[bin])}, ${time(p99[bin])}`,
                   coverage[bin] === undefined ? "" : formatCovered(coverage[bin]),
                 ]
-              : [`${time(residenceUs[bin])} inside`, inTime[bin] === 0 ? "none succeeded" : ""],
+              : [`${time(residenceUs[bin])} in system`, inTime[bin] === 0 ? "none succeeded" : ""],
         },
     {
       id: "attempts",

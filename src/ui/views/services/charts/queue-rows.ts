@@ -20,8 +20,8 @@ export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly L
   return [
     {
       id: "arrived",
-      title: "arrive",
-      detail: "a second",
+      title: "arrivals",
+      detail: "per second",
       shapes: [
         { look: "flow", values: arrived },
         { look: "outline", values: done },
@@ -30,7 +30,7 @@ export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly L
     },
     {
       ...length,
-      shapes: [...length.shapes, { look: "limit", values: bound, label: "room" }],
+      shapes: [...length.shapes, { look: "limit", values: bound, label: "limit" }],
       says(bin) {
         const [current, peak] = length.says(bin);
         // The per-replica peak label is longer and leaves no space for the in-flight count.
@@ -40,15 +40,15 @@ export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly L
     gaugeRow("age", "age", ages, peaks),
     {
       id: "again",
-      title: "delivered again",
-      detail: "a second",
+      title: "redelivered",
+      detail: "per second",
       shapes: [{ look: "again", values: redeliveries }],
-      says: (bin) => [text(redeliveries, bin), `${formatInteger(all[bin]?.dead ?? 0)} given up`],
+      says: (bin) => [text(redeliveries, bin), `${formatInteger(all[bin]?.dead ?? 0)} dead-lettered`],
     },
     {
       id: "away",
-      title: "turned away",
-      detail: "a second",
+      title: "rejected",
+      detail: "per second",
       shapes: [{ look: "flow", values: rejectedOrDropped }],
       says: (bin) => [text(rejectedOrDropped, bin), ""],
     },

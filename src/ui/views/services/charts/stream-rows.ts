@@ -9,8 +9,8 @@ export function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly
   return [
     {
       id: "arrived",
-      title: "arrive",
-      detail: "a second",
+      title: "arrivals",
+      detail: "per second",
       shapes: [
         { look: "flow", values: valuesOf("arrived") },
         { look: "outline", values: valuesOf("processed") },
@@ -21,8 +21,8 @@ export function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly
     gaugeRow("age", "age", valuesOf("ageUs"), peaks),
     {
       id: "again",
-      title: "delivered again",
-      detail: "a second",
+      title: "redelivered",
+      detail: "per second",
       shapes: [{ look: "again", values: valuesOf("redelivered") }],
       says: (bin) => [text("redelivered", bin), ""],
     },

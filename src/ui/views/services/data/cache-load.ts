@@ -62,8 +62,8 @@ export function formatCacheLabels(now: CacheLoad): readonly LabelVariants[] {
     ...[misses, stale, evicted].map(formatMean),
   ];
   return [
-    ratio === undefined ? ["no reads"] : [`${percent} from memory`, `${percent} hits`, percent],
-    misses === 0 ? [] : [`${missed} missed a second`, `${missed} missed`],
+    ratio === undefined ? ["no reads"] : [`${percent} hit ratio`, `${percent} hits`, percent],
+    misses === 0 ? [] : [`${missed} misses/s`, `${missed} misses`],
     stale === 0 ? [] : [`${old} stale`],
     unwritten < 0.5
       ? []

@@ -6,15 +6,15 @@ import { StackedBar } from "../stacked-bar.tsx";
 export function CacheReadBreakdown({ now }: { readonly now: CacheLoad }): ReactNode {
   const reads = readsOf(now);
   const parts = [
-    { name: "memory", size: now.hits },
-    { name: "memory, too old", size: now.stale },
-    { name: "the system behind", size: now.misses },
+    { name: "hits", size: now.hits },
+    { name: "stale hits", size: now.stale },
+    { name: "misses", size: now.misses },
   ].filter(({ size }) => size > 0);
   if (parts.length === 0) return null;
   return (
     <>
       <h3>
-        <span>Where answers to reads come from</span>
+        <span>Reads by outcome</span>
       </h3>
       <StackedBar parts={parts.map((part) => ({ ...part, text: formatWholePercent(part.size / reads) }))} />
     </>

@@ -40,14 +40,14 @@ function UpdateHops({ operation }: Props): ReactNode {
   const hops = all.filter(({ from }) => from !== operation.node);
   const isEnqueued = all.some(({ to }) => ASYNC_PROGRAMS.includes(nodes?.[to]?.program ?? ""));
   if (hops.length === 0 && !isEnqueued) return null;
-  const title = "What became of it";
+  const title = "Downstream processing";
   return (
     <>
       <h3>
         <span>{title}</span>
       </h3>
       {hops.length === 0 ? (
-        <p className="quiet">No consumer has got it yet.</p>
+        <p className="quiet">No consumer has received it yet.</p>
       ) : (
         <HopList label={title} hops={hops} hasAsks={false} selection={selectionOf(operation)} />
       )}
@@ -64,7 +64,7 @@ function KeyRequests({ operation }: Props): ReactNode {
   const of = useMemo((): FollowQuery => ({ key: operation.key, event }), [operation, event]);
   const seenUs = usePlayhead((state) => state.seenUs);
   const found = useFollowed(of);
-  if (found === undefined) return <p className="quiet">Looking…</p>;
+  if (found === undefined) return <p className="quiet">Loading…</p>;
   const hops = found.hops.filter(({ sentUs }) => sentUs <= seenUs).toReversed();
   return <HopList label={`Requests for ${key}`} hops={hops} hasAsks selection={selectionOf(operation)} />;
 }

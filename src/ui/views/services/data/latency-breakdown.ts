@@ -57,8 +57,8 @@ export function residenceTimeBreakdown(
   const queueUs = hasFreeCalls ? Math.min(restUs, waiting * usPerRequest) : restUs;
   return [
     { name: isUnknown ? "queue or calls" : "queue", us: queueUs },
-    { name: "in a slot", us: slotUs },
-    { name: "calls without a slot", us: restUs - queueUs },
+    { name: "in service", us: slotUs },
+    { name: "non-blocking calls", us: restUs - queueUs },
   ].filter(({ us }) => us > MIN_FRACTION * staysUs);
 }
 

@@ -17,7 +17,7 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
           <th scope="col">{name}</th>
           <th scope="col">committed</th>
           <th scope="col">end</th>
-          <th scope="col">behind</th>
+          <th scope="col">lag</th>
         </tr>
       </thead>
       <tbody>

@@ -75,16 +75,14 @@ export function formatQueueLabels(now: QueueLoad): readonly LabelVariants[] {
   const rejectedOrDropped = now.refused + now.dropped;
   const age = formatTime(ageUs);
   return [
-    waiting < 0.5 ? ["nothing waits"] : [`${wait} wait`],
-    ageUs <= 0 || waiting < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
+    waiting < 0.5 ? ["empty"] : [`${wait} queued`],
+    ageUs <= 0 || waiting < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
     out < 0.5 ? [] : [`${inFlight} with consumers`, `${inFlight} out`],
-    blocked < 0.5
-      ? []
-      : [`${formatInteger(blocked)} senders held back`, `${formatInteger(blocked)} held back`],
-    rejectedOrDropped === 0 ? [] : [`${formatMean(rejectedOrDropped)} turned away`],
+    blocked < 0.5 ? [] : [`${formatInteger(blocked)} senders blocked`, `${formatInteger(blocked)} blocked`],
+    rejectedOrDropped === 0 ? [] : [`${formatMean(rejectedOrDropped)} rejected`],
     now.lost === 0 ? [] : [`${formatInteger(now.lost)} lost`],
     dead < 0.5 ? [] : [dead === 1 ? "1 dead letter" : `${deadLetters} dead letters`, `${deadLetters} dead`],
-    redelivered === 0 ? [] : [`${again} delivered again`, `${again} again`],
+    redelivered === 0 ? [] : [`${again} redelivered`, `${again} again`],
   ];
 }
 
@@ -99,19 +97,19 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
       isLong: true,
     },
     {
-      label: "the oldest has waited",
+      label: "oldest message age",
       isLevel: true,
       value: now.ageUs > 0 ? formatTime(now.ageUs) : "–",
       isLong: true,
     },
     { label: "with consumers", isLevel: true, value: formatInteger(now.out), isLong: true },
-    { label: "arrive", value: rate(now.arrived) },
+    { label: "arrivals", value: rate(now.arrived) },
     { label: "done", value: rate(now.acknowledged) },
-    { label: "again", value: rate(now.redelivered) },
-    { label: "refused", value: rate(now.refused) },
+    { label: "redelivered", value: rate(now.redelivered) },
+    { label: "rejected", value: rate(now.refused) },
     { label: "dropped", value: rate(now.dropped) },
     { label: "dead letters", value: formatInteger(now.dead) },
     ...(now.lost > 0 ? [{ label: "lost", value: formatInteger(now.lost) }] : []),
-    ...(now.blocked > 0 ? [{ label: "held back", isLevel: true, value: formatInteger(now.blocked) }] : []),
+    ...(now.blocked > 0 ? [{ label: "blocked", isLevel: true, value: formatInteger(now.blocked) }] : []),
   ];
 }

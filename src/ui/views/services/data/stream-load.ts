@@ -43,8 +43,8 @@ export function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad
   const age = formatTime(ageUs);
   return [
     lag < 0.5 ? ["no lag"] : [`${behind} behind`],
-    lag < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
-    redelivered === 0 ? [] : [`${again} delivered again`, `${again} again`],
+    lag < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
+    redelivered === 0 ? [] : [`${again} redelivered`, `${again} again`],
     lost < 0.5 ? [] : [`${gone} lost`],
   ];
 }
@@ -52,16 +52,16 @@ export function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad
 export function streamFacts(now: StreamLoad): readonly SampledFact[] {
   const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
-    { label: "behind", isLevel: true, value: formatInteger(now.lag), isLong: true },
+    { label: "lag", isLevel: true, value: formatInteger(now.lag), isLong: true },
     {
-      label: "the oldest has waited",
+      label: "oldest message age",
       isLevel: true,
       value: now.lag > 0 ? formatTime(now.ageUs) : "–",
       isLong: true,
     },
-    { label: "arrive", value: rate(now.arrived) },
+    { label: "arrivals", value: rate(now.arrived) },
     { label: "processed", value: rate(now.processed) },
-    { label: "again", value: rate(now.redelivered) },
+    { label: "redelivered", value: rate(now.redelivered) },
     { label: "lost", value: formatInteger(now.lost) },
     { label: "rebalances so far", value: formatInteger(now.rebalances), isLong: true },
   ];

@@ -94,7 +94,7 @@ function summaryOf(load: RunLoad, groups: readonly CallGroup[], row: number, tim
       if (kind !== "service") return [];
       const { offered, repeated, refused, served } = load.service(name, row);
       const [all, again] = [formatMean(offered), formatMean(repeated)];
-      return `${name}: ${all} requests a second, ${again} of them repeated, ${formatMean(refused)} refused, ${formatMean(served)} served`;
+      return `${name}: ${all} requests per second, ${again} of them retries, ${formatMean(refused)} rejected, ${formatMean(served)} served`;
     })
     .join(". ");
 }

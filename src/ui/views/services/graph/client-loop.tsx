@@ -101,7 +101,7 @@ function FlowLabels({ place: { box }, target, flows, paths, textSize: size }: Fl
     <g style={{ fontSize: size }} className="flow-words">
       <text x={box.x0} y={over} className="tb">
         {sent === undefined || first < 0.5 ? formatMean(first) : formatInteger(first)}{" "}
-        {isWide ? "new a second" : "new"}
+        {isWide ? "new per second" : "new"}
       </text>
       {sent !== undefined && (
         <text x={box.x1 - 10} y={over} className="tb end">
@@ -118,7 +118,7 @@ function FlowLabels({ place: { box }, target, flows, paths, textSize: size }: Fl
       </text>
       {refused > 0 && (
         <text x={paths.turnsAt.x + 12} y={gap + line} className="halo">
-          {formatMean(refused)} refused
+          {formatMean(refused)} rejected
           {isWide && (
             <tspan className="t2" x={paths.turnsAt.x + 12} dy={line}>
               {rejectionCause(flows)}
@@ -128,7 +128,7 @@ function FlowLabels({ place: { box }, target, flows, paths, textSize: size }: Fl
       )}
       {late > 0 && (
         <text x={paths.fallsAt.x - 8} y={paths.inside.y1 - size * 1.5} className="end halo">
-          {formatMean(late)} answers
+          {formatMean(late)} responses
           <tspan className="t2" x={paths.fallsAt.x - 8} dy={line}>
             late or duplicate
           </tspan>
@@ -154,7 +154,7 @@ function Clients({ place, flows, paths, textSize: size }: Omit<FlowLabelsProps, 
   const letters = Math.max(MAX_CENTERED_CHARS, (paths.inside.x1 - left) / (size * CHAR_WIDTH_EM));
   const { again } = roundAttempts(flows);
   const hasRetryLabel = again > 0 && freeWidth > size * CHAR_WIDTH_EM * 14;
-  const says = `${formatMean(flows.first)} requests a second, ${formatGoodput(flows)}`;
+  const says = `${formatMean(flows.first)} requests per second, ${formatGoodput(flows)}`;
   return (
     <GroupButton
       group={place.clients}
@@ -183,7 +183,7 @@ function Clients({ place, flows, paths, textSize: size }: Omit<FlowLabelsProps, 
       )}
       {hasRetryLabel && (
         <text className="halo" x={left + side + size} y={top + side / 2} style={{ fontSize: size }}>
-          <tspan className="tb">{formatInteger(again)} ask again</tspan>
+          <tspan className="tb">{formatInteger(again)} retries</tspan>
         </text>
       )}
     </GroupButton>

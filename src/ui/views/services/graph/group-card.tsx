@@ -137,9 +137,9 @@ function formatClientLabels(flows: ReturnType<typeof exchangeOf>): readonly Labe
   const { first, again, inTime, errors } = flows;
   const [newRequests, ok, repeated, failed] = [first, inTime, again, errors].map(formatMean);
   return [
-    [`${newRequests} new a second`, `${newRequests} new`],
+    [`${newRequests} new per second`, `${newRequests} new`],
     [formatGoodput(flows), formatGoodput(flows, false), `${ok} ok`],
-    again === 0 ? [] : [`${repeated} ask again`, `${repeated} again`],
+    again === 0 ? [] : [`${repeated} retries`, `${repeated} retries`],
     errors === 0 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
   ];
 }
@@ -153,9 +153,9 @@ function formatServiceLabels({
 }: ReturnType<RunLoad["service"]>): readonly LabelVariants[] {
   const full = `${formatInteger(busy)} of ${formatInteger(slots)}`;
   return [
-    waiting < 0.5 ? [] : [`${formatInteger(waiting)} wait`],
+    waiting < 0.5 ? [] : [`${formatInteger(waiting)} queued`],
     [`${full} busy`, full, `${formatInteger(busy)} busy`],
-    refused === 0 ? [] : [`${formatMean(refused)} refused`],
+    refused === 0 ? [] : [`${formatMean(refused)} rejected`],
     capacity === undefined ? [] : [`capacity ≈ ${formatMean(capacity)}/s`, `≈ ${formatMean(capacity)}/s`],
   ];
 }

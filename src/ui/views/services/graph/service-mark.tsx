@@ -24,7 +24,7 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
   const { waiting, busy, slots } = now;
   const isStale = load.isStale(group.nodes, timeUs);
   const capacity = isStale ? undefined : now.capacity;
-  const queueLabel = isStale ? NO_COUNTS[0] : `${formatInteger(waiting)} wait`;
+  const queueLabel = isStale ? NO_COUNTS[0] : `${formatInteger(waiting)} queued`;
   const busyLabel = isStale ? "" : `${formatInteger(busy)} of ${pluralize(slots, "slot")} busy`;
   const letters = (box.x1 - box.x0) / (size * CHAR_WIDTH_EM);
   const capacityLabel = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;

@@ -15,21 +15,20 @@ import { describeReferences } from "../describe-references.ts";
 export const addClusterNode = (system?: string): Promise<void> =>
   applyTextEdit(
     (text, file) => addNode(text, file, system),
-    system === undefined ? "One node more" : `One node more in ${system}`,
+    system === undefined ? "Added a node" : `Added a node to ${system}`,
   );
 
 export const removeClusterNode = (name: string): Promise<void> =>
   applyTextEdit(
     (text, file) => removeNode(text, file, name),
     `${name} is removed`,
-    (names) => `${name} stays: it is named by ${names}`,
+    (names) => `${name} cannot be removed: it is referenced by ${names}`,
   );
 
 export const saveNodePosition = (name: string, at: RelativePosition): Promise<void> =>
-  applyTextEdit((text, file) => setNodePosition(text, file, name, at), `${name} has its place`);
+  applyTextEdit((text, file) => setNodePosition(text, file, name, at), `${name} moved`);
 
-export const placeAll = (): Promise<void> =>
-  applyTextEdit(resetNodePositions, "Every node has its usual place");
+export const placeAll = (): Promise<void> => applyTextEdit(resetNodePositions, "Node positions reset");
 
 async function applyTextEdit(
   editText: (text: string, file: string) => Result<string, readonly InputError[]>,

@@ -47,7 +47,7 @@ export function EditTools(): ReactNode {
       </button>
       {Object.keys(positions).length > 0 && (
         <button type="button" className="small" onClick={() => void placeAll()}>
-          Usual places
+          Reset positions
         </button>
       )}
       <button type="button" className="small outline" onClick={() => setEditing(false)}>

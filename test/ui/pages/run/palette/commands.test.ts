@@ -39,7 +39,7 @@ beforeAll(() => {
 
 test.each([
   ["copy", "Copy seed"],
-  ["copy link", "Copy link to this moment"],
+  ["copy link", "Copy link to this time"],
   ["copy command", "Copy command"],
   ["copy fingerprint", "Copy fingerprint"],
   ["download", "Download run"],
@@ -56,8 +56,8 @@ test.each([
   ["heal", "Heal all"],
   ["partition", "Partition: choose the sides"],
   ["compare", "Compare with another run"],
-  ["keep", "Share and keep this run"],
-  ["share", "Share and keep this run"],
+  ["save", "Share and save this run"],
+  ["share", "Share and save this run"],
 ])("%s finds: %s", (search, title) => {
   const all = [...commandItems(false), ...shareItems(), ...faultItems()];
   expect(searchPaletteItems(search, all)[0]?.title).toBe(title);

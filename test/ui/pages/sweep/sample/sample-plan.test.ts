@@ -31,8 +31,8 @@ test("a sample needs a range or two values of each setting", () => {
   expect(read.map((values) => (values.ok ? values.value.join() : values.error))).toEqual([
     "0,0.3",
     "fifo,lifo",
-    '"3" is not a range, and a list needs two values',
-    "loss varies already",
+    '"3" is not a range, and a list requires at least two values',
+    "loss is already varied",
   ]);
 });
 

@@ -1,0 +1,217 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { migrateScenarioName } from "../../../src/base/index.ts";
+import { parseFaultYaml } from "../../../src/scenario/edit/append-fault.ts";
+import { migrateSource, parseScenario, type Scenario } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
+
+const V1_GALLERY = "test/scenario/migrate/fixtures/v1-gallery";
+
+function migrate(text: string): string | undefined {
+  const migrated = migrateSource(text, "test.yaml");
+  if (!migrated.ok) throw new Error(JSON.stringify(migrated.error));
+  return migrated.value;
+}
+
+function errorsOf(text: string) {
+  const parsed = parseScenario(text, "test.yaml");
+  return parsed.ok ? [] : parsed.error;
+}
+
+/** Returns a scenario with one service and one client group. Each argument is the text of further keys. */
+function scenario(version: 1 | 2, service: string, rest = ""): string {
+  return `lightcone: ${version}
+title: T
+services:
+  api: ${service}
+  ${service.includes(": db") ? "db: {}" : ""}
+clients: { users: { calls: api, rate: 10/s } }
+run: { until: 1s }
+${rest}`;
+}
+
+describe("the version 1 gallery", () => {
+  const files = readdirSync(V1_GALLERY, { recursive: true, encoding: "utf8" }).filter((file) =>
+    file.endsWith(".yaml"),
+  );
+
+  /** Everything that determines the fingerprint, which test/scenarios checks for the current gallery, and the results. */
+  function modelOf({ document, params, checks, metrics }: Scenario): unknown {
+    const { cluster, services, network, workload, clients, faults, nemesis, modelCheck, run, seed } =
+      document;
+    return {
+      model: { cluster, services, network, workload, clients, faults, nemesis, modelCheck, run, seed },
+      params: params.map(({ label: _, ...param }) => param),
+      claims: document.claims.map(({ description: _, ...claim }) => claim),
+      checks,
+      metrics,
+    };
+  }
+
+  it("is complete", () => expect(files).toHaveLength(132));
+
+  it.each(files)("%s loads as its successor and keeps its comments", (file) => {
+    const text = readFileSync(`${V1_GALLERY}/${file}`, "utf8");
+    const name = migrateScenarioName(file.replaceAll("\\", "/").slice(0, -".yaml".length));
+    const current = modelOf(open(readFileSync(`scenarios/${name}.yaml`, "utf8")));
+    const migrated = migrate(text)!;
+    expect(modelOf(open(text))).toEqual(current);
+    expect(modelOf(open(migrated))).toEqual(current);
+    expect(migrated.match(/(?:^|\s)# .*/gm)).toEqual(text.match(/(?:^|\s)# .*/gm));
+    expect(migrate(migrated)).toBeUndefined();
+  });
+});
+
+describe("migrateSource", () => {
+  it("changes nothing but the renamed words", () => {
+    const service = (slots: string, work: string): string =>
+      `{ "${slots}":   0x10, ${work}: '1.50ms' } # slots`;
+    expect(migrate(scenario(1, service("slots", "work")))).toBe(
+      scenario(2, service("concurrency", "serviceTime")),
+    );
+  });
+
+  it.each([
+    ["opens: 5", "consecutiveFailures: 5"],
+    ["opens: 25%", "failureRateThreshold: 25%"],
+    ["reached: true", "compat: { inclusiveThreshold: true }"],
+    ["late: counts, of: 1s, keeps: all,", "compat: { lateResults: counts, retainOnClose: all }, window: 1s,"],
+    [
+      "late: counts, # a, b\n      keeps: all",
+      "compat: { lateResults: counts, retainOnClose: all } # a, b\n     ",
+    ],
+  ])("converts the circuit breaker { %s }", (before, after) => {
+    const migrated = migrate(scenario(1, `{ calls: db, policy: { breaker: { ${before} } } }`));
+    const expected = scenario(2, `{ calls: db, policy: { circuitBreaker: { ${after} } } }`);
+    expect(migrated?.replaceAll(/\n +\}/g, "\n}")).toBe(expected.replaceAll(/\n +\}/g, "\n}"));
+  });
+
+  it.each(["\n", "\r\n"])("moves block entries under compat with their comments (%j)", (newline) => {
+    const before = `
+    calls: db
+    policy:
+      breaker:
+        of: 1s
+        late: counts # as in cockatiel
+        tries: 2
+        # keep the window
+        keeps: all`;
+    const after = `
+    calls: db
+    policy:
+      circuitBreaker:
+        window: 1s
+        compat:
+          lateResults: counts # as in cockatiel
+          # keep the window
+          retainOnClose: all
+        halfOpenCalls: 2`;
+    const withNewline = (text: string): string => text.replaceAll("\n", newline);
+    expect(migrate(withNewline(scenario(1, before)))).toBe(withNewline(scenario(2, after)));
+  });
+
+  it("preserves an alias that needs the same edits as its anchor", () => {
+    const service = (retry: string): string =>
+      `{ policy: &p { retry: { ${retry}: 2 } }, calls: { to: db, policy: *p } }`;
+    expect(migrate(scenario(1, service("attempts")))).toBe(scenario(2, service("maxAttempts")));
+  });
+
+  it("expands an alias that needs other edits than its anchor", () => {
+    const shared = migrate(
+      scenario(1, "{ warmUp: &w { for: 1s } }", "nemesis: *w").replace("until: 1s", "until: 9s"),
+    );
+    expect(shared).toContain("warmUp: &w { duration: 1s }");
+    expect(shared).toContain('nemesis: {"for":"1s"}');
+  });
+
+  it("converts the paths and values of parameters and claims", () => {
+    const before = `params:
+  safe: { path: services.api.policy.retry.onlySafe, choices: [true, false] }
+  limit: { path: services.api.limit, choices: ["{ rate: 5/s, by: log }"] }
+claims:
+  - { say: s, with: { safe: true, services.api.policy.breaker.since: failure }, expect: "metric(throughput) > 0/s" }`;
+    const after = `params:
+  safe: { path: services.api.policy.retry.retryMethods, choices: [safe, all] }
+  limit: { path: services.api.rateLimit, choices: ["{ rate: 5/s, algorithm: sliding-log }"] }
+claims:
+  - { description: s, with: { safe: safe, services.api.policy.circuitBreaker.compat.openTimerStart: failure }, expect: "metric(goodput) > 0/s" }`;
+    expect(migrate(scenario(1, "{ calls: db }", before))).toBe(scenario(2, "{ calls: db }", after));
+  });
+
+  it("does not rename a service, parameter or tenant that is named like an old key", () => {
+    const text = `lightcone: 1
+title: T
+services: { work: { queue: fair, weights: { slots: 2 } } }
+clients: { room: { calls: work, rate: 1/s, tenant: slots } }
+params: { think: { path: services.work.work } }
+run: { until: 1s }`;
+    expect(open(text).written).toMatchObject({
+      services: { work: { tenantWeights: { slots: 2 } } },
+      clients: { room: { calls: "work", tenant: "slots" } },
+      params: { think: { path: "services.work.serviceTime" } },
+    });
+  });
+});
+
+describe("errors", () => {
+  it("point into the version 1 text", () => {
+    const text = scenario(1, "{ slots: 2, work: 1ms, room: many }");
+    const column = text.split("\n")[3]!.indexOf("many") + 1;
+    expect(errorsOf(text)).toMatchObject([{ line: 4, column }]);
+  });
+
+  it("reject both names of one key", () => {
+    expect(errorsOf(scenario(1, "{ slots: 2, concurrency: 3 }"))).toMatchObject([
+      { line: 4, found: "concurrency" },
+    ]);
+  });
+
+  it.each([
+    ["{ slots: 2 }", "", "slots", "concurrency"],
+    ["{ program: balancer, calls: db }", "", "balancer", "load-balancer"],
+    ["{ program: queue, consumer: db, room: 5 }", "", "room", "maxLength"],
+    ["{ program: queue, calls: db }", "", "calls", "consumer"],
+    ["{ calls: db, policy: { room: 5 } }", "", "room", "bulkhead"],
+    ["{ calls: db, policy: { retry: { retryOn: [refused] } } }", "", "refused", "rejected"],
+    ["{ calls: db, policy: { circuitBreaker: { keeps: all } } }", "", "keeps", "compat.retainOnClose"],
+    ["{}", "faults: [{ at: 0s, lossy: all, probability: 1% }]", "lossy", "packet-loss"],
+    ["{}", "metrics: [comes-back]", "comes-back", "recovered"],
+    ["{}", "checks: [delivered-once]", "delivered-once", "at-most-once"],
+    ["{}", "also: [x]", "also", "keywords"],
+    ["{}", "params: { n: { path: services.api.slots } }", "services.api.slots", "services.api.concurrency"],
+  ])("name the replacement in a version 2 file: %s %s", (service, rest, found, nearest) => {
+    expect(errorsOf(scenario(2, service, rest))).toContainEqual(expect.objectContaining({ found, nearest }));
+  });
+
+  it("do not mistake the version 2 metric throughput for an old name", () => {
+    expect(errorsOf(scenario(2, "{}", "metrics: [throughput, nonsense]"))).toMatchObject([
+      { found: "nonsense" },
+    ]);
+  });
+});
+
+describe("settings and faults from links and command lines", () => {
+  it.each([1, 2] as const)("accept version 1 names for a version %i scenario", (version) => {
+    const { written } = open(scenario(version, "{ calls: db }"), [
+      ["services.api.slots", "4"],
+      ["services.api.policy", "{ breaker: { opens: 3, whenAsked: true } }"],
+      ["clients.users.nodes", "2"],
+    ]);
+    expect(written).toMatchObject({
+      services: {
+        api: {
+          concurrency: 4,
+          policy: { circuitBreaker: { consecutiveFailures: 3, compat: { lazyHalfOpen: true } } },
+        },
+      },
+      clients: { users: { count: 2 } },
+    });
+  });
+
+  it("convert an injected fault", () => {
+    expect(parseFaultYaml("{ ask: n1, to: transfer-leadership, about: n2 }")).toEqual({
+      ok: true,
+      value: { admin: "n1", command: "transfer-leadership", target: "n2" },
+    });
+  });
+});
