@@ -99,7 +99,7 @@ async function estimateSteadyStateMean(
   clients: string,
   seed: string,
 ): Promise<{ low: number; high: number } | undefined> {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: A queue
 services: { s: { ${service} } }
 clients: { people: { calls: s, ${clients}, mix: { read: 100 }, policy: {} } }

@@ -10,7 +10,7 @@ const half = Array.from({ length: NODES / 2 }, (_, index) => `n${index + 1}`).jo
 
 function readsOf(faults: string): string {
   return `
-lightcone: 1
+lightcone: 2
 title: Reads of a leaderless store of ${NODES} nodes
 cluster: { nodes: ${NODES}, program: quorum, options: { n: 3, r: 2, w: 2, virtualNodes: 1 } }
 network: { latency: "lognormal(5ms, 0.4)" }
@@ -34,7 +34,7 @@ reportFigure({
 
 /** A store with 3 s of network latency and open-loop clients, which keeps many events pending. */
 const HIGH_LATENCY_SCENARIO = `
-lightcone: 1
+lightcone: 2
 title: Requests that are on their way
 cluster: { nodes: 1, program: single-node }
 network: { latency: 3s }

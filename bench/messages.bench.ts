@@ -5,7 +5,7 @@ import { reportFigure } from "./row.ts";
 
 /** Returns a scenario that sends 1,000 updates per second through `system` to a fixed pool of workers. */
 function updatesTo(system: string, updates: number): string {
-  return `lightcone: 1
+  return `lightcone: 2
 title: Messages
 services:
   s: { ${system} }

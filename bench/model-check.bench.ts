@@ -5,7 +5,7 @@ import { buildSpinModel } from "./models/two-phase-spin.ts";
 import { reportFigure, reportMissing, reportSeconds, reportSpeed } from "./row.ts";
 
 function explore(managers: number, symmetry: boolean): { readonly states: number; readonly bytes: number } {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: Two-phase commit
 cluster: { nodes: ${managers + 1}, program: two-phase-commit }
 run: { until: 1s }

@@ -23,7 +23,7 @@ export function workOf(text: string, trace: TraceLevel, maxEvents: number): () =
 
 /** A typical classroom Raft scenario: five nodes and five closed-loop clients, with all invariants checked. */
 export const RAFT = `
-lightcone: 1
+lightcone: 2
 title: Five nodes and five clients
 concept: consensus
 cluster: { nodes: 5, program: raft, options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms } }
@@ -36,7 +36,7 @@ checks: [raft/*]
 /** Returns a Raft scenario with a high write rate spread over `keys` keys. */
 export function raftWithKeys(keys: number, seconds: number): string {
   return `
-lightcone: 1
+lightcone: 2
 title: Three nodes and many keys
 concept: consensus
 cluster: { nodes: 3, program: raft }
@@ -52,7 +52,7 @@ run: { until: ${seconds}s }
  */
 export function quorumOf(versions: string): string {
   return `
-lightcone: 1
+lightcone: 2
 title: Five nodes, three copies, five clients
 concept: replication
 cluster: { nodes: 5, program: quorum, options: { n: 3, r: 2, w: 2, versions: ${versions} } }
@@ -65,7 +65,7 @@ checks: [quorum/*]
 
 /** The shortest useful run: five nodes elect a leader. */
 export const ELECTION = `
-lightcone: 1
+lightcone: 2
 title: An election
 concept: consensus
 cluster: { nodes: 5, program: raft, options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms } }
@@ -78,7 +78,7 @@ metrics: [time-to-leader]
 /** Returns a scenario that sends about `requests` requests to a store in ten seconds, 90% of them reads. */
 export function requestsTo(program: string, requests: number): string {
   return `
-lightcone: 1
+lightcone: 2
 title: Many requests
 cluster: { nodes: 1, program: ${program} }
 workload: { clients: 50, rate: ${requests / 10}/s, mix: { read: 90, write: 10 }, keys: 1000 }

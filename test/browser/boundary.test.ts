@@ -4,7 +4,7 @@ import { documentAddress } from "./document-address.ts";
 import { opened } from "./lab-steps.ts";
 
 /** Small enough for a hundred runs within seconds. */
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: A small shop
 services:
   shop: { concurrency: 2, serviceTime: 20ms, maxInFlight: 60 }

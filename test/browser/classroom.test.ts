@@ -43,7 +43,7 @@ browserTest(
   },
 );
 
-const BACKLOG = `lightcone: 1
+const BACKLOG = `lightcone: 2
 title: Backlog
 services: { db: { serviceTime: 10ms } }
 clients: { users: { calls: db, rate: 80/s } }
@@ -271,7 +271,7 @@ async function reloadDuringUrlUpdate(page: Page): Promise<void> {
   await page.reload();
 }
 
-const PASTED = `lightcone: 1
+const PASTED = `lightcone: 2
 title: Exam registration
 services: { portal: { concurrency: 1, serviceTime: 10ms } }
 clients: { students: { calls: portal, rate: 20/s } }

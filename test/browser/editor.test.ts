@@ -171,7 +171,7 @@ describe("what can be turned", () => {
     const { page } = await visit("#/run/overload/stall-tolerance");
     await (await openEditor(page)).click();
     await page.keyboard.press("ControlOrMeta+a");
-    await page.keyboard.insertText(`lightcone: 1
+    await page.keyboard.insertText(`lightcone: 2
 title: Portal
 services: { db: { serviceTime: 10ms } }
 clients: { students: { calls: db, rate: 20/s } }

@@ -97,7 +97,7 @@ browserTest("a run that was left while it played shows its state when it is back
   expect(problems).toEqual([]);
 });
 
-const broken = `lightcone: 1
+const broken = `lightcone: 2
 title: Mended here
 cluster: { nodes: 3, program: raftt }
 run: { until: 1s }

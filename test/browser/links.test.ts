@@ -131,7 +131,7 @@ browserTest(
 );
 
 browserTest("a link's fingerprint is compared only with the run that was shared", async ({ openPage }) => {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: API
 services: { api: { concurrency: 1, serviceTime: 10ms } }
 clients: { users: { calls: api, rate: 20/s } }
@@ -255,7 +255,7 @@ browserTest("a file is in the address while it plays, and survives a reload", as
   const { page, problems } = await visit(landing);
   await opened(page);
   await page.emulateMedia({ reducedMotion: "no-preference" });
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: Only a question
 services: { db: { serviceTime: 10ms } }
 clients: { people: { calls: db, rate: 1/s } }

@@ -180,7 +180,7 @@ browserTest("a document that cannot be used is explained, and the run stays", as
   const file = {
     name: "broken.yaml",
     mimeType: "text/yaml",
-    buffer: Buffer.from("lightcone: 1\ntitel: typo\n"),
+    buffer: Buffer.from("lightcone: 2\ntitel: typo\n"),
   };
   await page.locator("input[type=file]").first().setInputFiles(file);
   const alert = page.getByRole("alert");

@@ -38,7 +38,7 @@ browserTest("a phone shows the whole result", async ({ openPage }) => {
   expect(problems).toEqual([]);
 });
 
-const OVERLOADED = `lightcone: 1
+const OVERLOADED = `lightcone: 2
 title: Three times the capacity
 services: { api: { concurrency: 1, serviceTime: 10ms } }
 clients: { users: { calls: api, rate: 300/s, policy: {} } }
@@ -132,7 +132,7 @@ browserTest("a handout states the result only with its answers", async ({ visit 
   expect(problems).toEqual([]);
 });
 
-const PAUSED_STORE = `lightcone: 1
+const PAUSED_STORE = `lightcone: 2
 title: A short pause
 cluster: { nodes: 1, program: single-node, cpuPerEvent: 2ms }
 workload: { clients: 20, rate: 100/s, mix: { read: 90, write: 10 }, timeout: 200ms, retry: false }
@@ -157,7 +157,7 @@ browserTest("recovery stays visible beside a passed check, and a false claim say
   expect(problems).toEqual([]);
 });
 
-const DUPLICATES = `lightcone: 1
+const DUPLICATES = `lightcone: 2
 title: A lease that is too short
 services:
   q: { program: queue, consumer: w, visibilityTimeout: 1s, lateAck: rejected, maxDeliveries: 2 }
@@ -179,7 +179,7 @@ browserTest("the header and the inspector include the secondary findings", async
   expect(problems).toEqual([]);
 });
 
-const DRAIN = `lightcone: 1
+const DRAIN = `lightcone: 2
 title: A backlog drains
 network: { latency: 1ms }
 services: { db: { concurrency: 4, serviceTime: 20ms } }

@@ -6,7 +6,7 @@ import { startServer } from "../../src/cli/commands/serve/server.ts";
 import { browserTest } from "./browser.ts";
 
 const scenario = (title: string, program = "raft"): string =>
-  `lightcone: 1\ntitle: ${title}\ncluster: { program: ${program}, nodes: 3 }\nrun: { until: 1s }\n`;
+  `lightcone: 2\ntitle: ${title}\ncluster: { program: ${program}, nodes: 3 }\nrun: { until: 1s }\n`;
 
 browserTest(
   "lightcone serve shows the current file, even with an active service worker",

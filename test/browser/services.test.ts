@@ -5,7 +5,7 @@ import { documentAddress } from "./document-address.ts";
 import { computed, inspector, nodeButton, scrubTo, stands, timeline } from "./lab-steps.ts";
 
 /** Ten requests a second more than a healthy service needs to go on for ever once its callers retry. */
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: A store loses its leader
 clients:
   people: { calls: orders, count: 4, rate: 42/s, from: 2s, mix: { read: 100 }, timeout: 500ms, deadline: 2s, slo: 99.99% }
@@ -30,7 +30,7 @@ const mark = (page: Page, name: string) =>
   page.locator(".call-drawing").getByRole("button", { name: `${name}, ` });
 
 browserTest("shows a crashed replica on the stage and in the inspector", async ({ visit }) => {
-  const source = `lightcone: 1
+  const source = `lightcone: 2
 title: Crash
 services: { api: { replicas: 3, serviceTime: 5ms } }
 clients: { users: { calls: api, rate: 20/s } }
@@ -45,7 +45,7 @@ run: { until: 2s }
 });
 
 browserTest("shows a server as up between crashes that coincide with the samples", async ({ visit }) => {
-  const source = `lightcone: 1
+  const source = `lightcone: 2
 title: Repeated crashes
 services: { api: { concurrency: 2, serviceTime: 10ms } }
 clients: { users: { calls: api, rate: 5/s } }
@@ -66,7 +66,7 @@ run: { until: 61s }
 });
 
 browserTest("counts requests in flight apart, and says why a metric has no value", async ({ visit }) => {
-  const source = `lightcone: 1
+  const source = `lightcone: 2
 title: Paused at the end
 services: { api: { serviceTime: 5ms } }
 clients: { users: { calls: api, script: [{ at: 100ms, client: users1, read: x }, { at: 1.8s, client: users1, read: x }] } }
@@ -209,7 +209,7 @@ browserTest(
 
 browserTest("charts every wave of requests, however short", async ({ visit }) => {
   // One request per second, each of which completes within one interval of the charts.
-  const source = `lightcone: 1
+  const source = `lightcone: 2
 title: Waves
 services: { api: { serviceTime: 5ms } }
 clients: { users: { calls: api, count: 1, rate: 1/s, arrivals: constant, from: 50ms, maxOperations: 8 } }
@@ -228,7 +228,7 @@ run: { until: 10s }
 browserTest("abridges a scenario with many groups, and shows any group on request", async ({ visit }) => {
   const ids = Array.from({ length: 100 }, (_, id) => id);
   const source = JSON.stringify({
-    lightcone: 1,
+    lightcone: 2,
     title: "Many groups",
     services: Object.fromEntries(ids.slice(0, 50).map((id) => [`s${id}x`, { work: "10ms" }])),
     clients: Object.fromEntries(

@@ -4,7 +4,7 @@ import { documentAddress } from "./document-address.ts";
 import { clock, opened } from "./lab-steps.ts";
 
 /** Runs of a few milliseconds. */
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: A small cluster
 cluster: { nodes: 3, program: raft }
 faults: [{ at: 1s, crash: leader }]
@@ -62,7 +62,7 @@ browserTest("the facts of a sweep keep the thousands separator of a count", asyn
 });
 
 browserTest("a sensitivity analysis names its method and says what it did not detect", async ({ visit }) => {
-  const service = `lightcone: 1
+  const service = `lightcone: 2
 title: One service
 services: { s: { concurrency: 9, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
@@ -88,7 +88,7 @@ metrics: [latency mean]
 
 browserTest("all three experiment pages warn that utilization ignores cores", async ({ visit }) => {
   // Only a varied value has more slots than cores.
-  const service = `lightcone: 1
+  const service = `lightcone: 2
 title: Two cores
 services: { s: { concurrency: 2, cores: 2, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
@@ -111,7 +111,7 @@ browserTest(
   "no chart label is clipped or overlaps another, with or without Projector mode",
   async ({ openPage }) => {
     // Latencies reach six digits in milliseconds.
-    const service = `lightcone: 1
+    const service = `lightcone: 2
 title: Slow service
 services: { s: { concurrency: 9, serviceTime: 10s } }
 clients: { p: { calls: s, rate: 0.01/s, arrivals: constant, mix: { read: 1 }, policy: {} } }

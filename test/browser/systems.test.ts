@@ -6,7 +6,7 @@ import { nodeButton, scrubTo, until } from "./lab-steps.ts";
 
 /** A run of a Raft of three and a primary with its backup, each with clients of its own. */
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: A store and its backup
 run: { until: 4s }
 services:

@@ -3,7 +3,7 @@ import { browserTest } from "./browser.ts";
 import { documentAddress } from "./document-address.ts";
 import { opened } from "./lab-steps.ts";
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: Without effect
 services: { s: { warmUp: { duration: 1s } } }
 clients: { p: { calls: s, rate: 20/s } }

@@ -22,7 +22,7 @@ it("lightcone compare runs each setting that a claim names, and judges it there"
 it("reports a claim that no run checks", async () => {
   write(
     "shadowed.yaml",
-    `lightcone: 1
+    `lightcone: 2
 title: Shadowed
 cluster: { nodes: 3, program: raft }
 run: { until: 10ms }
@@ -33,7 +33,7 @@ claims: [{ description: General, expect: 1 == 2 }, { description: Specific, with
   expect(code).toBe(2);
 });
 
-const OUTAGE = `lightcone: 1
+const OUTAGE = `lightcone: 2
 title: Split brain
 cluster: { nodes: 2, program: primary-backup, options: { mode: async, fencing: false } }
 workload: { rate: 20/s, keys: 20, mix: { read: 1, write: 1 } }
@@ -90,7 +90,7 @@ it("a check that fails in a variant is named, although every claim holds", async
 it("shows the coverage of a latency, and keeps the seed that a claim names", async () => {
   write(
     "seeded.yaml",
-    `lightcone: 1
+    `lightcone: 2
 title: One of two requests finishes
 services: { s: { serviceTime: 1s } }
 clients: { a: { calls: s, script: [{ at: 0s, client: a1, read: x }, { at: 1.5s, client: a1, read: x }] } }

@@ -1,5 +1,5 @@
 /** A small scenario that all is well with: line numbers below count on it. */
-export const small = `lightcone: 1
+export const small = `lightcone: 2
 title: A small cluster
 concept: consensus
 cluster: { nodes: 3, program: raft, options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms } }

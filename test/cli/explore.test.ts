@@ -3,14 +3,14 @@ import { workplace } from "./command.ts";
 
 const { run, write, files } = workplace();
 
-const twoPhase = `lightcone: 1
+const twoPhase = `lightcone: 2
 title: Two-phase commit
 cluster: { nodes: 4, program: two-phase-commit }
 run: { until: 5s }
 modelCheck: { messages: set, sometimes: [committed == 3], eventually: [committed + aborted == 3] }
 `;
 
-const cluster = (program: string, bounds: string): string => `lightcone: 1
+const cluster = (program: string, bounds: string): string => `lightcone: 2
 title: Two nodes
 cluster: { nodes: 2, program: ${program} }
 run: { until: 1s }

@@ -81,7 +81,7 @@ describe("lightcone export", () => {
     const script = "[{ at: 1ms, client: p1, read: x }, { at: 500ms, client: p1, read: x }]";
     write(
       "service.yaml",
-      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, script: ${script} } }\nrun: { until: 1s }`,
+      `lightcone: 2\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, script: ${script} } }\nrun: { until: 1s }`,
     );
     const { code, out, err } = await run("export", "service.yaml", "--format", "jepsen");
     expect(code).toBe(0);

@@ -4,7 +4,7 @@ import { workplace } from "./command.ts";
 
 const { run, runAlone, write, files } = workplace();
 
-const store = (options: string): string => `lightcone: 1
+const store = (options: string): string => `lightcone: 2
 title: One database
 cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, operationTime: 10ms${options} } }
 workload: { kind: transactions, style: rw-register, clients: 2, rate: 20/s }
@@ -25,7 +25,7 @@ it("finds a failure and saves it as a regression test", async () => {
 it("is inconclusive if a check gave no verdict in any run", async () => {
   write(
     "idle.yaml",
-    "lightcone: 1\ntitle: No clients\ncluster: { nodes: 3, program: raft }\nrun: { until: 1s }\nchecks: [linearizable]\n",
+    "lightcone: 2\ntitle: No clients\ncluster: { nodes: 3, program: raft }\nrun: { until: 1s }\nchecks: [linearizable]\n",
   );
   const { code, out } = await run("fuzz", "idle.yaml", "--max-runs", "3");
   expect([code, out]).toEqual([2, expect.stringContaining("no run gave a verdict on linearizable")]);
@@ -84,7 +84,7 @@ it.each([
 ])("keeps the nodes that the scenario names: %j", async (sections) => {
   write(
     "named.yaml",
-    `lightcone: 1\ntitle: T\ncluster: { nodes: 4, program: quorum }\n${sections}\nrun: { until: 1s }`,
+    `lightcone: 2\ntitle: T\ncluster: { nodes: 4, program: quorum }\n${sections}\nrun: { until: 1s }`,
   );
   for (const seed of ["1", "2"])
     expect(await run("fuzz", "named.yaml", "--max-runs", "1", "--seed", seed)).toMatchObject({ code: 0 });

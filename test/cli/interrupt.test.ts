@@ -16,7 +16,7 @@ const { interrupt, run, runAfter, runAlone, write, files, path } = workplace();
 beforeAll(() => {
   write(
     "endless.yaml",
-    `lightcone: 1
+    `lightcone: 2
 title: Endless
 services: { s: { serviceTime: exponential(1ms) } }
 clients: { users: { calls: s, rate: 800/s, policy: {} } }
@@ -254,7 +254,7 @@ it("run distinguishes an interrupted evaluation from an interrupted simulation",
 it("run finishes the current instant, so that --until gives the same fingerprint", () => {
   write(
     "lockstep.yaml",
-    `lightcone: 1
+    `lightcone: 2
 title: Clients in lockstep
 services: { s: { concurrency: 2000, serviceTime: constant(10ms) } }
 clients: { p: { calls: s, count: 1777, thinkTime: constant(100ms), policy: {} } }
@@ -290,7 +290,7 @@ it("fuzz prints its summary although a file is open for --out", () => {
 it("shrink writes the smallest failing scenario so far at SIGTERM", async () => {
   write(
     "stale.yaml",
-    `lightcone: 1
+    `lightcone: 2
 title: Stale reads
 cluster: { nodes: 9, program: quorum, options: { r: 1, w: 1 } }
 workload: { clients: 20, rate: 20/s }

@@ -61,7 +61,7 @@ const rare = (clients: string) =>
     "rare-event",
     write(
       "queue.yaml",
-      `lightcone: 1
+      `lightcone: 2
 title: A queue
 services: { s: { serviceTime: exponential(10ms) } }
 clients: { p: { calls: s, rate: 5/s, mix: { read: 1 }, policy: {} }, batch: { calls: s, ${clients} } }

@@ -30,7 +30,7 @@ it.each((isThorough ? commands : commands.slice(0, 3)).map((words) => [words]))(
 it.each([1, 2])("ends a sweep with its partial result if %d workers run out of memory", (workers) => {
   write(
     "large.yaml",
-    `lightcone: 1
+    `lightcone: 2
 title: Large
 services: { s: { serviceTime: 1s } }
 clients: { p: { calls: s, rate: 1/s } }
@@ -51,7 +51,7 @@ it.each([
 ])("%s of %s with a small heap exits with code %d", (command, until, expected) => {
   write(
     "long.yaml",
-    `lightcone: 1
+    `lightcone: 2
 title: Long
 services: { s: { serviceTime: 10us } }
 clients: { p: { calls: s, rate: 5000/s } }

@@ -40,7 +40,7 @@ describe("lightcone run", () => {
   });
 
   it("tells discarded writes without being asked, and how a replayed outage becomes a regression test", async () => {
-    const outage = `lightcone: 1
+    const outage = `lightcone: 2
 title: Two primaries
 cluster: { nodes: [a, b], program: primary-backup, options: { mode: async, failover: manual, fencing: false } }
 workload: { clients: 2, rate: 20/s, mix: { write: 1, read: 1 }, overrides: { c1: { target: a }, c2: { target: b } } }
@@ -130,7 +130,7 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
 
   it("answers 2 and names wall time when --time-limit is up", async () => {
     const endless =
-      "lightcone: 1\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s }\n";
+      "lightcone: 2\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s }\n";
     write("endless.yaml", endless);
     const ran = await run("run", "endless.yaml", "--time-limit", "100ms");
     expect(ran.code).toBe(2);
@@ -144,7 +144,7 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     // The run has a few events. Its lookahead has many millions.
     write(
       "late-load.yaml",
-      `lightcone: 1
+      `lightcone: 2
 title: T
 services: { s: { concurrency: 1000, serviceTime: 1ms } }
 clients: { p: { calls: s, rate: 10/s }, q: { calls: s, rate: 100000/s, from: 31s } }
@@ -193,13 +193,13 @@ describe("lightcone check-determinism", () => {
 it("omits the found values of a false claim that has none", async () => {
   write(
     "claim.yaml",
-    "lightcone: 1\ntitle: A claim\ncluster: { nodes: 3, program: raft }\nclaims: [{ description: Never, expect: 1 > 2 }]\nrun: { until: 1s }",
+    "lightcone: 2\ntitle: A claim\ncluster: { nodes: 3, program: raft }\nclaims: [{ description: Never, expect: 1 > 2 }]\nrun: { until: 1s }",
   );
   expect((await run("run", "claim.yaml")).out).toContain("Never (1 > 2)\n");
 });
 
 it("run --steady-state tells the mean of a settled run with its interval, or that it is too short", async () => {
-  const queue = (until: string): string => `lightcone: 1
+  const queue = (until: string): string => `lightcone: 2
 title: A queue
 services: { s: { serviceTime: exponential(10ms) } }
 clients: { people: { calls: s, rate: 50/s, mix: { read: 100 }, policy: {} } }

@@ -37,7 +37,7 @@ function generate(model: number) {
     return 4 * networkMs + frontMs + probability * (backMs + 2 * networkMs);
   };
   const noise = ["exponential(20ms)", "exponential(5ms)", "lognormal(10ms, 1)", "5ms"][model % 4]!;
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: Chain ${model}
 services:
   noise: { concurrency: 50, serviceTime: "${noise}", calls: front }

@@ -5,7 +5,7 @@ import { workplace } from "./command.ts";
 
 const { run, write } = workplace();
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: One service
 services: { s: { concurrency: 9, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, policy: {} } }

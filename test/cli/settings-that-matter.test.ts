@@ -137,7 +137,7 @@ it.each([
 ])("reports the errors of a scenario with %s as validate does", async (params) => {
   write(
     "broken.yaml",
-    `lightcone: 1\ntitle: T\n${params}\nservices: { s: {} }\nclients: { c: { calls: s, rate: 1/s } }\nrun: { until: 1s }`,
+    `lightcone: 2\ntitle: T\n${params}\nservices: { s: {} }\nclients: { c: { calls: s, rate: 1/s } }\nrun: { until: 1s }`,
   );
   const { err } = await run("validate", "broken.yaml");
   expect(err).toContain("broken.yaml:3:");
@@ -150,7 +150,7 @@ it.each([
 });
 
 it("estimates how long it takes until a queue is as long as it hardly ever is", async () => {
-  const queue = `lightcone: 1
+  const queue = `lightcone: 2
 title: A queue
 services: { s: { serviceTime: exponential(1s) } }
 clients: { people: { calls: s, rate: 0.001/s, policy: {} } }

@@ -6,7 +6,7 @@ import { workplace } from "./command.ts";
 
 const { run, write, path } = workplace();
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: One service
 services: { s: { concurrency: 100, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} } }

@@ -54,7 +54,7 @@ describe("means of a sweep", () => {
   it("explain the exit code of runs without requests", async () => {
     write(
       "idle.yaml",
-      "lightcone: 1\ntitle: Idle\nservices: { s: {} }\nclients: { p: { calls: s, rate: 0/s } }\nrun: { until: 1s }",
+      "lightcone: 2\ntitle: Idle\nservices: { s: {} }\nclients: { p: { calls: s, rate: 0/s } }\nrun: { until: 1s }",
     );
     const { code, out } = await run(
       "sweep",

@@ -3,7 +3,7 @@ import { workplace } from "./command.ts";
 
 const { run, write } = workplace();
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 services: { s: { serviceTime: 10ms, cancellable: true } }
 clients: { p: { calls: s, rate: 50/s, policy: { timeout: 20ms } } }
@@ -109,7 +109,7 @@ it("does not call a setting ineffective if the runs stop before it applies", asy
   expect(err).not.toContain("changed no run");
 });
 
-const IDLE = `lightcone: 1
+const IDLE = `lightcone: 2
 title: T
 services: { s: { serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 1/s } }

@@ -8,7 +8,7 @@ import {
   type ValuesBySeed,
 } from "../../src/experiments/sweep/paired-differences.ts";
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 services: { q: { program: queue, consumer: w }, w: { concurrency: 1, serviceTime: constant(250ms) } }
 clients: { c: { calls: q, rate: 2/s, arrivals: constant, mix: { write: 1 }, policy: {} } }
@@ -75,7 +75,7 @@ it("reports an age that is still rising, and does not compare it", () => {
 });
 
 it("does not drop runs that end before their event", () => {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 services: { s: { serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 20/s, arrivals: constant, policy: { timeout: 100ms } } }

@@ -10,7 +10,7 @@ import {
 /** Searches among service times for a service that has no queue and gets a request every 10 ms, directly or from a `queue` with these options. */
 function answerFor(work: string, queue?: string): string {
   const condition = parseSearchCondition("metric(queue-length max) < 100");
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms, maxInFlight: 1 }, ${queue === undefined ? "" : `q: { program: queue, consumer: s, ${queue} }`} }
 clients: { p: { calls: ${queue === undefined ? "s" : "q"}, mix: { write: 1 }, rate: 100/s, arrivals: constant, policy: {} } }
@@ -61,7 +61,7 @@ describe("the answer of a search", () => {
 
 it("counts failed requests as covered by an availability in the evidence of a search", () => {
   const condition = parseSearchCondition("metric(availability) > 0.99");
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms, rateLimit: 10/s } }
 clients: { p: { calls: s, rate: 50/s, policy: { timeout: 1s } } }

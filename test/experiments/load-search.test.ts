@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { planLoadSearch } from "../../src/experiments/index.ts";
 
 const shop = (clients: string, more = ""): string => `
-lightcone: 1
+lightcone: 2
 title: A shop
 services:
   shop: { replicas: 2, concurrency: 3, maxInFlight: 60 }

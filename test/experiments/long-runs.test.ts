@@ -25,7 +25,7 @@ function conduct(search: Experiment, text: string, condition: string): void {
 }
 
 function scenario(services: string, more = "run: { until: 2s }"): string {
-  return `lightcone: 1
+  return `lightcone: 2
 title: A service
 services: { ${services} }
 clients: { users: { calls: s, rate: 50/s, arrivals: constant, keys: 20, mix: { read: 1 }, policy: {} } }
@@ -69,7 +69,7 @@ it.each([
   ["< 1", "fails"],
 ])("judges 1 lost and 1 unconfirmed message against the limit %s as %s", (limit, verdict) => {
   // The consumer restarts with the first message, and is paused for good with the second.
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: A stream
 services:
   q: { program: stream, partitions: 1, consumerGroups: { g: { consumer: w, commit: before, sessionTimeout: 3s } } }

@@ -19,7 +19,7 @@ test("a lesson without remedies has those of the next one, where that is about t
 
 test("a remedy's run says when it is back, and what it cost until then", () => {
   const text = `
-lightcone: 1
+lightcone: 2
 title: A small shop
 services:
   shop: { concurrency: 2, serviceTime: 20ms, maxInFlight: 60 }

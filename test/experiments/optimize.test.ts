@@ -197,7 +197,7 @@ it.each([
 describe("a latency as the cost", () => {
   /** Unless a point changes it, the service rejects every second request and serves the others in 15 ms. */
   function searchWith(metric: string, points: OptimizePlan["points"]): OptimizeResult {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: A service
 services: { s: { serviceTime: 15ms, maxInFlight: 1 } }
 clients: { users: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: {} } }
@@ -276,7 +276,7 @@ describe("a cost that the runs only bound", () => {
   });
 
   it("gets the bounds from the run", () => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: No quorum
 cluster: { nodes: 3, program: raft }
 faults: [{ at: 0s, crash: [n1, n2] }]

@@ -6,7 +6,7 @@ import { open } from "../scenario/open.ts";
 function runOf(service: string, policy: string, faults: string, seconds: number): Run {
   const run = createRun(
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 1ms, ${service} } }\nclients: { p: { calls: s, rate: 10/s, arrivals: constant, policy: { ${policy} } } }\nfaults: [${faults}]\nchecks: []\nrun: { until: ${seconds}s }`,
+      `lightcone: 2\ntitle: T\nservices: { s: { serviceTime: 1ms, ${service} } }\nclients: { p: { calls: s, rate: 10/s, arrivals: constant, policy: { ${policy} } } }\nfaults: [${faults}]\nchecks: []\nrun: { until: ${seconds}s }`,
     ),
   );
   run.advance();

@@ -8,7 +8,7 @@ import {
 } from "../../src/experiments/index.ts";
 
 // No election ends before 150 ms, and there is a leader after 1 s.
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 cluster: { nodes: 3, program: raft, options: { electionTimeout: 150ms..300ms } }
 network: { latency: 1ms }

@@ -16,7 +16,7 @@ function evaluate(
   seed = "1",
 ): SweepRow & { held: boolean | undefined } {
   const condition = parseSearchCondition(text);
-  const scenario = `lightcone: 1
+  const scenario = `lightcone: 2
 title: A service
 services: { s: { ${service} } }
 clients: { users: { calls: s, mix: { ${/queue,|stream,|behind/.test(service) ? "write" : "read"}: 1 }, ${clients} } }
@@ -164,7 +164,7 @@ describe("a run that is extended until it has recovered", () => {
   const more = "faults: [{ at: 4s, pause: s, for: 1s }]\nrun: { until: 10s }";
 
   it("reports a count for the original duration", () => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: A service
 services: { s: { serviceTime: 9ms } }
 clients: { users: { calls: s, mix: { read: 1 }, ${STEADY} } }

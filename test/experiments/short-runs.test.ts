@@ -18,7 +18,7 @@ import {
 const PAUSES = "pauses: { interval: 30s, duration: 5s }";
 
 function document(service: string, until: string, policy = "timeout: 1h", more = ""): string {
-  return `lightcone: 1
+  return `lightcone: 2
 title: A service
 services: { s: { serviceTime: 10ms, ${service} } }
 clients: { p: { calls: s, rate: 10/s, policy: { ${policy} } } }
@@ -113,7 +113,7 @@ function feedbackOf(text: string): readonly string[] {
 }
 
 it("attributes feedback only to the client groups that share a system with it", () => {
-  const scenario = parse(`lightcone: 1
+  const scenario = parse(`lightcone: 2
 title: T
 services: { s: {}, t: {}, unused: { calls: s } }
 clients:

@@ -32,7 +32,7 @@ function estimateAll(variation: Variation): ReturnType<typeof steadyLatencies> {
     network = "",
     rest = "",
   } = variation;
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: A queue
 services: { s: { serviceTime: "${work}", ${service} }, ${services} }
 clients: { users: { calls: ${calls}, mix: { read: 1 }, ${client} }, ${clients} }

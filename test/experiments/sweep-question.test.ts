@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { prepareSweep, type Variations } from "../../src/experiments/index.ts";
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: Two nodes
 cluster: { nodes: 5, program: raft }
 run: { until: 1s }
@@ -29,7 +29,7 @@ it.each([
   ["utilization", ["2", "3", "4"], 1],
   ["cpu-utilization", ["2", "3"], 0],
 ])("a sweep of %s with 2 cores and the slots %j has %i warnings", (metric, slots, count) => {
-  const service = `lightcone: 1
+  const service = `lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms, cores: 2 } }
 clients: { p: { calls: s, rate: 10/s } }

@@ -12,7 +12,7 @@ import {
 import { parseScenario } from "../../src/scenario/index.ts";
 
 const text = `
-lightcone: 1
+lightcone: 2
 title: A small cluster
 cluster: { nodes: 3, program: raft }
 run: { until: 300ms }
@@ -89,7 +89,7 @@ it("takes the points of a sample one by one, combined with whatever else varies"
 
 it("has no column for a self-check of the simulator", () => {
   const scenario = parseScenario(
-    "lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 1ms } }\nclients: { c: { calls: s, rate: 5/s } }\nrun: { until: 1s }",
+    "lightcone: 2\ntitle: T\nservices: { s: { serviceTime: 1ms } }\nclients: { c: { calls: s, rate: 5/s } }\nrun: { until: 1s }",
     "service.yaml",
   );
   const columns = sweepColumns([], scenario.ok ? [scenario.value] : []);

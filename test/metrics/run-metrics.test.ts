@@ -6,7 +6,7 @@ import { flowOf, nodeCountsOf, RunMetrics, sumCounts } from "../../src/metrics/i
 import { compile } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 
-const scenario = open(`lightcone: 1
+const scenario = open(`lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3 }
 network: { latency: "lognormal(5ms, 0.4)", loss: 0.05, duplicate: 0.05 }

@@ -57,7 +57,7 @@ export function drawScenario(seed: number): Generated {
     const systems = drawSystems(luck);
     const clients = drawClients(systems, luck);
     const base = {
-      lightcone: 1,
+      lightcone: 2,
       title: `Generated scenario ${seed}`,
       seed,
       services: Object.fromEntries(

@@ -46,7 +46,7 @@ const defaults = components.map((component) => {
   const isMonitor = !component.answersClients && component.calling !== undefined;
   const [monitored] = isMonitor ? component.calls(component.options.parse({}))[0]!.programs! : [];
   const data: Generated = {
-    lightcone: 1,
+    lightcone: 2,
     title: component.name,
     services: servicesOf([component, ...components.filter(({ name }) => name === monitored)]),
     clients:
@@ -156,7 +156,7 @@ describe("a neutral setting", () => {
 
   it.each(INERT)("such as %j changes no result of an overloaded service", (setting) => {
     const overloaded = (settings: Data): Data => ({
-      lightcone: 1,
+      lightcone: 2,
       title: "Overload with cancellation",
       services: { api: { slots: 2, work: "exponential(20ms)", cancels: true, ...settings } },
       clients: {
@@ -178,7 +178,7 @@ describe("adding an idle store with clients", () => {
     const report = (neighbor?: string): unknown => {
       const run = createRun(
         parse({
-          lightcone: 1,
+          lightcone: 2,
           title: component.name,
           services: { ...servicesOf([component]), ...(neighbor && { idle: { program: neighbor } }) },
           clients: {

@@ -20,7 +20,7 @@ it.each(choices)(
       const kind = program.answers?.(options.parse({ [key]: value }))[0] ?? "key-value";
       const nodeOptions = { s01: { [key]: values[(index + 1) % values.length] } };
       const data: Generated = {
-        lightcone: 1,
+        lightcone: 2,
         title: "One node is configured differently",
         services: { ...services, s0: { ...services["s0"], nodeOptions } },
         clients: component.answersClients

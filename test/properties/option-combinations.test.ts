@@ -60,7 +60,7 @@ it.for(CASES)("%s: %s either changes the run or is reported", ([name, value, s, 
       const p = { calls: policy === undefined ? "s" : "w", rate: "100/s", ...workload, policy };
       const services = policy === undefined ? { s, w: BACKEND } : { w: s };
       const data = {
-        lightcone: 1,
+        lightcone: 2,
         title: "T",
         services,
         clients: { p },

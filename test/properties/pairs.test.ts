@@ -10,7 +10,7 @@ const script = Array.from({ length: 30 }, (_, index) => ({
 
 /** A client writes through `caller` and `callee` to the store at the end of the chain. */
 const scenarioOf = (caller: Component, callee: Component) => ({
-  lightcone: 1,
+  lightcone: 2,
   title: "A caller and a callee",
   services: servicesOf([caller, callee]),
   clients: { app: { calls: "s0", script } },

@@ -27,7 +27,7 @@ function valuesOf(schema: JsonSchema, count: number, name: string): unknown[] {
  */
 function drains(services: Data, client: Data, change: Data): boolean {
   const data = {
-    lightcone: 1,
+    lightcone: 2,
     title: "A reconfiguration under load",
     services,
     clients: { app: { calls: "s0", rate: "200/s", operations: 100, ...client } },

@@ -35,7 +35,7 @@ const BACKEND = { slots: 8, work: "exponential(2ms)", replicas: 2 };
 /** A healthy scenario in which clients call the system `s`. */
 function scenarioOf(s: Data, p: Data = CLIENTS, others: Data = {}): Data {
   return {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     services: { s, ...others },
     clients: { p },

@@ -30,7 +30,7 @@ const METRICS = [
 ];
 
 function scenarioOf(front: string, workers: string, faults = "", calls = "front") {
-  return open(`lightcone: 1
+  return open(`lightcone: 2
 title: T
 services: { ${front && `front: { ${front} },`} w: { ${workers}, serviceTime: 20ms } }
 clients: { p: { calls: ${calls}, rate: 30/s, keys: 100, mix: { write: 1 }, policy: { timeout: 1s } } }
@@ -99,7 +99,7 @@ it.each([
 ])(
   "lists health checks as untriggered only if they keep no spare out of rotation: %s",
   (spares, isListed) => {
-    const scenario = open(`lightcone: 1
+    const scenario = open(`lightcone: 2
 title: T
 services: { lb: { program: load-balancer, calls: s, healthCheck: {} }, s: { replicas: 2, ${spares} } }
 clients: { p: { calls: lb, rate: 20/s } }

@@ -10,7 +10,7 @@ it.each(cases)("$name completes no request during a $fault", ({ component, fault
   const [before, during] = ["from 500ms to 1s", "from 1100ms to 2s"];
   const run = createRun(
     parse({
-      lightcone: 1,
+      lightcone: 2,
       title: "A stopped server",
       services: servicesOf([component]),
       // The client waits through the outage, so requests that began during it complete after it.

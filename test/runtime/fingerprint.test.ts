@@ -15,7 +15,7 @@ const USUAL = {
   delayUs: 1_000,
 };
 const spec = compile(
-  open("lightcone: 1\ntitle: t\ncluster: { nodes: 2, program: ping }\nrun: { until: 50ms }"),
+  open("lightcone: 2\ntitle: t\ncluster: { nodes: 2, program: ping }\nrun: { until: 50ms }"),
   "1",
 );
 

@@ -16,7 +16,7 @@ import { open, resultOf } from "../scenario/open.ts";
 import { beat } from "./beat.ts";
 import { distribution, link, planned, specOf } from "./chatter.ts";
 
-const run = (body: string) => resultOf(open(`lightcone: 1\ntitle: T\n${body}`));
+const run = (body: string) => resultOf(open(`lightcone: 2\ntitle: T\n${body}`));
 const metricsOf = (body: string) => Object.values(run(body).metrics);
 
 describe("targets", () => {

@@ -7,7 +7,7 @@ function pass(faults: string): { readonly arrived: number; readonly missed: numb
   const run = createRun(
     openText(`cluster: { program: ping }
 faults: ${faults}
-lightcone: 1
+lightcone: 2
 title: t
 run: { until: 1s, scheduling: manual }`),
   );

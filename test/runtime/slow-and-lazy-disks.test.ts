@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { open, resultOf } from "../scenario/open.ts";
 
 it("a slow disk's syncs take longer for a while, and nothing else does", () => {
-  const source = `lightcone: 1
+  const source = `lightcone: 2
 title: T
 cluster: { nodes: 1, program: single-node, disk: { fsyncLatency: 2ms } }
 network: { latency: 1ms }
@@ -15,7 +15,7 @@ metrics: [latency max to 990ms, latency p50 from 1010ms to 1900ms, latency max f
 });
 
 /** All nodes lose power at 2.5 s. */
-const POWER = `lightcone: 1
+const POWER = `lightcone: 2
 title: T
 cluster: { nodes: 3, program: raft, disk: { fsyncLatency: 1ms, flushInterval: FLUSH }, options: { initialLeader: n1, voteSync: 1ms, candidateSync: 1ms } }
 workload: { clients: 1, rate: 200/s, mix: { write: 1 }, until: 2490ms }
@@ -42,7 +42,7 @@ it("loses all when power fails before it is written out, and nothing when each s
 it("does not flush a stalled disk until the stall ends", () => {
   const survives = (stall: string): boolean =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 cluster: { nodes: 1, program: raft, disk: { fsyncLatency: 1ms, flushInterval: 1s }, options: { initialLeader: n1 } }
 workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
@@ -62,7 +62,7 @@ it.each([
   ["1200ms", "2200ms", 1],
   ["1200ms", "2400ms", 0],
 ])("keeps the flush schedule after `disk-lose` for %s, with a crash at %s", (span, crashAt, lost) => {
-  const source = `lightcone: 1
+  const source = `lightcone: 2
 title: T
 cluster: { nodes: 1, program: raft, disk: { fsyncLatency: 1ms, flushInterval: 1s }, options: { initialLeader: n1 } }
 workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }

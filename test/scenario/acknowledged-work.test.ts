@@ -3,7 +3,7 @@ import { createRun, parseScenario, type RunResult } from "../../src/scenario/ind
 
 /** One client writes three keys in the first second. The consumers, "w", have no store behind them. */
 function run(front: string, faults: string, worker = "serviceTime: 5ms", rest = ""): RunResult {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: Test
 network: { latency: 1ms }
 services: { q: { ${front} }, w: { ${worker} } }

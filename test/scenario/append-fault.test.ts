@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { appendFault, compile } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
-const HEAD = "lightcone: 1\ntitle: T\ncluster: { program: raft } # three nodes\nrun: { until: 10s }\n";
+const HEAD = "lightcone: 2\ntitle: T\ncluster: { program: raft } # three nodes\nrun: { until: 10s }\n";
 
 function append(text: string, atUs: number, fault: string): string {
   const added = appendFault(text, "f.yaml", atUs, fault);

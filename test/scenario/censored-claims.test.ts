@@ -15,7 +15,7 @@ describe.each([undefined, "least"] as const)("record: %s", (record) => {
   function expectVerdicts(text: string, expected: Record<string, Verdict>, isObjective = false): RunResult {
     const claims = JSON.stringify(Object.keys(expected).map((claim) => ({ say: claim, expect: claim })));
     const run = createRun(
-      open(`lightcone: 1\ntitle: Test\n${text}\nclaims: ${claims}`),
+      open(`lightcone: 2\ntitle: Test\n${text}\nclaims: ${claims}`),
       record && { record },
     );
     run.advance();

@@ -59,7 +59,7 @@ describe("clients whose policy is changed while they run", () => {
 
 it("what cannot be changed is an error with its place", () => {
   const parsed = parseScenario(
-    `lightcone: 1
+    `lightcone: 2
 title: Wrong changes
 services:
   s: { serviceTime: 1ms, calls: store }
@@ -86,7 +86,7 @@ run: { until: 2s }
 
 it("does not reject a change because another service has an error", () => {
   const parsed = parseScenario(
-    `lightcone: 1
+    `lightcone: 2
 title: Typo
 services: { q: { program: queue, consumer: s, lateAck: ignored }, s: { serviceTime: 5ms } }
 clients: { p: { calls: q, rate: 1/s } }

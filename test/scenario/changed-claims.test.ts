@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createRun, parseScenario, type Scenario, type SettingText } from "../../src/scenario/index.ts";
 import { applyChange } from "../../src/session/change.ts";
 
-const TEXT = `lightcone: 1
+const TEXT = `lightcone: 2
 title: Test
 services: { api: { concurrency: 100, serviceTime: 5ms } }
 clients: { users: { calls: api, rate: 20/s, mix: { read: 100 } } }

@@ -4,7 +4,7 @@ import { createRun, evaluateRun, parseScenario } from "../../src/scenario/index.
 import { open, resultOf } from "./open.ts";
 
 /** A leader that answers reads by itself is cut off together with a client: it reads the past. */
-const STALE = `lightcone: 1
+const STALE = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1, reads: local } }
 network: { latency: 1ms }
@@ -62,7 +62,7 @@ describe("checks by the names of consistency levels", () => {
   });
 
   it("are known from the start, before anything was asked", () => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: T
 cluster: { program: single-node, nodes: 3 }
 workload: { kind: transactions, clients: 1, rate: 1/s }
@@ -77,7 +77,7 @@ checks: [serializable]
 });
 
 it("a run to which none of its checks applies is not valid", () => {
-  const text = (checks: string): string => `lightcone: 1
+  const text = (checks: string): string => `lightcone: 2
 title: Nobody is answered
 cluster: { program: raft, nodes: 1 }
 workload: { rate: 20/s }
@@ -120,7 +120,7 @@ describe("a check that expects a violation", () => {
 });
 
 describe("a property that the program promises under a condition", () => {
-  const withOptions = (options: string, checks = "primary-backup/*"): string => `lightcone: 1
+  const withOptions = (options: string, checks = "primary-backup/*"): string => `lightcone: 2
 title: T
 cluster: { nodes: 3, program: primary-backup, options: { ${options} } }
 workload: { clients: 1, rate: 10/s }

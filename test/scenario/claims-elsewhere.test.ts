@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 
-const text = (claims: string): string => `lightcone: 1
+const text = (claims: string): string => `lightcone: 2
 title: Claims of other settings
 cluster: { nodes: 3, program: raft }
 workload: { clients: 1, rate: 10/s }

@@ -6,7 +6,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import { toOperations } from "../../src/history/index.ts";
 import { open } from "./open.ts";
 
-const SCENARIO = open(`lightcone: 1
+const SCENARIO = open(`lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
 network: { latency: 5ms }
@@ -164,7 +164,7 @@ describe("an expression that makes no sense", () => {
 
   it("suggests the nearest name", () => {
     const nearestIn = (claim: string): string => {
-      const text = `lightcone: 1\ntitle: T\ncluster: { program: PROGRAM }\nrun: { until: 1s }\nclaims: [{ description: a, expect: "${claim}" }]\n`;
+      const text = `lightcone: 2\ntitle: T\ncluster: { program: PROGRAM }\nrun: { until: 1s }\nclaims: [{ description: a, expect: "${claim}" }]\n`;
       const parsed = parseScenario(text.replace("PROGRAM", "raft"), "f.yaml");
       return parsed.ok ? "fine" : parsed.error.map(({ nearest }) => nearest).join();
     };
@@ -175,13 +175,13 @@ describe("an expression that makes no sense", () => {
   });
 
   it("is one about a leader where there are no roles", () => {
-    const text = `lightcone: 1\ntitle: T\ncluster: { program: quorum }\nrun: { until: 1s }\nclaims: [{ description: a, expect: leader() == none }]\n`;
+    const text = `lightcone: 2\ntitle: T\ncluster: { program: quorum }\nrun: { until: 1s }\nclaims: [{ description: a, expect: leader() == none }]\n`;
     const parsed = parseScenario(text, "f.yaml");
     expect(parsed.ok ? [] : parsed.error).toMatchObject([{ line: 5, problem: /role/ }]);
   });
 
   it("points into the document", () => {
-    const text = `lightcone: 1\ntitle: T\ncluster: { program: raft }\nrun: { until: 1s }\nclaims:\n  - { description: a, expect: "leaders() == one" }\n  - description: b\n    expect: leader() == n4\n`;
+    const text = `lightcone: 2\ntitle: T\ncluster: { program: raft }\nrun: { until: 1s }\nclaims:\n  - { description: a, expect: "leaders() == one" }\n  - description: b\n    expect: leader() == n4\n`;
     const parsed = parseScenario(text, "f.yaml");
     const places = parsed.ok
       ? []

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { columnsOf } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
 workload: { clients: 1, rate: 20/s }

@@ -4,7 +4,7 @@ import { compile, createRun } from "../../src/scenario/index.ts";
 import { NEMESIS_KINDS } from "../../src/scenario/schema/fault-schema.ts";
 import { open } from "./open.ts";
 
-const HEAD = "lightcone: 1\ntitle: T\nrun: { until: 10s }\n";
+const HEAD = "lightcone: 2\ntitle: T\nrun: { until: 10s }\n";
 
 /** The latency of a directed link, µs, after all overrides. */
 function latencyUs(text: string, from: string, to: string): number | undefined {

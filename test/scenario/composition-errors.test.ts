@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseScenario } from "../../src/scenario/index.ts";
 
-const text = (body: string): string => `lightcone: 1\ntitle: T\nrun: { until: 2s }\n${body}`;
+const text = (body: string): string => `lightcone: 2\ntitle: T\nrun: { until: 2s }\n${body}`;
 
 it.each([
   [

@@ -6,7 +6,7 @@ const add = (client: string, amount: number): object => ({ at: "1s", client, add
 /** What the check says of a counter's replicas; gossip leaves them a while to differ. */
 function convergence(more: Record<string, unknown>, program: object = {}): CheckResult {
   const document = {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     cluster: {
       program: "multi-leader",

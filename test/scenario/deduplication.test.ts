@@ -8,7 +8,7 @@ const IDEMPOTENT_STORE = "d: { program: single-node, nodes: 1, options: { idempo
 const SERVICE = `q: { serviceTime: 1ms, calls: d }, ${IDEMPOTENT_STORE}`;
 
 function scenarioText(services: string, clients: string, faults = ""): string {
-  return `lightcone: 1
+  return `lightcone: 2
 title: T
 services: { ${services} }
 clients: { p: { calls: q, count: 1, ${clients} } }

@@ -38,7 +38,7 @@ function generate(store: string, seed: string): string {
     const kind = pick(["crash", "pause", "isolate", "disk-stall"]);
     return `{ at: ${atMs}ms, ${kind}: ${pick(["db1", "db2", "db3", "db.leader", "[db1, db3]", "db", "db.followers"])}, for: ${forMs}ms }`;
   });
-  return `lightcone: 1
+  return `lightcone: 2
 title: T
 services: { ${pick(FRONTS)}, db: { ${store} } }
 clients: { p: { calls: s, rate: 8/s, keys: ${pick([3, 5000])}, mix: { write: 3, delete: ${pick([0, 1])} }, until: ${pick([8, 10])}s } }

@@ -53,7 +53,7 @@ function generate(index: number): [unique: string, repeated: string] {
     return `{ at: ${between(1000, lastMs)}ms, ${kind}, for: 300ms }`;
   });
   const untilMs = pick([lastMs + between(20, 600), 12_000]);
-  const text = (values: readonly (number | null)[]): string => `lightcone: 1
+  const text = (values: readonly (number | null)[]): string => `lightcone: 2
 title: T
 services: { ${front}, db: { ${store} } }
 clients: { p: { calls: s, count: [c], script: [${steps.map(({ atMs }, at) => `{ at: ${atMs}ms, client: c, write: [k, ${values[at]}] }`).join(", ")}] } }

@@ -7,7 +7,7 @@ const CHECKS = ["at-least-once", "at-most-once", "ordered-delivery"];
 /** Verdicts of the three checks, and their reasons. */
 function judged(services: string, clients: string, faults = ""): readonly (readonly [string, string])[] {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: Delivery
 network: { latency: 1ms }
 services: { ${services} }
@@ -126,7 +126,7 @@ describe.each([
 /** Returns the result of 90 writes to a store, in a run that continues for 11 s after them. */
 function lossesOf(store: string, faults: string, target = "leader-hint", nodes = 3) {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { db: { nodes: ${nodes}, ${store} } }
 clients: { p: { calls: db, target: ${target}, rate: 10/s, arrivals: constant, keys: 5000, mix: { write: 1 }, until: 9050ms } }
@@ -340,7 +340,7 @@ it.each([9, 7])("finds a stale flush if the coalesced first write is %d and the 
 
 it("does not count coalesced writes as lost while a restarted store has yet to apply its log", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 1s }, db: { program: raft, nodes: 3 } }
 clients: { p: { calls: s, rate: 20/s, keys: 3, mix: { write: 1 }, until: 5s } }
@@ -355,7 +355,7 @@ run: { until: 10s }`),
 describe("a write that is in flight at the end and repeats a lost value", () => {
   const metricsOf = (...steps: string[]) => {
     const run = createRun(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK} }
 clients: { ${people(...steps)} }
@@ -622,7 +622,7 @@ describe("a request that arrives after a later one of the restarted caller", () 
 
   it("counts in `lost-updates` if no other copy arrives", () => {
     const run = createRun(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { s: { program: queue, consumer: api, delivery: at-most-once, visibilityTimeout: 300ms }, api: { serviceTime: 1ms, calls: bank }, ${BANK} }
 clients: { ${people(step(1000, 1), step(2500, 2, "other"))} }
@@ -665,7 +665,7 @@ it("does not count a failed compare-and-set as lost while a queue will redeliver
 it("treats a message as pending while a heartbeat response that causes its redelivery is in flight", () => {
   const lostBy = (until: string) =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { s: { program: stream, partitions: 1, consumerGroups: { g: { consumer: api, commit: before } } }, api: { serviceTime: 5ms, calls: bank }, ${BANK} }
 clients: { ${people(step(3200, 1))} }
@@ -708,7 +708,7 @@ it.each(["single-node, nodes: 1", "multi-paxos, nodes: 3"])(
   "does not count a queued compare-and-set that fails in %s in `lost-updates`",
   (store) => {
     const { metrics } = resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { s: { program: queue, consumer: db, delivery: at-most-once }, db: { program: ${store} } }
 clients: { ${people(step(2000, 7), "{ at: 3s, client: c, cas: [k, 1, 2] }")} }
@@ -721,7 +721,7 @@ run: { until: 10s }`),
 
 it("counts one deletion that is retried three times as one duplicated update", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms, calls: bank }, ${BANK} }
 network: { latency: 1ms }
@@ -736,7 +736,7 @@ run: { until: 20s }`),
 
 it("does not count the equal deletions of an unconnected system as discarded", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { ${BANK}, q: { program: queue, consumer: db, maxLength: 1, overflow: drop-newest }, db: { program: single-node, nodes: 1 } }
 clients:
@@ -763,7 +763,7 @@ it.each([
 
 it("says why `discarded-writes` has no value for a store without a log", () => {
   const { metrics, whyUnknown } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { program: abd, nodes: 3 } }
 clients: { ${people(step(1000, 1))} }

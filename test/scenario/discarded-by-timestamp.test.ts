@@ -4,7 +4,7 @@ import { open, resultOf } from "./open.ts";
 
 function outcome(store: string, first: string, second: string, faults: string) {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { db: { nodes: 3, ${store} } }
 clients:
@@ -78,7 +78,7 @@ describe.each(["program: quorum, options: { w: 1 }", "program: multi-leader"])(
 it("does not count a write as discarded while a queue may still redeliver it", () => {
   const discardedWith = (faults: string) =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { q: { program: queue, consumer: db, visibilityTimeout: 1min }, db: { nodes: 3, ${QUORUM} } }
 clients: { p: { calls: q, count: [c], script: [${write("c", 1, 1)}, ${write("c", 2, 2)}] } }
@@ -94,7 +94,7 @@ describe.each(["quorum, nodes: 3", "multi-leader, nodes: 2", "single-node, nodes
   (store) => {
     const discardedBy = (queue: string, calls: string, script: string, faults: string) =>
       resultOf(
-        open(`lightcone: 1
+        open(`lightcone: 2
 title: T
 network: { latency: 1ms }
 services: { ${queue} m: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 510ms }, db: { program: ${store} }, idle: { program: quorum, nodes: 3 } }
@@ -123,7 +123,7 @@ run: { until: 20s }`),
 
 it("does not count a write as discarded while it is queued for a last-write-wins store", () => {
   const { metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { q: { program: queue, consumer: db, deliveryDelay: 1h }, db: { program: quorum, nodes: 3 } }
 clients: { p: { calls: q, count: [c], script: [${write("c", 1, 1)}] } }

@@ -6,9 +6,9 @@ import { compile, divergeUs, type Scenario } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 import { tries } from "../thorough.ts";
 
-const HEAD = "lightcone: 1\ntitle: T\ncluster: { program: raft }\nrun: { until: 10s }\n";
+const HEAD = "lightcone: 2\ntitle: T\ncluster: { program: raft }\nrun: { until: 10s }\n";
 
-const SYSTEMS = `lightcone: 1
+const SYSTEMS = `lightcone: 2
 title: T
 services: { store: { program: raft, nodes: 3 } }
 clients: { people: { calls: store, rate: 1/s } }
@@ -128,7 +128,7 @@ describe("two runs", () => {
         const scenarioOf = (entries: readonly Fault[]): Scenario =>
           open(
             JSON.stringify({
-              lightcone: 1,
+              lightcone: 2,
               title: "T",
               cluster: { program: "raft" },
               network: { latency: "uniform(1ms, 30ms)" },

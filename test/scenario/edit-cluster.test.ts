@@ -14,7 +14,7 @@ import { open } from "./open.ts";
 import { sample } from "../thorough.ts";
 
 const TAIL = "run: { until: 200ms }\n";
-const doc = (cluster: string, rest = ""): string => `lightcone: 1\ntitle: T\n${cluster}${TAIL}${rest}`;
+const doc = (cluster: string, rest = ""): string => `lightcone: 2\ntitle: T\n${cluster}${TAIL}${rest}`;
 const counted = doc("cluster:\n  nodes: 3 # an odd number\n  program: raft\n");
 
 function done(edited: Result<string, readonly InputError[]>): string {

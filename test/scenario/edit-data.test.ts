@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { dataOf, editData } from "../../src/scenario/index.ts";
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: Shop # not mine
 clients:
   people: # in a hurry

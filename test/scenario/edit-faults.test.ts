@@ -14,7 +14,7 @@ import { readYaml } from "../../src/scenario/parse/yaml-text.ts";
 import { open } from "./open.ts";
 import { tries } from "../thorough.ts";
 
-const HEAD = "lightcone: 1\ntitle: T\ncluster: { program: raft } # three nodes\nrun: { until: 10s }\n";
+const HEAD = "lightcone: 2\ntitle: T\ncluster: { program: raft } # three nodes\nrun: { until: 10s }\n";
 
 type Edited = Result<string, readonly InputError[]>;
 
@@ -179,7 +179,7 @@ describe("a fault that is edited", () => {
 
   it("stays JSON in a document that is", () => {
     const json = JSON.stringify({
-      lightcone: 1,
+      lightcone: 2,
       title: "T",
       cluster: { program: "raft" },
       run: { until: "10s" },

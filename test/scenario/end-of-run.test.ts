@@ -5,7 +5,7 @@ import { open } from "./open.ts";
 function run(text: string, claims: readonly string[] = [], record?: "least"): RunResult {
   const listed = JSON.stringify(claims.map((claim) => ({ say: claim, expect: claim })));
   const simulation = createRun(
-    open(`lightcone: 1\ntitle: Test\n${text}\nclaims: ${listed}`),
+    open(`lightcone: 2\ntitle: Test\n${text}\nclaims: ${listed}`),
     record && { record },
   );
   simulation.advance();

@@ -62,7 +62,7 @@ function baseOf(program: string): Record<string, unknown> {
   const kind = facts.answers?.(parsed)[0] ?? "key-value";
   const clients = { c: { kind, calls: servesClients ? "s" : callees[0]?.[0], rate: "40/s" } };
   return {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     services: {
       s: { program, ...(isFlat === true ? form : { options: form }) },

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createRun, parseScenario, type RunResult } from "../../src/scenario/index.ts";
 
 const parse = (text: string): ReturnType<typeof parseScenario> =>
-  parseScenario(`lightcone: 1\ntitle: Test\n${text}`, "test.yaml");
+  parseScenario(`lightcone: 2\ntitle: Test\n${text}`, "test.yaml");
 
 function run(text: string): RunResult {
   const scenario = parse(text);

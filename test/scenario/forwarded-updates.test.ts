@@ -13,7 +13,7 @@ function run(services: string, steps: readonly (readonly [string, string])[], fa
       `c${index}x: { calls: ${system}, script: [{ client: c${index}x1, at: ${index + 1}s, ${operation} }] }`,
   );
   return resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: Readers behind an outbox
 services: { ${services} }
 clients: { ${clients.join(", ")} }

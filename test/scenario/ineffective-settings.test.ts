@@ -10,7 +10,7 @@ const store = (program: string, options = ""): string =>
   `s: { program: ${program}, options: { ${options} } }`;
 
 function scenarioText(services: string, clients = "", rest = ""): string {
-  const data = parse(`lightcone: 1
+  const data = parse(`lightcone: 2
 title: T
 services: { ${services} }
 clients: { p: { calls: s, count: 2, rate: 100/s, keys: 5, mix: { read: 1, write: 1 } } }
@@ -915,7 +915,7 @@ it.each<[setting: string, scenario: string, isReported: boolean]>([
   ["services.s.options.bug=minority-quorum", scenarioText(store("abd")), false],
   ...[true, false].map((aborts): [string, string, boolean] => [
     "services.s.options.bug=send-before-sync",
-    `{ lightcone: 1, title: T, services: { ${store("two-phase", aborts ? "timeout: 5ms" : "")} }, run: { until: 1s } }`,
+    `{ lightcone: 2, title: T, services: { ${store("two-phase", aborts ? "timeout: 5ms" : "")} }, run: { until: 1s } }`,
     aborts,
   ]),
   [

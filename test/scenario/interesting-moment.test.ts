@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { createRun, findKeyEvent, parseScenario, type RunPosition } from "../../src/scenario/index.ts";
 
 function momentOf(more: string, metric: string): RunPosition {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: A small cluster
 cluster: { nodes: 3, program: raft }
 run: { until: 4s }

@@ -73,7 +73,7 @@ describe("the JSON Schema for editors", () => {
 
   it("agrees with the parser on one spoilt key or value after the other", () => {
     const base = {
-      lightcone: 1,
+      lightcone: 2,
       title: "T",
       cluster: { program: "raft", nodes: 3, options: { heartbeatInterval: "50ms", preVote: true } },
       network: { loss: 0.1, links: [{ from: "n1", to: ["n2"], latency: "5ms" }] },

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { createRun } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: A load that changes
 cluster: { nodes: 1, program: single-node }
 workload: { clients: 4, rate: 100/s, arrivals: constant }

@@ -3,7 +3,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
-const scenario = (network: string): string => `lightcone: 1
+const scenario = (network: string): string => `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 1 }
 network: ${network}

@@ -8,7 +8,7 @@ import { staleReads } from "../../src/scenario/metrics/stores/stale-reads.ts";
 import { open } from "./open.ts";
 import { tries } from "../thorough.ts";
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 5, disk: { fsyncLatency: "uniform(1ms, 3ms)" } }
 network: { latency: "lognormal(5ms, 0.4)", loss: 0.02 }
@@ -122,7 +122,7 @@ describe.each(["1", "2", "3", "4"])("metrics of a run in trouble, seed %s", (see
 describe("time-to-leader", () => {
   const measure = (faults: string, more = ""): (number | null)[] => {
     const scenario = open(
-      `lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: 5, options: { electionTimeout: 200ms..300ms, initialLeader: n1 } }\nnetwork: { latency: 5ms }\nfaults: [${faults}]\nrun: { until: 5s }\n${more}`,
+      `lightcone: 2\ntitle: T\ncluster: { program: raft, nodes: 5, options: { electionTimeout: 200ms..300ms, initialLeader: n1 } }\nnetwork: { latency: 5ms }\nfaults: [${faults}]\nrun: { until: 5s }\n${more}`,
     );
     const cluster = Cluster.create(compile(scenario), scenario.seed, "off");
     cluster.run(Infinity);

@@ -4,7 +4,7 @@ import { createRun, warningsOf } from "../../src/scenario/index.ts";
 import { disturbancesOf } from "../../src/scenario/metrics/recovery/disturbances.ts";
 import { open, resultOf } from "./open.ts";
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3 }
 workload: { clients: 1, rate: 10/s }
@@ -46,7 +46,7 @@ it("what a node that is down cannot do is told with its line", () => {
 it("explains that a link fault on `all` does not reach clients", () => {
   const scenario = (link: string) =>
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 1s, packet-loss: ${link}, probability: 15% }]\nmetrics: [recovered]\nrun: { until: 2s }`,
+      `lightcone: 2\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 1s, packet-loss: ${link}, probability: 15% }]\nmetrics: [recovered]\nrun: { until: 2s }`,
     );
   const hint: unknown = expect.stringContaining("`all` does not include clients");
   expect(warningsOf(scenario("all"))).toContainEqual(hint);
@@ -149,7 +149,7 @@ it.each([
 ])("has a recovery verdict only if a fault without effect can be injected: %s", (fault, comesBack) => {
   const { metrics, missedFaults, recovery } = resultOf(
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 5s, ${fault}, for: 1s }]\nmetrics: [recovered]\nrun: { until: 12s }`,
+      `lightcone: 2\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 5s, ${fault}, for: 1s }]\nmetrics: [recovered]\nrun: { until: 12s }`,
     ),
   );
   expect(missedFaults).toHaveLength(1);
@@ -158,7 +158,7 @@ it.each([
 
 describe("faults on a node that is down or paused", () => {
   const scenario = (faults: string[]) =>
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services:
   b: { program: load-balancer, calls: s, timeout: 200ms, healthCheck: {} }
@@ -251,7 +251,7 @@ metrics: [recovery-time, recovered]`);
 
   it("finds that no fault had an effect if a changed spare never starts", () => {
     const { missedFaults, recovery } = resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 10ms, replicas: 2, initiallyDown: [s2] } }
 clients: { c: { calls: s, rate: 50/s, target: s1 } }
@@ -287,7 +287,7 @@ it.each([
   ["an operation", ", { at: 13s, operation: c1, do: { read: x } }", ["operation c1 read x"]],
 ])("reports the pause of an idle client according to whether it holds back %s", (_, other, expected) => {
   const { missedFaults } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { concurrency: 4, serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 0.1/s, arrivals: constant } }
@@ -330,7 +330,7 @@ it.each(
   const fault = `${kind}: [c1, s1], ${kind === "slow" ? "add: 10s" : "probability: 50%"}`;
   const [withFault, without] = [false, true].map((muted) =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { s: { concurrency: 10, serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 20/s, policy: { timeout: 100s } } }
@@ -366,7 +366,7 @@ describe("two outages that overlap", () => {
 
   function simulate(faults: readonly string[]) {
     const run = createRun(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { s: { concurrency: 100, serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 50/s, arrivals: constant, policy: { timeout: 1s } } }

@@ -13,7 +13,7 @@ interface Setup {
 
 /** Runs a one-node cluster with and without a setting. */
 function compare(program: string, setting: string, { options = "", workload = "", faults = RESTART }: Setup) {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 cluster: { program: ${program}, nodes: 1, disk: { fsyncLatency: 2ms..9ms }, options: { ${options} } }
 workload: { clients: 3, keys: 2, rate: 60/s, ${workload} }

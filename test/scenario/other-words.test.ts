@@ -42,7 +42,7 @@ it.each([
   ["", "params: { n: 10 }", "a map with keys from { path, range, choices, label }"],
 ])("suggests a correction for %s%s", (service, rest, suggestion) => {
   const parsed = parseScenario(
-    `lightcone: 1\ntitle: T\nservices: { s: {}, ${service} }\nclients: { u: { calls: s } }\nrun: { until: 2s }\n${rest}`,
+    `lightcone: 2\ntitle: T\nservices: { s: {}, ${service} }\nclients: { u: { calls: s } }\nrun: { until: 2s }\n${rest}`,
     "test.yaml",
   );
   expect(JSON.stringify(parsed.ok ? [] : parsed.error).replaceAll('\\"', "")).toContain(suggestion);

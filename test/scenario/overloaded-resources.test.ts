@@ -11,7 +11,7 @@ interface Model {
 
 function run({ services, client, network = "" }: Model, rate: string, faults = ""): Run {
   const simulation = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: Test
 services: { ${services} }
 clients: { users: { calls: s, rate: ${rate}, arrivals: constant, ${client ?? `${WRITES}, policy: {}`} } }

@@ -3,7 +3,7 @@ import { formatInputError, type InputError } from "../../src/base/index.ts";
 import { parseScenario } from "../../src/scenario/index.ts";
 import { isThorough } from "../thorough.ts";
 
-const HEAD = "lightcone: 1\ntitle: T\ncluster: { program: raft }\nrun: { until: 1s }\n";
+const HEAD = "lightcone: 2\ntitle: T\ncluster: { program: raft }\nrun: { until: 1s }\n";
 
 function errorsOf(source: string | Uint8Array): readonly InputError[] {
   const parsed = parseScenario(source, "f.yaml");
@@ -32,7 +32,7 @@ const malformed: readonly (readonly [
   ["a word", "hello", ["1:1 a scenario must be a map"]],
   [
     "bytes that are not UTF-8",
-    new Uint8Array([...bytes("lightcone: 1\ntitle: "), 0xff]),
+    new Uint8Array([...bytes("lightcone: 2\ntitle: "), 0xff]),
     ["2:8 the file is not UTF-8: byte 0xff is invalid here"],
   ],
   [
@@ -40,7 +40,7 @@ const malformed: readonly (readonly [
     `${HEAD}# ${"x".repeat(1_000_000)}`,
     ["1:1 the scenario is larger than 1000 kB"],
   ],
-  ["a tab", "lightcone: 1\ncluster:\n\tnodes: 3\n", ["3:1 tabs are not allowed as indentation; use spaces"]],
+  ["a tab", "lightcone: 2\ncluster:\n\tnodes: 3\n", ["3:1 tabs are not allowed as indentation; use spaces"]],
   ["a key twice", `${HEAD}title: again\n`, ['5:1 duplicate key "title"']],
   [
     "two documents",
@@ -53,7 +53,7 @@ const malformed: readonly (readonly [
     ["5:9 the alias *nope must refer to an anchor that is defined before it"],
   ],
   ["an alias of itself", `${HEAD}faults: &f [*f]\n`, ["5:13 the alias *f contains itself"]],
-  ["a map within itself", "lightcone: 1\ncluster: &c { x: *c }\n", ["2:18 the alias *c contains itself"]],
+  ["a map within itself", "lightcone: 2\ncluster: &c { x: *c }\n", ["2:18 the alias *c contains itself"]],
   [
     "a tag",
     `${HEAD}summary: !!js/function 'x'\n`,
@@ -101,7 +101,7 @@ const malformed: readonly (readonly [
   ],
   [
     "words of other tools",
-    "lightcone: 1\ntitle: T\nservices:\n  orders: { program: server, serviceTime: 1ms }\n" +
+    "lightcone: 2\ntitle: T\nservices:\n  orders: { program: server, serviceTime: 1ms }\n" +
       "clients:\n  people: { calls: orders, qps: 5/s, policy: { retries: 3 } }\n" +
       "faults: [{ at: 1s, kill: orders1 }]\nrun: { duration: 9s }\n",
     [
@@ -115,17 +115,17 @@ const malformed: readonly (readonly [
   ["a key of the prototype", `${HEAD}__proto__: { a: 1 }\n`, ['5:1 unknown key "__proto__"']],
   [
     "an unknown program",
-    "lightcone: 1\ntitle: T\ncluster: { program: raff }\nrun: { until: 1s }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: raff }\nrun: { until: 1s }\n",
     ['3:21 unknown program "raff" ~raft'],
   ],
   [
     "a program of the prototype",
-    "lightcone: 1\ntitle: T\ncluster: { program: constructor }\nrun: { until: 1s }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: constructor }\nrun: { until: 1s }\n",
     ['3:21 unknown program "constructor"'],
   ],
   [
     "wrong options",
-    "lightcone: 1\ntitle: T\ncluster:\n  program: raft\n  options:\n    electionTimeout: 300ms..150ms\n    heartbeatInterval: fast\n    raeds: log\nrun: { until: 1s }\n",
+    "lightcone: 2\ntitle: T\ncluster:\n  program: raft\n  options:\n    electionTimeout: 300ms..150ms\n    heartbeatInterval: fast\n    raeds: log\nrun: { until: 1s }\n",
     [
       '6:22 the range "300ms..150ms" must not end before it starts',
       '7:16 "fast" is not a duration',
@@ -134,12 +134,12 @@ const malformed: readonly (readonly [
   ],
   [
     "an option that names no node",
-    "lightcone: 1\ntitle: T\ncluster: { program: raft, options: { initialLeader: n9 } }\nrun: { until: 1s }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: raft, options: { initialLeader: n9 } }\nrun: { until: 1s }\n",
     ['3:53 there is no replica "n9" ~n1'],
   ],
   [
     "options of one node",
-    "lightcone: 1\ntitle: T\ncluster: { program: raft, nodeOptions: { n9: {}, n1: { heartbeatInterval: 3, hartbeat: 1ms } } }\nrun: { until: 1s }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: raft, nodeOptions: { n9: {}, n1: { heartbeatInterval: 3, hartbeat: 1ms } } }\nrun: { until: 1s }\n",
     [
       '3:42 unknown node "n9" ~n1',
       "3:67 the duration 3 has no unit",
@@ -172,22 +172,22 @@ const malformed: readonly (readonly [
   ],
   [
     "numbers out of range",
-    "lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: 0 }\nrun: { until: -1s }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: raft, nodes: 0 }\nrun: { until: -1s }\n",
     ["3:34 expected a whole number from 1 to 2000, found 0", "4:15 the duration -1s is negative"],
   ],
   [
     "numbers that are none",
-    "lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: .inf }\nrun: { until: .nan }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: raft, nodes: .inf }\nrun: { until: .nan }\n",
     ['3:34 expected a whole number from 1 to 2000, found ".inf"', '4:15 ".nan" is not a duration'],
   ],
   [
     "an endless and an empty run",
-    "lightcone: 1\ntitle: T\ncluster: { program: raft }\nrun: { until: 0 }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: raft }\nrun: { until: 0 }\n",
     ["4:15 the duration must be greater than 0"],
   ],
   [
     "values of the wrong kind",
-    "lightcone: 1\ntitle: [1]\ncluster: 5\nfaults: { at: 1s }\nrun: []\nchecks: linearizable\nclaims: [a]\n",
+    "lightcone: 2\ntitle: [1]\ncluster: 5\nfaults: { at: 1s }\nrun: []\nchecks: linearizable\nclaims: [a]\n",
     [
       "2:8 text is expected here",
       "3:10 a map is expected here",
@@ -199,7 +199,7 @@ const malformed: readonly (readonly [
   ],
   [
     "names twice",
-    "lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: [a, b, a, leader] }\nrun: { until: 1s }\nworkload: { clients: [b], thinkTime: 1ms }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: raft, nodes: [a, b, a, leader] }\nrun: { until: 1s }\nworkload: { clients: [b], thinkTime: 1ms }\n",
     [
       '3:41 duplicate node name "a"',
       '3:44 "leader" cannot be a node name: it is a keyword in faults and links',
@@ -373,7 +373,7 @@ const malformed: readonly (readonly [
   ],
   [
     "clients, roles and requests that the program does not have",
-    "lightcone: 1\ntitle: T\ncluster: { program: ping }\nrun: { until: 1s }\nworkload: { thinkTime: 10ms }\nnemesis: { kinds: [crash, pause-leader] }\nfaults:\n  - { at: 1ms, crash: [n1, leader] }\n  - { at: 1ms, partition: [[followers], [rest]] }\n  - { at: 1ms, admin: n1, command: transfer-leadership }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: ping }\nrun: { until: 1s }\nworkload: { thinkTime: 10ms }\nnemesis: { kinds: [crash, pause-leader] }\nfaults:\n  - { at: 1ms, crash: [n1, leader] }\n  - { at: 1ms, partition: [[followers], [rest]] }\n  - { at: 1ms, admin: n1, command: transfer-leadership }\n",
     [
       '5:1 the program "ping" does not serve clients, so it cannot have a workload',
       '6:27 the program "ping" has no roles, so no node is "pause-leader"',
@@ -384,12 +384,12 @@ const malformed: readonly (readonly [
   ],
   [
     "fewer nodes than the program needs",
-    "lightcone: 1\ntitle: T\nrun: { until: 1s }\ncluster: { program: chain, nodes: 1 }\nworkload: { rate: 9/s }\n",
+    "lightcone: 2\ntitle: T\nrun: { until: 1s }\ncluster: { program: chain, nodes: 1 }\nworkload: { rate: 9/s }\n",
     ['4:35 the program "chain" needs at least 2 nodes'],
   ],
   [
     "tokens for a store that does not look at them",
-    "lightcone: 1\ntitle: T\nrun: { until: 1s }\ncluster: { program: multi-leader }\nworkload: { rate: 9/s, session: token }\n",
+    "lightcone: 2\ntitle: T\nrun: { until: 1s }\ncluster: { program: multi-leader }\nworkload: { rate: 9/s, session: token }\n",
     [
       '5:33 the program "multi-leader" does not support sessions: with these options, it ignores tokens and may return stale data',
     ],
@@ -528,7 +528,7 @@ describe("a document that can be read", () => {
     ["with the line ends of another system", HEAD.replaceAll("\n", "\r\n")],
     [
       "as JSON",
-      JSON.stringify({ lightcone: 1, title: "T", cluster: { program: "raft" }, run: { until: "1s" } }),
+      JSON.stringify({ lightcone: 2, title: "T", cluster: { program: "raft" }, run: { until: "1s" } }),
     ],
     ["as bytes", new TextEncoder().encode(HEAD)],
   ])("%s", (_what, source) => {
@@ -552,7 +552,7 @@ describe("a document that can be read", () => {
 });
 
 it("offers the kinds of workload by their names, the one that is meant when none is given included", () => {
-  const text = `lightcone: 1\ntitle: T\ncluster: { program: raft }\nworkload: { kind: stream, rate: 20/s }\nrun: { until: 5s }\n`;
+  const text = `lightcone: 2\ntitle: T\ncluster: { program: raft }\nworkload: { kind: stream, rate: 20/s }\nrun: { until: 5s }\n`;
   const parsed = parseScenario(text, "f.yaml");
   const accepted = parsed.ok ? [] : parsed.error[0]!.accepted;
   expect(accepted).toContain("key-value");

@@ -12,7 +12,7 @@ const METRICS = [
 
 function outcome(services: string, clients: string, faults = "", until = "10s") {
   const { checks, metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: Pending updates
 services: { ${services} }
 clients: { ${clients} }
@@ -159,7 +159,7 @@ describe("counts of messages and of updates", () => {
   const metricsOf = (services: string, faults: string, metrics: string) =>
     Object.values(
       resultOf(
-        open(`lightcone: 1
+        open(`lightcone: 2
 title: T
 services: { ${services}, db: { program: single-node, nodes: 1 } }
 clients: { p: { calls: q, rate: 20/s, keys: 100, mix: { write: 1 } } }

@@ -3,7 +3,7 @@ import { formatInputError } from "../../src/base/index.ts";
 import { parseScenario } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
-const scenario = (policy: string, beside = ""): string => `lightcone: 1
+const scenario = (policy: string, beside = ""): string => `lightcone: 2
 title: A database that pauses
 cluster: { nodes: 1, program: single-node, cpuPerEvent: 2ms }
 workload:

@@ -10,7 +10,7 @@ const other = (calls: string, operation: string): string =>
 
 function outcome(services: string, clients = WRITER, faults = "", record = "full") {
   const { checks, metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: A store behind an outbox
 services: { ${services} }
 clients: { ${clients} }
@@ -109,7 +109,7 @@ describe("a dual write", () => {
 describe("a store without a log beside one with a log", () => {
   const run = (program: string, faults: string) =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: A store without a log
 services: { d: ${outbox("q")}, q: { program: queue, consumer: v, durable: false, deliveryDelay: 1s }, v: { program: ${program}, nodes: 3 } }
 clients: { ${WRITER} }

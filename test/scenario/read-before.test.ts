@@ -41,7 +41,7 @@ it("opens every document of the gallery, as its text does", () => {
 });
 
 it("says what is wrong as soon as the parser is there", () => {
-  const text = "lightcone: 1\ntitle: T\ncluster: { program: raaft }\nrun: { until: 1s }\n";
+  const text = "lightcone: 2\ntitle: T\ncluster: { program: raaft }\nrun: { until: 1s }\n";
   isThere = false;
   expect(room.parseScenario(text, "f", { data: parse(text) })).toMatchObject({ ok: false });
   isThere = true;

@@ -3,7 +3,7 @@ import { open, resultOf } from "./open.ts";
 
 it("spreads reads with `reads: leader-hint` over replicas that have no leader", () => {
   const { metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms, replicas: 3 } }
 clients: { p: { calls: s, rate: 300/s, mix: { read: 1 }, readTarget: leader-hint } }

@@ -73,7 +73,7 @@ describe.each(GALLERY)("%s, recorded in full and counted", (name) => {
   });
 });
 
-const SMALL = `lightcone: 1
+const SMALL = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3 }
 workload: { clients: 2, rate: 50/s }
@@ -101,7 +101,7 @@ describe("run.record: metrics", () => {
 });
 
 describe("several systems in one run", () => {
-  const source = `lightcone: 1
+  const source = `lightcone: 2
 title: T
 services:
   store: { program: raft, nodes: 3 }
@@ -148,7 +148,7 @@ describe("a run of which only the result counts", () => {
   });
 
   it("asks the nodes for their numbers only where a metric is made from them", () => {
-    const source = `lightcone: 1
+    const source = `lightcone: 2
 title: T
 services: { s: {} }
 clients: { people: { calls: s, rate: 50/s } }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { parseScenario } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: Regions
 services:
   lb: { program: load-balancer, calls: web }

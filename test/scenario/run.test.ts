@@ -5,8 +5,8 @@ import { createRun, ENGINE, evaluateRun, InternalError, checkDeterminism } from 
 import { open, resultOf } from "./open.ts";
 
 const PING =
-  "lightcone: 1\ntitle: T\ncluster: { program: ping }\nnetwork: { latency: 1ms..9ms }\nrun: { until: 10s }\n";
-const RAFT = `lightcone: 1
+  "lightcone: 2\ntitle: T\ncluster: { program: ping }\nnetwork: { latency: 1ms..9ms }\nrun: { until: 10s }\n";
+const RAFT = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3 }
 network: { latency: "lognormal(5ms, 0.4)" }
@@ -17,7 +17,7 @@ metrics: [latency p99, elections]
 claims: [{ description: It works, expect: check(linearizable) == valid }]
 `;
 
-const TWO_PAUSES = `lightcone: 1
+const TWO_PAUSES = `lightcone: 2
 title: T
 services: { s: { concurrency: 1, serviceTime: 5ms } }
 clients: { p: { calls: s, rate: 100/s, policy: { timeout: 100s } } }
@@ -141,7 +141,7 @@ describe("a run", () => {
 });
 
 /** A chain of systems, each of which calls the next one twice at once: a request makes 2^16 others. */
-const DOUBLING = `lightcone: 1
+const DOUBLING = `lightcone: 2
 title: T
 services:
 ${Array.from("abcdefghijklmnop", (name, index) => `  ${name}: { concurrency: 100000, serviceTime: 1ms, calls: [[${"bcdefghijklmnopz"[index]}, ${"bcdefghijklmnopz"[index]}]] }\n`).join("")}  z: { concurrency: 100000, serviceTime: 1ms }
@@ -151,7 +151,7 @@ run: { until: 5s }
 
 describe("a budget", () => {
   it("ends a run whose virtual time stands still, from a checkpoint at the same event", () => {
-    const scenario = open(`lightcone: 1
+    const scenario = open(`lightcone: 2
 title: T
 cluster: { nodes: 2, program: ping, options: { interval: 0ms } }
 network: { latency: 0ms }
@@ -180,7 +180,7 @@ run: { until: 1s }
   });
 
   it("leaves a long queue alone", () => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: T
 services: { web: { serviceTime: 1s, queueTimeout: 1h } }
 clients: { people: { calls: web, rate: 60000/s, timeout: 10s, deadline: 10s } }
@@ -226,7 +226,7 @@ run: { until: 1s, record: metrics }
 
   it("keeps a program that never ends from hanging: no time passes, events do", () => {
     const endless = open(
-      "lightcone: 1\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s, budget: { events: 10000 } }\n",
+      "lightcone: 2\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s, budget: { events: 10000 } }\n",
     );
     expect(createRun(endless).advance()).toBe("budget");
     expect(resultOf(endless)).toMatchObject({ virtualTimeUs: 0, verdict: "unknown", budget: "10000 events" });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseScenario, type SettingText } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 5 }
 network: { loss: 0 }
@@ -61,7 +61,7 @@ describe("settings", () => {
 
   it("leave comments and layout of all else as they are", () => {
     const source = `# first
-lightcone: 1
+lightcone: 2
 title:   T   # spaces
 cluster: { program: raft, nodes: 5 } # five
 network:
@@ -103,7 +103,7 @@ run: {until: 1s}
 
   it("add no part of a system that is not there: its name is misspelt", () => {
     const text =
-      "lightcone: 1\ntitle: T\nservices: { store: { program: raft } }\nclients: { people: { calls: store, rate: 1/s } }\nrun: { until: 1s }\n";
+      "lightcone: 2\ntitle: T\nservices: { store: { program: raft } }\nclients: { people: { calls: store, rate: 1/s } }\nrun: { until: 1s }\n";
     const read = (path: string) => parseScenario(text, "f.yaml", { set: [[path, "5"]] });
     expect(read("services.store.nodes").ok).toBe(true);
     expect(read("services.stroe.nodes")).toMatchObject({ error: [{ nearest: "services.store.nodes" }] });

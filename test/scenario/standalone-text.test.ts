@@ -3,7 +3,7 @@ import { createRun, standaloneText } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
 const before = `# about elections
-lightcone: 1
+lightcone: 2
 title: T
 cluster: { program: raft } # three nodes
 run: { until: 1s }
@@ -43,7 +43,7 @@ describe("a document that stands alone", () => {
     const json =
       '{"lightcone":1,"title":"T","lesson":"./t.md","cluster":{"program":"raft"},"run":{"until":"1s"},"seed":3}';
     expect(JSON.parse(alone(json, "4"))).toEqual({
-      lightcone: 1,
+      lightcone: 2,
       title: "T",
       cluster: { program: "raft" },
       run: { until: "1s" },

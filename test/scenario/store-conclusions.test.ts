@@ -4,7 +4,7 @@ import { open, resultOf } from "./open.ts";
 
 function expectVerdicts(text: string, expected: Record<string, Verdict>, seed?: string): RunResult {
   const claims = JSON.stringify(Object.keys(expected).map((claim) => ({ say: claim, expect: claim })));
-  const result = resultOf(open(`lightcone: 1\ntitle: Test\n${text}\nclaims: ${claims}`), seed);
+  const result = resultOf(open(`lightcone: 2\ntitle: Test\n${text}\nclaims: ${claims}`), seed);
   expect(Object.fromEntries(result.claims.map(({ description, verdict }) => [description, verdict]))).toEqual(
     expected,
   );

@@ -11,7 +11,7 @@ function runOf(systems: Readonly<Record<string, string>>) {
   const services = Object.entries(systems).map(([name, settings]) => `${name}: ${settings}`);
   const clients = Object.keys(systems).map((name) => `to-${name}: { calls: ${name}, rate: 1/s }`);
   return createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: Stores
 services: { ${services.join(", ")} }
 clients: { ${clients.join(", ")} }

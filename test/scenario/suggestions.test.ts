@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseScenario } from "../../src/scenario/index.ts";
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 services: { shop: { serviceTime: 1ms } }
 clients: { p: { calls: shop, rate: 1/s } }
@@ -29,7 +29,7 @@ it.each([
     expect(parsed.ok ? [] : parsed.error.map((error) => error.nearest)).toEqual([nearest]);
 });
 
-it.each([[{ lightcone: 1 }], [[]], [null], [undefined], [7]])("explains that %j is not text", (source) => {
+it.each([[{ lightcone: 2 }], [[]], [null], [undefined], [7]])("explains that %j is not text", (source) => {
   expect(parseScenario(source as unknown as string, "t.yaml")).toMatchObject({
     error: [{ problem: expect.stringContaining("expected YAML or JSON text") }],
   });

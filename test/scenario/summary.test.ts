@@ -11,7 +11,7 @@ import {
 import { summarizeRun } from "../../src/scenario/evaluate/summary.ts";
 
 function run(text: string, maxEvents = Infinity): RunResult {
-  const scenario = parseScenario(`lightcone: 1\ntitle: Test\n${text}`, "test.yaml");
+  const scenario = parseScenario(`lightcone: 2\ntitle: Test\n${text}`, "test.yaml");
   if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
   const simulation = createRun(scenario.value);
   simulation.advance({ maxEvents });
@@ -292,7 +292,7 @@ it("says why requests count against a run that did not recover", () => {
 describe("a store behind a service", () => {
   const SPLIT = "faults: [{ at: 1s, partition: [[db1], [db2, db3]], for: 4s }]";
   const judged = (calls: string, rest: string, record = "full", seconds = 8): RunResult => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: Test
 services:
   app: { concurrency: 50, serviceTime: 1ms, calls: ${calls} }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
-const HEAD = "lightcone: 1\ntitle: Systems\nrun: { until: 4s }\n";
+const HEAD = "lightcone: 2\ntitle: Systems\nrun: { until: 4s }\n";
 
 const TWO_STORES = `${HEAD}
 services:

@@ -10,7 +10,7 @@ function run(
   faults = "",
   mix = /queue,|stream,/.test(services) ? "write" : "read",
 ) {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 services: { ${services} }
 clients: { p: { calls: s, rate: 100/s, arrivals: constant, keys: 5, mix: { ${mix}: 1 }, policy: ${policy} } }
@@ -300,7 +300,7 @@ describe("conditional settings", () => {
   const CRASH = "{ at: 500ms, crash: s2, for: 500ms }";
   const store = (program: string, options: string) => `s: { program: ${program}, options: { ${options} } }`;
   const listed = (services: string, faults = "", clients = "") => {
-    const scenario = open(`lightcone: 1
+    const scenario = open(`lightcone: 2
 title: T
 services: { ${services} }
 clients: { p: { calls: s, rate: 100/s, arrivals: constant, keys: 2, mix: { read: 1, write: 1 }, ${clients} } }
@@ -388,7 +388,7 @@ run: { until: 2s }`);
 describe("settings that act only after a failure", () => {
   function runWith(set: [string, string][]) {
     const parsed = parseScenario(
-      `lightcone: 1
+      `lightcone: 2
 title: T
 services: { lb: { program: load-balancer, calls: s }, s: { replicas: 2, serviceTime: 1ms } }
 clients: { p: { calls: lb, rate: 50/s, mix: { read: 1 } } }
@@ -444,7 +444,7 @@ describe("slots behind a concurrency limit", () => {
     `s: { program: stream, partitions: 4, consumerGroups: { ${groups} } }`;
 
   function runAt(services: string, rate: number, policy = "{}") {
-    const scenario = open(`lightcone: 1
+    const scenario = open(`lightcone: 2
 title: T
 services: { ${services} }
 clients: { p: { calls: s, count: 1, rate: ${rate}/s, keys: 200, mix: { write: 1 }, policy: ${policy} } }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createRun, parseScenario, type Run } from "../../src/scenario/index.ts";
 
 const text = (nodes: number, rate: string): string => `
-lightcone: 1
+lightcone: 2
 title: A small cluster
 cluster: { nodes: ${nodes}, program: raft }
 workload: { clients: 2, rate: ${rate} }

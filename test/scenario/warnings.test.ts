@@ -4,7 +4,7 @@ import { open, resultOf } from "./open.ts";
 
 function warningsFor(program: string, workload: object): readonly string[] {
   const document = {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     cluster: { nodes: 3, program },
     network: { latency: "1ms" },
@@ -31,7 +31,7 @@ it("an operation that the program always refuses is named before the run", () =>
 it("clients who leave before any answer can come are told so, with the time of the fastest one", () => {
   const warnings = (policy: string, calls = "[{ to: b, probability: 50% }, [b, c]]"): readonly string[] =>
     warningsOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services:
   a: { serviceTime: "10ms + exponential(5ms)", calls: ${calls} }
@@ -53,7 +53,7 @@ run: { until: 1s }
 it("an operation that a system further on refuses is named with that system", () => {
   const warnings = (services: string, mix = "{ read: 1, write: 1 }"): readonly string[] =>
     warningsOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { ${services}, jobs: { program: queue, consumer: w }, w: {} }
 clients: { p: { calls: s, rate: 10/s, mix: ${mix} } }
@@ -114,7 +114,7 @@ it.each([
     "faults: [{ at: 1s, reconfigure: s, to: { serviceTime: 1ms } }]",
   ],
 ])("does not predict that no request succeeds when some do because of %s", (_, services, clients, rest) => {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 services: { ${services} }
 clients: { p: { calls: s, rate: 10/s, mix: { read: 1, write: 1 }, ${clients} } }
@@ -125,7 +125,7 @@ run: { until: 3s }`);
 });
 
 it("names the kind of request that cannot succeed", () => {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms, calls: { to: m, only: writes } }, m: { serviceTime: 1s } }
 clients: { p: { calls: s, rate: 10/s, mix: { read: 1, write: 1 }, policy: { timeout: 100ms } } }
@@ -142,7 +142,7 @@ it("bounds the latency of a long chain of calls", () => {
   );
   const clients = { p: { calls: "s0x", rate: "1/s", policy: { timeout: "1s" } } };
   const document = {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     services,
     clients,
@@ -166,7 +166,7 @@ it.each([
 ])(
   "warns about clients in lockstep only if a limit rejects their burst: think %s, %s",
   (think, limit, path) => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: T
 services: { api: { replicas: 2, concurrency: 2, serviceTime: 10ms, calls: db, ${limit} }, db: { serviceTime: 1ms } }
 clients: { u: { calls: api, count: 10, thinkTime: ${think} } }
@@ -180,7 +180,7 @@ run: { until: 5s }`;
 it("warns about a compare-and-set that a queue or stream can redeliver forever", () => {
   const warnings = (front: string, mix = "{ write: 1, cas: 1 }"): readonly string[] =>
     warningsOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { q: ${front}, w: { serviceTime: 1ms, calls: db }, db: { program: single-node, nodes: 1 } }
 clients: { p: { calls: q, rate: 10/s, keys: 100, mix: ${mix} } }
@@ -198,7 +198,7 @@ run: { until: 1s }
 });
 
 it("warns if `write-then-read` clients call a queue", () => {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 services: { jobs: { program: queue, consumer: w }, w: {} }
 clients: { p: { calls: jobs, kind: write-then-read, rate: 10/s } }

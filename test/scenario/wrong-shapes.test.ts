@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseScenario, type SettingText } from "../../src/scenario/index.ts";
 
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 services: { pay: { serviceTime: 1ms }, q: { program: queue, consumer: pay } }
 clients: { u: { calls: q, rate: 10/s } }

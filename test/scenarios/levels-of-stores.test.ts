@@ -20,7 +20,7 @@ const STORES = [
 ];
 
 function historyOf(store: string, seed: string): ReturnType<typeof toOperations> {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 cluster: { nodes: 3, ${store} }
 network: { latency: "lognormal(10ms, 1.2)" }

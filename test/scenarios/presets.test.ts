@@ -12,7 +12,7 @@ const presets = page
 
 describe.each(presets)("the preset for %s", (name, text) => {
   it("is read and runs", () => {
-    const parsed = parseScenario(`lightcone: 1\ntitle: ${name}\nrun: { until: 5s }\n${text}`, "preset.yaml");
+    const parsed = parseScenario(`lightcone: 2\ntitle: ${name}\nrun: { until: 5s }\n${text}`, "preset.yaml");
     if (!parsed.ok) throw new Error(parsed.error.map(formatInputError).join("\n"));
     const run = createRun(parsed.value);
     expect(run.advance()).toBe("done");

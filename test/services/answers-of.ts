@@ -9,7 +9,7 @@ export const WITH_CONNECTIONS = "# with connections";
 export function runOf(services: string, clients: string, more = "", until = "60s"): Run {
   const connections = more.includes(WITH_CONNECTIONS) ? ", connections: {}" : "";
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: Services
 network: { latency: 0${connections} }
 services:

@@ -17,7 +17,7 @@ const BROKERS = [
 /** Sends 60 messages. Returns the bounds of `messages-lost`, and the true loss according to the consumer. */
 function lossesOf(broker: string, consumer: string, faults: readonly string[]) {
   const { metrics, metricBounds } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { q: { ${broker} }, w: { ${consumer} } }
 clients: { c: { calls: q, rate: 10/s, arrivals: constant, maxOperations: 60, keys: 500, mix: { write: 1 } } }
@@ -91,7 +91,7 @@ describe.each(BROKERS)("messages lost by { %s }", (broker) => {
 
 it("remembers a dropped response across a checkpoint", () => {
   const spec = compile(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { q: { ${BROKERS[1]} }, w: { serviceTime: 10ms } }
 clients: { c: { calls: q, script: [{ at: 1s, client: c1, write: [x, 1] }] } }
@@ -109,7 +109,7 @@ run: { until: 10s }`),
 
 it.each(["before", "after"])("counts the deliveries in progress at a replay with commit: %s", (commit) => {
   const { metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services:
   q: { program: stream, consumerGroups: { g: { consumer: w, commit: ${commit}, maxPollRecords: 5 } } }
@@ -125,7 +125,7 @@ run: { until: 30s }`),
 it("reports a loss of data only if the store lacks the writes of consumers that timed out", () => {
   const summaryWith = (fault: string) =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services:
   q: { ${BROKERS[1]} }
@@ -152,7 +152,7 @@ it("counts a message as lost although its retransmission to the crashed process 
 
 it("names a store that `updates-undelivered` leaves out", () => {
   const { metrics, metricNotes, whyUnknown } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services:
   w: { serviceTime: 1ms, calls: [{ to: sampled, probability: 50% }, { to: db }] }
@@ -171,7 +171,7 @@ run: { until: 2s }`),
 
 it("reports the loss of a consumer group without a store, although another group's store has every update", () => {
   const { summary } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services:
   q: { program: stream, consumerGroups: { a: { consumer: v }, b: { consumer: w, commit: before, maxPollRecords: 100, sessionTimeout: 2s } } }

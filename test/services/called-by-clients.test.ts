@@ -4,7 +4,7 @@ import { createRun } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 
 it("a service answers ordinary clients after its service time, and refuses whom it has no room for", () => {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: A service with room for two
 cluster: { nodes: 1, program: service, options: { serviceTime: 20ms, maxInFlight: 2 } }
 network: { latency: 5ms }

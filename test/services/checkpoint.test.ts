@@ -6,7 +6,7 @@ import { open } from "../scenario/open.ts";
 import { isThorough } from "../thorough.ts";
 
 /** Everything by which services protect themselves, at once, under load and faults. */
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: All at once
 network: { latency: 1ms, connections: {} }
 services:

@@ -6,7 +6,7 @@ const OPEN_LOOP = "rate: 20/s, arrivals: constant";
 
 function run(services: string, faults: string, metrics: string, load = OPEN_LOOP) {
   const scenario = parseScenario(
-    `lightcone: 1
+    `lightcone: 2
 title: Queues
 services: { ${services} }
 clients: { api: { calls: front, ${load}, mix: { write: 100 }, policy: {} } }

@@ -8,7 +8,7 @@ function expectMetrics(
   expected: Record<string, number>,
   tolerance: number,
 ): void {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: Outage
 services: { ${services} }
 clients:

@@ -91,7 +91,7 @@ it.each([
   ["concurrency: 2", '"slots" cannot be changed in s while it runs'],
 ])("a change of a balancer to { %s } is rejected with the true reason", (to, problem) => {
   const parsed = parseScenario(
-    `lightcone: 1
+    `lightcone: 2
 title: A change
 services: { s: { program: load-balancer, calls: t }, t: {} }
 clients: { p: { calls: s, rate: 1/s } }

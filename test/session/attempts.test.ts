@@ -3,7 +3,7 @@ import { createSession } from "../../src/session/index.ts";
 import { learn } from "./small-run.ts";
 
 /** One slot of 100 ms behind a balancer; three calls at once, and a caller waits for 150 ms. */
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: Attempts
 services:
   gate: { program: load-balancer, calls: shop }

@@ -156,7 +156,7 @@ describe("branches", () => {
       { do: "fault-text", fault: 0, yaml: "{ crash: n9 }" },
       { do: "seed", seed: "" },
       { do: "seed", seed: "a\nb" },
-      { do: "text", text: "lightcone: 1" },
+      { do: "text", text: "lightcone: 2" },
     ];
     for (const change of wrong) expect((await session.edit(change)).ok).toBe(false);
     expect((await session.info(0)).text).toBe(info.text);
@@ -241,7 +241,7 @@ describe("a saved tree", () => {
 
 describe("text from the editor", () => {
   const typed = (text: string): Change => ({ do: "text", text, usesFileSeed: true });
-  const other = "lightcone: 1\ntitle: Other\ncluster: { nodes: 3, program: abd }\nrun: { until: 1s }\n";
+  const other = "lightcone: 2\ntitle: Other\ncluster: { nodes: 3, program: abd }\nrun: { until: 1s }\n";
 
   it("keeps the chosen seed and the lesson through an ordinary edit", async () => {
     const { session } = await openSmall();

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createSession, type Change, type SessionApi } from "../../src/session/index.ts";
 import { edited } from "./small-run.ts";
 
-const TEXT = `lightcone: 1
+const TEXT = `lightcone: 2
 title: Test
 services: { db: { serviceTime: 10ms } }
 clients: { users: { calls: db, rate: 80/s } }

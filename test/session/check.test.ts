@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { createSession } from "../../src/session/index.ts";
 
 const textFor = (program: string): string =>
-  `lightcone: 1\ntitle: A run\ncluster: { nodes: 3, program: ${program} }\nrun: { until: 1s }\n`;
+  `lightcone: 2\ntitle: A run\ncluster: { nodes: 3, program: ${program} }\nrun: { until: 1s }\n`;
 
 test("a document is checked while nothing is open: one that could not be opened is corrected so", async () => {
   const session = createSession(() => 0);

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { createSession, type Progress, type RunInfo, type SessionApi } from "../../src/session/index.ts";
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: A run that only counts
 services:
   shop: { replicas: 2, concurrency: 4, serviceTime: exponential(10ms), calls: store }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createSession } from "../../src/session/index.ts";
 
 it("finds the timeout that one run retries and the other fails, although the next events are the same", async () => {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: A paused server
 cluster: { nodes: 1, program: single-node }
 workload: { clients: 1, timeout: 300ms, deadline: 2s, retry: false, script: [{ at: 1s, client: c1, read: x }] }

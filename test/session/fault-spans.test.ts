@@ -3,7 +3,7 @@ import { createSession, type FaultSpan } from "../../src/session/index.ts";
 import { lastingFaults } from "../../src/session/exports/fault-spans.ts";
 import { factsOf } from "./exports/facts-of.ts";
 
-const scenario = (faults: string): string => `lightcone: 1
+const scenario = (faults: string): string => `lightcone: 2
 title: T
 services:
   lb: { program: load-balancer, calls: s }

@@ -9,7 +9,7 @@ import {
 import { learn } from "./small-run.ts";
 
 /** The first worker gets the message, and is down before it is done. */
-const queue = `lightcone: 1
+const queue = `lightcone: 2
 title: Twice
 services:
   jobs: { program: queue, consumer: workers, visibilityTimeout: 1s }
@@ -23,7 +23,7 @@ faults:
 run: { until: 4s }
 `;
 
-const cache = `lightcone: 1
+const cache = `lightcone: 2
 title: A cache
 services:
   cache: { program: cache, calls: store }

@@ -5,7 +5,7 @@ import { finish } from "./small-run.ts";
 
 /** Evaluates a run with a permanent reconfiguration, whose recovery requires a lookahead, while the clock advances a minute per reading. */
 async function judgeSlowly(rate: string): Promise<RunReport> {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 services:
   s: { concurrency: 1000, serviceTime: 5ms, calls: t }

@@ -8,7 +8,7 @@ import {
 } from "../../src/session/index.ts";
 
 /** Three nodes of Raft, two clients, one crash, four seconds: some thousands of events. */
-export const smallText = `lightcone: 1
+export const smallText = `lightcone: 2
 title: A small cluster
 concept: consensus
 cluster: { nodes: 3, program: raft }

@@ -5,7 +5,7 @@ import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { metricsOf } from "../services/answers-of.ts";
 
 function historyOf(workload: string, network = "{ latency: 1ms }", until = "200s"): RecordedEntry[] {
-  const text = `lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: 1 }\nnetwork: ${network}\nworkload: ${workload}\nrun: { until: ${until} }\n`;
+  const text = `lightcone: 2\ntitle: T\ncluster: { program: raft, nodes: 1 }\nnetwork: ${network}\nworkload: ${workload}\nrun: { until: ${until} }\n`;
   const parsed = parseScenario(text, "f.yaml");
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
   const run = createRun(parsed.value);

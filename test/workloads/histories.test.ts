@@ -8,7 +8,7 @@ import { tries } from "../thorough.ts";
 
 function runOf(document: object, seed: string): Run {
   const parsed = parseScenario(
-    JSON.stringify({ lightcone: 1, title: "T", run: { until: "3s" }, ...document }),
+    JSON.stringify({ lightcone: 2, title: "T", run: { until: "3s" }, ...document }),
     "f.yaml",
   );
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));

@@ -4,7 +4,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import { createRun, type Run } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 
-const HEAD = `lightcone: 1
+const HEAD = `lightcone: 2
 title: T
 cluster: { nodes: 3, program: raft }
 checks: [linearizable]

@@ -6,7 +6,7 @@ import { createRun, parseScenario } from "../../src/scenario/index.ts";
 /** What clients ask of one replica, and are told. */
 function historyOf(data: string, workload: object, more: object = {}): RecordedEntry[] {
   const document = {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     cluster: { program: "multi-leader", nodes: 1, options: { data } },
     workload,

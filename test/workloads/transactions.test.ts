@@ -6,7 +6,7 @@ import { createRun, parseScenario } from "../../src/scenario/index.ts";
 
 function documentOf(workload: object, more: object = {}): string {
   return JSON.stringify({
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     cluster: { program: "raft", nodes: 3 },
     workload: { kind: "transactions", ...workload },

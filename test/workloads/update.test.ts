@@ -6,7 +6,7 @@ import { open } from "../scenario/open.ts";
 /** Requests of two clients that update one key at once, and how each ended. */
 function requestsOf(policy: string): readonly string[] {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 cluster: { nodes: 1, program: single-node }
 network: { latency: 1ms }

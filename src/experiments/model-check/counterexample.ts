@@ -20,7 +20,7 @@ export function formatCounterexample(
   const faults = new FaultPlanWriter(scenario, search).write(steps);
   const hasOperations = steps.some(({ event }) => search.cells.events.all[event]!.do === "operation");
   return formatYaml({
-    lightcone: 1,
+    lightcone: 2,
     title: `${scenario.title.slice(0, 180)}: counterexample`,
     ...(scenario.concept === "" ? {} : { concept: scenario.concept }),
     summary: what,

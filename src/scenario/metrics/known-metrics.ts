@@ -8,9 +8,7 @@ type KnownMetrics = readonly [
   names: readonly string[],
 ];
 
-/**
- * Generated from the metric definitions, like the files of the scenario format. See test/scenario/generated.test.ts.
- */
+/** Made from the metrics, like the scenario format's files: see test/scenario/generated.test.ts. */
 // prettier-ignore
 export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["ms", true, "replicas", undefined, ["time-to-leader", "time-to-leader-known", "leaderless", "split-brain"]],

@@ -9,7 +9,7 @@ import { code, describeSection, table } from "./reference-tables.ts";
 import { MAX_SCENARIO_BYTES } from "../parse/yaml-text.ts";
 
 const EXAMPLE = `lightcone: 2
-title: A leader is cut off from its followers
+title: Leader partition
 concept: consensus
 cluster: { nodes: 5, program: raft, options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms } }
 network: { latency: "lognormal(5ms, 0.4)", loss: 0 }

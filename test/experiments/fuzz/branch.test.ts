@@ -9,7 +9,7 @@ import { open } from "../../scenario/open.ts";
 import { isThorough } from "../../thorough.ts";
 
 const subject = fuzzTargetOf(
-  open(`lightcone: 1
+  open(`lightcone: 2
 title: T
 cluster: { nodes: 3, program: raft, disk: { fsyncLatency: 1ms } }
 network: { latency: "lognormal(5ms, 0.4)" }

@@ -51,7 +51,7 @@ const SYSTEMS = Object.entries({ ...STORES, ...GRAPHS });
 it.each(SYSTEMS)(
   "%s keeps its promises",
   (_, store) => {
-    const text = `lightcone: 1\ntitle: T\nnetwork: { latency: 5ms }\nrun: { until: 2s }\n${store}\n`;
+    const text = `lightcone: 2\ntitle: T\nnetwork: { latency: 5ms }\nrun: { until: 2s }\n${store}\n`;
     const runner = new TrialRunner();
     const runs = Math.ceil(RUNS / SYSTEMS.length);
     const fuzz = new Fuzzer({ subject: fuzzTargetOf(open(text)), seed: "1", runs });

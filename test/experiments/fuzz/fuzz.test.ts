@@ -10,7 +10,7 @@ import {
 } from "../../../src/experiments/index.ts";
 import { open, resultOf } from "../../scenario/open.ts";
 
-const store = (program: string): string => `lightcone: 1
+const store = (program: string): string => `lightcone: 2
 title: T
 cluster: { nodes: 3, ${program} }
 network: { latency: 5ms }
@@ -19,7 +19,7 @@ run: { until: 2s }
 checks: [linearizable]
 `;
 
-const dirtyReads = `lightcone: 1
+const dirtyReads = `lightcone: 2
 title: T
 cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, operationTime: 10ms, bug: dirty-read } }
 workload: { kind: transactions, style: rw-register, clients: 2, rate: 20/s }

@@ -11,7 +11,7 @@ import { parseScenario } from "../../../src/scenario/index.ts";
 
 /** A trial in which one write must succeed after the first node has crashed and restarted. */
 const trial = (cluster: object, outage: object = { for: "500ms" }) => ({
-  lightcone: 1,
+  lightcone: 2,
   title: "T",
   cluster,
   workload: { clients: 1, script: [{ at: "2s", client: "c1", write: ["x", 1] }] },

@@ -65,7 +65,7 @@ function covers({ everyS }: RareResult, exactS: number): boolean {
 
 /** A queue at 30% load, with more options for its service, more sections, and another rate. */
 function lightQueue(service: string, more = "", rate = "30/s"): SweepSource {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: A queue
 services: { s: { serviceTime: exponential(10ms), ${service} } }
 clients: { users: { calls: s, rate: ${rate}, mix: { read: 1 }, policy: {} } }

@@ -8,7 +8,7 @@ import { isThorough } from "../../thorough.ts";
 
 const runner = new TrialRunner();
 
-const store = `lightcone: 1
+const store = `lightcone: 2
 title: Two nodes of three are no majority here
 cluster: { nodes: 5, program: abd, options: { bug: minority-quorum } }
 network: { latency: 5ms }
@@ -33,7 +33,7 @@ it("leaves of a failure two operations and a fault, and it still is one", () => 
 
 it("has another client ask elsewhere in place of a fault", () => {
   const reordered = {
-    lightcone: 1,
+    lightcone: 2,
     title: "Of two writes, the last to arrive wins",
     cluster: { nodes: 3, program: "quorum", options: { r: 1, w: 3, bug: "newest-by-arrival" } },
     workload: {
@@ -57,7 +57,7 @@ it("finds nothing to make small in a run without a violation", () => {
   expect(knownFailure(open(store.replace("bug: minority-quorum", "")), runner)).toBeUndefined();
 });
 
-const database = `lightcone: 1
+const database = `lightcone: 2
 title: A database that shows uncommitted data
 cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, operationTime: 10ms, bug: dirty-read } }
 workload: { kind: transactions, style: rw-register, clients: 3, rate: 100/s }

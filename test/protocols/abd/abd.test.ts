@@ -10,7 +10,7 @@ interface Setup {
 }
 
 function runOf({ options = "{}", nodes = 3, rest }: Setup, seed = "1"): Run {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 cluster: { nodes: ${nodes}, program: abd, options: ${options}, disk: { fsyncLatency: "exponential(1ms)" } }
 ${rest}

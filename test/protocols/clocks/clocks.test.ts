@@ -8,7 +8,7 @@ const steps = "[{ at: 2s, clock-step: n2, by: -300ms }, { at: 3s, clock-drift: n
 const seeds = ["1", "2", "3", "4", "5"];
 
 function runOf(clock: string, { clocks = "{}", faults = "[]", seed = "1", loss = 0 } = {}): Run {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 cluster: { nodes: 4, program: clocks, options: { clock: ${clock}, interval: exponential(20ms) }, clocks: ${clocks} }
 network: { latency: "lognormal(5ms, 0.5)", loss: ${loss}, duplicate: ${loss} }

@@ -13,7 +13,7 @@ interface Setup {
 }
 
 function runOf({ options = "{}", nodes = 5, rest }: Setup, seed = "1"): Run {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 cluster: { nodes: ${nodes}, program: multi-paxos, options: ${options}, disk: { fsyncLatency: "exponential(1ms)" } }
 ${rest}

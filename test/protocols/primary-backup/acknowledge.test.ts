@@ -4,7 +4,7 @@ import { acknowledge } from "../../../src/protocols/primary-backup/acknowledge.t
 import type { PrimaryBackupState } from "../../../src/protocols/primary-backup/state.ts";
 import { open } from "../../scenario/open.ts";
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: t
 cluster: { nodes: 3, program: primary-backup, options: { mode: semi-sync } }
 workload: { clients: 1, script: [{ at: 10ms, client: c1, write: [x, 1] }] }

@@ -3,7 +3,7 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { openText } from "../../experiments/model-check/open-text.ts";
 
 // n1 leads epoch 1, crashes, and leads epoch 4. n2 refuses what n1 sent in epoch 1 only then, and in the name of epoch 4.
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: t
 cluster: { nodes: 3, program: primary-backup, options: { mode: semi-sync } }
 faults:

@@ -9,7 +9,7 @@ function convergence(options: object): CheckResult {
     write: [`k${at}`, at],
   }));
   const document = {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     cluster: { nodes: 5, program: "quorum", options: { r: 1, w: 1, ...options } },
     workload: { clients: 1, target: "n1", script },

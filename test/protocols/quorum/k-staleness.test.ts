@@ -8,7 +8,7 @@ import { createRun, parseScenario } from "../../../src/scenario/index.ts";
  * a second late, everything else almost at once: so that not delays count but which replicas took part.
  */
 function shares(r: number): number[] {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 cluster:
   nodes: 3

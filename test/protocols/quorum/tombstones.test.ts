@@ -127,7 +127,7 @@ describe("under faults that a quorum tolerates", () => {
   /** Clients ask once: a write that is sent again may come after the deletion. */
   function resultOf(tombstones: string, seed: number): RunResult {
     const run = createRun(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 cluster: { nodes: 5, program: quorum, options: { r: 2, w: 2, antiEntropyInterval: 200ms, timeout: 50ms${tombstones} } }
 workload: { clients: 3, rate: 60/s, keys: 10, mix: { read: 50, write: 25, delete: 25 }, target: random, retry: false, until: 9s }

@@ -5,7 +5,7 @@ import { open } from "../../scenario/open.ts";
 function runOf(rest: string, options = "{}"): Run {
   const run = createRun(
     open(`
-lightcone: 1
+lightcone: 2
 title: Redis
 cluster: { program: redis, nodes: 3, options: ${options} }
 workload: { clients: 2, rate: 200/s, keys: 20 }

@@ -8,7 +8,7 @@ import { open } from "../../scenario/open.ts";
 function runOf(faults: string, { until = "20s", sentinel = "", store = "nodes: 2", clients = "" } = {}): Run {
   const run = createRun(
     open(`
-lightcone: 1
+lightcone: 2
 title: Sentinel
 services:
   store: { program: redis, ${store} }
@@ -129,7 +129,7 @@ describe("a store with three nodes", () => {
   const resultOf = (faults: string, store = "", sentinel = "") => {
     const run = createRun(
       open(`
-lightcone: 1
+lightcone: 2
 title: Chained replication
 services:
   store: { program: redis, nodes: 3, options: { ${store} } }

@@ -5,7 +5,7 @@ import { createRun, type Run } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 
 function run(disk: string, record: string): Run {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 cluster: { program: single-node, nodes: 1, disk: ${disk} }
 workload: { clients: 4, rate: 10000/s, mix: { write: 60, cas: 40 }, keys: 20, timeout: 5ms }

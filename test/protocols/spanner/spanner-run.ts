@@ -15,7 +15,7 @@ export interface Setup {
 export function runOf(setup: Setup, seed = "1"): Run {
   const { options = {}, clocks = {}, workload = {}, faults = [], more = {} } = setup;
   const document = {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     cluster: { nodes: 3, program: "spanner", options, clocks, disk: { sync: "1ms" } },
     network: { latency: "1ms" },

@@ -12,7 +12,7 @@ interface Setup {
 /** One database, each message under way for 1 ms, each micro-operation 10 ms, each sync 1 ms. */
 export function runOf({ options = {}, workload = {}, more = {} }: Setup, seed = "1"): Run {
   const document = {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     cluster: {
       nodes: 2,

@@ -27,7 +27,7 @@ it("aborts when the transaction manager has waited too long for a vote", () => {
 
 it("does not postpone the decision when a restarted resource manager repeats its vote", () => {
   const { claims } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 cluster: { program: two-phase-commit, nodes: 3, options: { decisionTime: 500ms } }
 faults: [{ at: 300ms, crash: n2, for: 50ms }]

@@ -4,7 +4,7 @@ import { open, resultOf } from "../open.ts";
 const run = (text: string, metrics: readonly string[], checks = "") =>
   resultOf(
     open(
-      `lightcone: 1\ntitle: T\n${text}\nchecks: [${checks}]\nmetrics: [${metrics.join(", ")}]\nrun: { until: 1s }`,
+      `lightcone: 2\ntitle: T\n${text}\nchecks: [${checks}]\nmetrics: [${metrics.join(", ")}]\nrun: { until: 1s }`,
     ),
   );
 

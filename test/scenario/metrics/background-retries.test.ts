@@ -12,7 +12,7 @@ it.each([
 ])("%s retries with every request but the first of each write (%#)", (_, system, writes) => {
   // The pause outlasts the 2 s deadline of several calls. The second write is sent at 10 s, to the same key.
   const { metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { d: ${system}, s: { serviceTime: 10ms, concurrency: 100 } }
 clients: { c: { calls: d, rate: 0.1/s, arrivals: constant, maxOperations: ${writes}, keys: 1, mix: { write: 1 } } }

@@ -77,7 +77,7 @@ it.each([
 ])("tells users of `utilization` whether the cores of { %s } are the tighter limit", (service, isTold) => {
   const { claims } = resultOf(service, 'claims: [{ description: S, expect: "metric(utilization) < 0.6" }]');
   expect(JSON.stringify(claims).includes("cpu-utilization")).toBe(isTold);
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 services: { s: { ${service} } }
 clients: { p: { calls: s, rate: 1/s } }
@@ -93,7 +93,7 @@ it.each([
   ["slots", "cpu-utilization", false],
   ["slots", "availability", true],
 ])("says whether unused `%s` have no effect on a claim about %s", (option, metric, isWarned) => {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 services: { s: { ${option}: 16, serviceTime: 10ms } }
 clients: { p: { calls: s, count: 1, thinkTime: exponential(10ms) } }
@@ -110,7 +110,7 @@ it("explains that it has no value while all replicas are down", () => {
 
 it("explains that a time span has no value if the run stops before it", () => {
   const name = "cpu-utilization from 8s";
-  const text = `lightcone: 1\ntitle: T\nservices: { s: { ${SERVICE}, initiallyDown: [] } }\nclients: { p: { calls: s, rate: 1/s } }\nmetrics: [${name}]\nrun: { until: 10s }`;
+  const text = `lightcone: 2\ntitle: T\nservices: { s: { ${SERVICE}, initiallyDown: [] } }\nclients: { p: { calls: s, rate: 1/s } }\nmetrics: [${name}]\nrun: { until: 10s }`;
   const run = createRun(open(text), { untilUs: 5e6 });
   run.advance();
   expect(run.result().whyUnknown?.[name]).toBe("the run only reached 5s");

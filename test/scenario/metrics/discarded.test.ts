@@ -10,7 +10,7 @@ function acknowledged(run: Run): Operation[] {
 }
 
 /** With these seeds no key is written twice, so a value that is missing in the latest primary's store was thrown away. */
-const FAILOVER = `lightcone: 1
+const FAILOVER = `lightcone: 2
 title: T
 cluster: { nodes: 3, program: primary-backup, options: { mode: async, fencing: false } }
 network: { latency: 5ms }
@@ -37,7 +37,7 @@ describe("updates that a later leader discards", () => {
 
   it("are counted though they were overwritten since", () => {
     const run = createRun(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 cluster: { nodes: [a, b], program: primary-backup, options: { mode: async, failover: manual, fencing: false } }
 workload: { clients: 1, rate: 20/s, mix: { write: 1 } }
@@ -55,7 +55,7 @@ metrics: [discarded-writes, discarded-writes to 1s, lost-updates]
   });
 
   it("are none where a majority acknowledges, and all where no disk kept them", () => {
-    const raft = (bug: string): string => `lightcone: 1
+    const raft = (bug: string): string => `lightcone: 2
 title: T
 cluster: { nodes: 3, program: raft, disk: { fsyncLatency: 10s }, options: { initialLeader: n1, voteSync: 1ms, candidateSync: 1ms, bug: ${bug} } }
 workload: { clients: 1, rate: 20/s, mix: { write: 1 }, until: 1s }
@@ -74,7 +74,7 @@ metrics: [discarded-writes, writes-ok]
 });
 
 /** All orders wait behind one that cannot be carried out, or for a store that is away. */
-const QUEUE = `lightcone: 1
+const QUEUE = `lightcone: 2
 title: T
 services:
   orders: { program: queue, consumer: worker, durable: false }
@@ -100,7 +100,7 @@ describe("updates that a queue has acknowledged", () => {
 
 describe("a run that nobody asked for them", () => {
   it("tells them to a reader, but not where a metric does", () => {
-    const source = `lightcone: 1
+    const source = `lightcone: 2
 title: T
 cluster: { nodes: [a, b], program: primary-backup, options: { mode: async, failover: manual, fencing: false } }
 workload: { clients: 1, rate: 20/s, mix: { write: 1 } }
@@ -120,7 +120,7 @@ run: { until: 4s }
 });
 
 /** One write at a time, at any replica, by clocks that disagree. */
-const CLOCKS = `lightcone: 1
+const CLOCKS = `lightcone: 2
 title: T
 cluster: { nodes: 3, program: PROGRAM, clocks: { n2: { offset: 150ms }, n3: { offset: -200ms } } }
 network: { NETWORK }
@@ -185,7 +185,7 @@ describe("writes that lose by their timestamps", () => {
 
 it("a deletion that lost to an earlier write is one of them, whatever deletions come after it", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 cluster: { nodes: 3, program: quorum }
 workload:
@@ -210,7 +210,7 @@ it.each([
   ["only: writes", 0],
 ])("does not count the writes that a call with %s skips", (condition, expected) => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms, calls: [{ to: db, ${condition} }] }, db: { program: single-node, nodes: 1 } }
 clients:

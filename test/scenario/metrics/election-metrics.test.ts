@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { open, resultOf } from "../open.ts";
 
 function metricsOf(cluster: string, faults: string, names: string): (number | null)[] {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: Elections
 cluster: { ${cluster} }
 network: { latency: 1ms }
@@ -72,7 +72,7 @@ describe.each(["raft", "multi-paxos"])("an impaired leader of %s", (program) => 
     "slow-link: [leader, followers], add: 3s",
   ])("is replaced within an election timeout of %s, which only bounds the wait", (fault) => {
     const { metrics, metricBounds } = resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 cluster: { program: ${program}, nodes: 5 }
 faults: [{ at: 2s, ${fault} }]
@@ -92,7 +92,7 @@ it.each([
   "retries the promotion of an isolated backup, and reports if it never succeeds: %s",
   (end, leaders, isReported) => {
     const { metrics, summary } = resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 cluster: { ${PRIMARY_BACKUP}, options: { failover: manual } }
 faults: [{ at: 1s, isolate: b${end} }, { at: 1500ms, admin: b, command: promote }]
@@ -112,7 +112,7 @@ it.each([
   ["{ at: 2s, isolate: c, for: 2s }", true],
 ])("reports a leadership transfer only if its target is not elected: %s", (fault, isReported) => {
   const { summary } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 cluster: { program: raft, nodes: [a, b, c], options: { preVote: true } }
 faults:
@@ -130,7 +130,7 @@ it.each([
 ])("counts a leader of %i nodes as lost during %s", (nodes, fault) => {
   const cluster = `program: raft, nodes: ${nodes}, options: { initialLeader: n1 }`;
   const { claims } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 cluster: { ${cluster} }
 faults: [{ at: 1s, ${fault} }]
@@ -157,7 +157,7 @@ describe.each([
 ])("a slow leader of %s", (program, senders) => {
   const resultWith = (faults: string) => {
     const { metrics, metricBounds } = resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services:
   db: { program: ${program}, nodes: 3 }
@@ -204,7 +204,7 @@ it("counts from the isolation of a leader despite a later pause", () => {
 
 it("reports the failed promotion of a former primary", () => {
   const { summary } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 cluster: { ${PRIMARY_BACKUP}, options: { failover: manual } }
 faults: [{ at: 1s, admin: b, command: promote }, { at: 2s, admin: c, command: promote }, { at: 3s, isolate: b }, { at: 4s, admin: b, command: promote }]
@@ -239,7 +239,7 @@ it("counts an election after the end of a fault, however that end is written", (
 it("states the origin of the time, and ignores faults that do not touch the system", () => {
   const resultWith = (faults: string, loss: string) =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3 }
 network: { loss: ${loss} }
@@ -263,7 +263,7 @@ it.each([
   ["c: { calls: db, rate: 5/s }, s: { calls: db, rate: 195/s, from: 3s, until: 4s }", ""],
 ])("counts an election that a load change causes: %s %s", (clients, faults) => {
   const { metrics, metricNotes } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { db: { program: raft, nodes: 3, cpuPerEvent: 10ms } }
 clients: { ${clients} }
@@ -279,7 +279,7 @@ run: { until: 20s }`),
 
 it("counts from a disk stall that may have caused an election", () => {
   const { metricNotes } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
 workload: { clients: 1, rate: 50/s, mix: { write: 1 } }
@@ -293,7 +293,7 @@ run: { until: 4s }`),
 
 it("says that a model does not record elections", () => {
   const { whyUnknown } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 cluster: { program: chain, nodes: 3 }
 faults: [{ at: 1s, crash: n1 }]
@@ -306,7 +306,7 @@ run: { until: 4s }`),
 it("ignores a load change of another system", () => {
   const metricsWith = (faults: string) =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { db: { program: raft, nodes: 3 }, s: { serviceTime: 1ms } }
 clients: { c: { calls: db, rate: 1/s }, d: { calls: s, rate: 1/s } }
@@ -323,7 +323,7 @@ run: { until: 20s }`),
 describe("a failed leadership transfer", () => {
   const isReported = (faults: string): boolean =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 cluster: { program: raft, nodes: [a, b, c], options: { initialLeader: a } }
 faults: [${faults}]
@@ -347,7 +347,7 @@ run: { until: 6s }`),
 it("reports a failed promotion despite a later one in another system", () => {
   const store = "{ program: primary-backup, nodes: 3, options: { failover: manual } }";
   const { summary } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { a: ${store}, b: ${store} }
 clients: { c: { calls: a, rate: 1/s }, d: { calls: b, rate: 1/s } }

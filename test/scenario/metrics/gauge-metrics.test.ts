@@ -4,7 +4,7 @@ import { measureNode, type Node } from "../../../src/runtime/index.ts";
 import { createRun, divergeUs, parseScenario, type Scenario } from "../../../src/scenario/index.ts";
 
 function scenarioOf(body: string, metrics: readonly string[], until = "1s"): Scenario {
-  const text = `lightcone: 1\ntitle: Levels\n${body}\nrun: { until: ${until} }\nmetrics: ${JSON.stringify(metrics)}`;
+  const text = `lightcone: 2\ntitle: Levels\n${body}\nrun: { until: ${until} }\nmetrics: ${JSON.stringify(metrics)}`;
   const scenario = parseScenario(text, "test.yaml");
   if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
   return scenario.value;

@@ -9,7 +9,7 @@ const PARTS = Object.keys(LATENCY_COMPONENT);
 function partsOf(services: string, clients: string, more = "", f = "read"): Record<string, number> {
   const metricsOf = (record: string): Readonly<Record<string, number | null>> => {
     const run = createRun(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: Parts of a latency
 network: { latency: 5ms }
 services: { ${services} }

@@ -49,7 +49,7 @@ describe("a metric as a document asks for it", () => {
   });
 
   it("is an error of the document with its place and the nearest name", () => {
-    const text = `lightcone: 1\ntitle: T\ncluster: { program: raft }\nworkload: { clients: [ann, ben], rate: 1/s }\nrun: { until: 1s }\nmetrics: [availability of bne]\n`;
+    const text = `lightcone: 2\ntitle: T\ncluster: { program: raft }\nworkload: { clients: [ann, ben], rate: 1/s }\nrun: { until: 1s }\nmetrics: [availability of bne]\n`;
     const parsed = parseScenario(text, "f.yaml");
     expect(parsed.ok ? [] : parsed.error).toMatchObject([
       { line: 6, column: 27, problem: 'unknown client "bne"', nearest: "ben" },
@@ -58,7 +58,7 @@ describe("a metric as a document asks for it", () => {
 });
 
 /** n1 leads until 1 s; c1 is cut off from 2 s to 3 s. */
-const SOURCE = `lightcone: 1
+const SOURCE = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
 network: { latency: 1ms }

@@ -6,7 +6,7 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
   const run = (service: string, clients: string, metrics: string, rest = ""): RunResult =>
     resultOf(
       open(
-        `lightcone: 1\ntitle: T\nservices: { s: { ${service} } }\nclients: { p: { calls: s, ${clients} } }\nnetwork: { latency: 1ms }\n` +
+        `lightcone: 2\ntitle: T\nservices: { s: { ${service} } }\nclients: { p: { calls: s, ${clients} } }\nnetwork: { latency: 1ms }\n` +
           `run: { until: 20050ms, record: ${record} }\nchecks: []\nmetrics: [${metrics}]\n${rest}`,
       ),
     );

@@ -4,7 +4,7 @@ import { open, resultOf } from "../open.ts";
 /** One replica of two is asked, and hears of nothing that happens after 1 s. */
 const metricsOf = (script: string): unknown =>
   resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 cluster: { nodes: 2, program: quorum, options: { n: 2, r: 1, w: 1, readRepair: false } }
 workload:

@@ -4,7 +4,7 @@ import { open, resultOf } from "../open.ts";
 it("treats a key as one key when clients reach its store by different paths", () => {
   const { metrics } = resultOf(
     open(`
-lightcone: 1
+lightcone: 2
 title: A writer bypasses the cache
 services:
   cache: { program: cache, calls: db }

@@ -201,7 +201,7 @@ it.each([101, 6101, 60_101])(
   "detects an outage at %i s after the same time, however coarse the samples are",
   (atS) => {
     const { metrics } = resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { s: { concurrency: 4, serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 1/s, arrivals: constant, from: ${Math.max(0, atS - 4101)}s, policy: { timeout: 100ms } } }
@@ -222,7 +222,7 @@ it.each([
 ])("detects a late outage if %s", (_, other, untilS) => {
   const client = "rate: 1/s, arrivals: constant, from: 56000s, policy: { timeout: 100ms }";
   const { metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 10ms }, t: { serviceTime: 10ms } }
 clients: { c: { calls: s, ${client} }, d: { calls: t, ${client} } }
@@ -234,7 +234,7 @@ run: { until: ${untilS}s }`),
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(51_600, -3.1);
 });
 
-const alertScenario = (clients: string, faults: string, until: string): string => `lightcone: 1
+const alertScenario = (clients: string, faults: string, until: string): string => `lightcone: 2
 title: T
 services: { s: { concurrency: 1, maxInFlight: 5, serviceTime: 100ms } }
 clients: { ${clients} }

@@ -3,7 +3,7 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
 /** A leader that answers reads by itself is cut off with a client, which then reads twice: what was overwritten a while ago. */
-const scenario = open(`lightcone: 1
+const scenario = open(`lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1, reads: local } }
 network: { latency: 1ms }

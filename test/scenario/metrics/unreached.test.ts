@@ -31,7 +31,7 @@ interface Asked {
 
 /** Creates a run of 10 s in which all nodes crash at 7 s. */
 function start({ metrics: names = [], claims = [], events = 1e6 }: Asked, options?: RunOptions): Run {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 services: { d: { program: raft, nodes: 3 } }
 clients: { c: { calls: d, rate: 5/s } }
@@ -103,7 +103,7 @@ it("gives no value for a span whose last instant has events left", () => {
 
 it("gives no recovery metrics before the end of the run, except for a simulated span", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 5ms, concurrency: 4 } }
 clients: { u: { calls: s, rate: 100/s, policy: { timeout: 200ms } } }

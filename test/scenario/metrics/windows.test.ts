@@ -15,7 +15,7 @@ interface Setup {
 /** Runs for 4 s. Messages take 100 ms, so constant arrivals fall exactly on the boundaries of spans. */
 function measure({ services, clients, faults, record }: Setup, names: readonly string[]) {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: Time spans
 network: { latency: 100ms }
 services: { ${services} }

@@ -8,7 +8,7 @@ it.each([
 ])("counts the writes that a write-behind cache has merged and lost %s", (_, fault, seconds, lost) => {
   const script = [1, 2, 3].map((value) => `{ client: c1, at: ${value}s, write: [x, ${value}] }`);
   const { metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { k: { program: cache, calls: d, writePolicy: write-behind, flushInterval: 5s }, d: { program: single-node, nodes: 1 } }
 clients: { c: { calls: k, script: [${script.join(", ")}] } }
@@ -21,7 +21,7 @@ metrics: [lost-updates]`),
 
 it.each([1, 2, 3, 4, 5, 6])("loses nothing without a fault if a run ends during a write, seed %d", (seed) => {
   const { metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 seed: ${seed}
 services: { k: { program: cache, calls: d, writePolicy: write-behind }, d: { program: single-node, nodes: 1 } }

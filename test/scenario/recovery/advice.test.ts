@@ -5,7 +5,7 @@ import { verdictOf } from "./verdict.ts";
 
 const READS = "calls: s, rate: 50/s, arrivals: constant, mix: { read: 1 }";
 const scenario = (services: string, clients: string, rest: string) =>
-  open(`lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nchecks: []\n${rest}`);
+  open(`lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nchecks: []\n${rest}`);
 
 it("does not count requests in flight as failures of the control run", () => {
   // Without a timeout or a limit on the queue, no request can fail.
@@ -109,7 +109,7 @@ it.each([
 ])("gives a metric with `to` the value of a run that stops there: %s", (faults, seconds) => {
   const valuesOf = (suffix: string, until: number): unknown[] => {
     const opened = open(
-      `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 10ms } }\nclients: { p: { calls: s, rate: 20/s, policy: { timeout: 1s } } }
+      `lightcone: 2\ntitle: T\nservices: { s: { serviceTime: 10ms } }\nclients: { p: { calls: s, rate: 20/s, policy: { timeout: 1s } } }
 faults: [${faults}]\nchecks: []\nmetrics: [recovered${suffix}, recovery-time${suffix}]\nrun: { until: 30s }`,
     );
     const run = createRun(opened, { untilUs: until * 1e6 });
@@ -129,7 +129,7 @@ it.each([
 ])("explains why a run with { %s } and the faults %s has no recovery metrics", (load, faults, reason) => {
   const { whyUnknown } = resultOf(
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, ${load} } }\nfaults: ${faults}\nmetrics: [recovered, recovery-time]\nrun: { until: 2s }`,
+      `lightcone: 2\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, ${load} } }\nfaults: ${faults}\nmetrics: [recovered, recovery-time]\nrun: { until: 2s }`,
     ),
   );
   expect(whyUnknown).toEqual({ recovered: reason, "recovery-time": reason });

@@ -3,7 +3,7 @@ import { resultOf, open } from "../open.ts";
 
 function recoveryOf(services: string, clients: string, fault: string) {
   return resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { ${services} }
 clients: { ${clients} }

@@ -3,7 +3,7 @@ import { open, resultOf } from "../open.ts";
 
 it("does not suggest a latency claim for an undecided outbox backlog", () => {
   const { recovery } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services:
   db: { program: single-node, nodes: 1, options: { cdc: { to: w, pollInterval: 10s } } }

@@ -80,7 +80,7 @@ describe("the reason of an inconclusive verdict", () => {
   it("does not contrast failures with a continuation that confirms them", () => {
     const run = createRun(
       open(
-        "lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 10ms } }\nclients: { p: { calls: s, rate: 2/min } }\nfaults: [{ at: 100s, crash: s }]\nrun: { until: 200s }",
+        "lightcone: 2\ntitle: T\nservices: { s: { serviceTime: 10ms } }\nclients: { p: { calls: s, rate: 2/min } }\nfaults: [{ at: 100s, crash: s }]\nrun: { until: 200s }",
       ),
     );
     run.advance();

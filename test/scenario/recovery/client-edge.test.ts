@@ -4,7 +4,7 @@ import { open } from "../open.ts";
 
 describe.each(["full", "least"] as const)("with record: %s", (record) => {
   function recoveryOf(services: string, clients: string, fault: string, seconds = 30): Recovery {
-    const text = `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { p: { calls: s, mix: { read: 1 }, ${clients} } }\nfaults: [{ at: 10s, ${fault} }]\nchecks: []\nrun: { until: ${seconds}s }`;
+    const text = `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { p: { calls: s, mix: { read: 1 }, ${clients} } }\nfaults: [{ at: 10s, ${fault} }]\nchecks: []\nrun: { until: ${seconds}s }`;
     const run = createRun(open(text), { record, analyzesRecovery: true });
     run.advance();
     return run.result().recovery!;

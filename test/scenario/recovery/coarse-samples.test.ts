@@ -8,7 +8,7 @@ const WORKER = "w: { concurrency: 1, serviceTime: constant(250ms) }";
 function run(front: string, phaseMs: number, atS: number, pauses: readonly (readonly number[])[]): RunResult {
   const faults = pauses.map(([offsetS, forS]) => `{ at: ${atS + offsetS!}s, pause: w1, for: ${forS!}s }`);
   return resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { ${front === "" ? "" : `q: { ${front} }, `}${WORKER} }
 clients:
@@ -50,7 +50,7 @@ it.each([0, 200, 1000])(
   (gapMs) => {
     const resultAt = (endS: number) =>
       resultOf(
-        open(`lightcone: 1
+        open(`lightcone: 2
 title: T
 services: { q: { ${QUEUE} }, w: { concurrency: 1, serviceTime: 200ms } }
 clients: { c: { calls: q, rate: 0.5/s, arrivals: constant, from: ${endS - 200}s, deadline: 200s, mix: { write: 1 } } }

@@ -62,7 +62,7 @@ it.each([
 ])("bounds the recovery time of a system that never keeps up (%s)", (queue, target) => {
   // The capacity is about 10 of the 30 requests per second, and the observation lasts 18 s.
   const { recovery, claims } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 100ms }, ${queue} }
 clients: { p: { calls: ${target}, rate: 30/s, arrivals: constant, mix: { write: 1 }, policy: {} } }

@@ -5,7 +5,7 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
 function recoveryOf(services: string, load: string, fault: string, seconds: number, seed: number): Recovery {
-  const text = `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { u: { calls: s, mix: { read: 1 }, ${load} } }\nfaults: [${fault}]\nchecks: []\nrun: { until: ${seconds}s }`;
+  const text = `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { u: { calls: s, mix: { read: 1 }, ${load} } }\nfaults: [${fault}]\nchecks: []\nrun: { until: ${seconds}s }`;
   const run = createRun(open(text), { record: "least", analyzesRecovery: true, seed: `${seed}` });
   run.advance();
   return run.result().recovery!;

@@ -17,7 +17,7 @@ function simulate(scenario: object): Recovery {
 
 function recoveryOf(faults: readonly object[], clients: object = { p: USERS }): Recovery {
   const services = { s: { work: "10ms", slots: 50 } };
-  return simulate({ lightcone: 1, title: "t", services, clients, faults, run: { until: "80s" } });
+  return simulate({ lightcone: 2, title: "t", services, clients, faults, run: { until: "80s" } });
 }
 
 const change = (at: string, to: object): object => ({ at, change: "s", to });

@@ -59,7 +59,7 @@ export function generateGraph(seed: string, isHealthy = false): Settings {
   const pause = { pause: target, for: `${Math.round(dice.between(50, 1000))}ms` };
   const trigger = isHealthy ? pause : fault(dice, target, isClosedLoop ? undefined : rate);
   return {
-    lightcone: 1,
+    lightcone: 2,
     title: seed,
     seed,
     services,
@@ -304,7 +304,7 @@ export function generateAdversarialGraph(seed: string): AdversarialGraph {
   }).flat();
   return {
     graph: {
-      lightcone: 1,
+      lightcone: 2,
       title: seed,
       seed,
       services,

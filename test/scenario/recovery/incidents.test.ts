@@ -12,7 +12,7 @@ const TINY = "slow-node: s, factor: 1.0001";
 function resultWith(faults: string, seconds: number, rest = "", services = SERVICE, clients = CLIENTS) {
   return resultOf(
     open(
-      `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovered]\nrun: { until: ${seconds}s }\n${rest}`,
+      `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovered]\nrun: { until: ${seconds}s }\n${rest}`,
     ),
   );
 }
@@ -135,7 +135,7 @@ it("gives the last recovery of all independent systems", () => {
 
 it("names the independent system that an inconclusive reason is about", () => {
   const { whyUnknown } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { ${SERVICE}, t: { serviceTime: 20ms } }
 clients: { ${CLIENTS}, q: { calls: t, rate: 30/s, arrivals: constant, policy: {} } }
@@ -233,7 +233,7 @@ it("does not count a disturbance of another cause from a change without an effec
 });
 
 function timesOf(faults: string, workMs: number) {
-  const text = `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: ${workMs}ms } }\nclients: { ${CLIENTS} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 8s]\nrun: { until: 40s }`;
+  const text = `lightcone: 2\ntitle: T\nservices: { s: { serviceTime: ${workMs}ms } }\nclients: { ${CLIENTS} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 8s]\nrun: { until: 40s }`;
   const { metrics, recovery } = resultOf(open(text));
   expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 8e6 });
   // A time span with a second incident has no value.
@@ -269,7 +269,7 @@ it.each([
   "gives the same time as `from` for %i ms of work and pauses of %i ms during the drain",
   (workMs, forMs) => {
     const train = `{ at: 12500ms, every: 900ms, until: 24s, pause: s, for: ${forMs}ms }`;
-    const text = `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: ${workMs}ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
+    const text = `lightcone: 2\ntitle: T\nservices: { s: { serviceTime: ${workMs}ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
     const { metrics } = resultOf(open(text));
     // The 160 requests of the first pause drain at the spare capacity at best.
     expect(metrics["recovery-time"]).toBeGreaterThan(160_000 / (1000 / workMs - 80));
@@ -280,7 +280,7 @@ it.each([
 it("counts short pauses that keep the tail slow after a drain as separate incidents", () => {
   // The 160 requests drain in about 5 s. Until 24 s, each pause then delays 5% of the requests by several times their 8 ms.
   const train = "{ at: 12500ms, every: 900ms, until: 24s, pause: s, for: 50ms }";
-  const text = `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 8ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
+  const text = `lightcone: 2\ntitle: T\nservices: { s: { serviceTime: 8ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
   expect(resultOf(open(text)).metrics).toEqual({ "recovery-time": 5100, "recovery-time from 12s": null });
 });
 
@@ -337,7 +337,7 @@ it.each([
 
 // A crash loses the message in progress, which stays pending until its lease expires 30 s after its delivery.
 function queueResult(faults: string, seconds: number) {
-  const text = `lightcone: 1\ntitle: T\nservices: { q: { program: queue, consumer: m }, m: { serviceTime: 30ms } }\nclients: { u: { calls: q, rate: 20/s, keys: 50, mix: { write: 100 } } }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: ${seconds}s }`;
+  const text = `lightcone: 2\ntitle: T\nservices: { q: { program: queue, consumer: m }, m: { serviceTime: 30ms } }\nclients: { u: { calls: q, rate: 20/s, keys: 50, mix: { write: 100 } } }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: ${seconds}s }`;
   return resultOf(open(text));
 }
 

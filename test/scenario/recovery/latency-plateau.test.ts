@@ -5,7 +5,7 @@ import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 function verdictOfText(body: string): string {
-  const run = createRun(open(`lightcone: 1\ntitle: T\nchecks: []\n${body}`), { untilUs: 30e6 });
+  const run = createRun(open(`lightcone: 2\ntitle: T\nchecks: []\n${body}`), { untilUs: 30e6 });
   run.advance();
   const { title, reason } = formatRecovery(run.result().recovery!);
   return `${title}: ${reason}`;

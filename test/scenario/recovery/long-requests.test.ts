@@ -5,7 +5,7 @@ import { open } from "../open.ts";
 
 /** The service has a slot for every request, so a fault that is over cannot delay later requests. */
 function recoveryOf(work: string, load: string, fault: string, seconds: number, seed = 1): Recovery {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 services: { s: { serviceTime: "${work}", concurrency: 20000 } }
 clients: { c: { calls: s, ${load}, policy: {} } }
@@ -72,7 +72,7 @@ describe("requests that are long compared with the observation", () => {
 });
 
 it("does not count a slow message that meets a pause of 1 ms toward the recovery time", () => {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 seed: s356
 services:

@@ -64,7 +64,7 @@ it.each([
   ["commit: before", "admin: q, command: replay"],
 ])("counts each message of a stream once with %s and %s", (option, fault) => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services:
   q: { program: stream, partitions: 2, consumerGroups: { g: { consumer: w, ${option} } } }
@@ -84,7 +84,7 @@ run: { until: 20s }`),
 /** Returns the totals of a stream that receives 200 messages and processes them out of order. */
 function streamTotals(retention: number, group: string, faults: string, seconds: number) {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services:
   q: { program: stream, partitions: 1, retention: { messages: ${retention} }, consumerGroups: { g: { consumer: w, maxPollRecords: 20, ${group} } } }
@@ -148,7 +148,7 @@ it.each([
 
 it("recovers if deliveries become unconfirmed no faster than in the baseline", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 100ms, prefetch: 500 }, w: { serviceTime: 1ms } }
 clients: { p: { calls: q, rate: 50/s, mix: { write: 1 }, keys: 100 } }

@@ -100,7 +100,7 @@ describe("a cache that misses about 5% of the time", () => {
 
 it("has no recovery time if no fault had an effect", () => {
   // The burst of the second group is still being worked off at the time of the fault. The service has no disk.
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 services: { s: { serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 20/s, policy: {} }, q: { calls: s, rate: 400/s, until: 3s, policy: {} } }

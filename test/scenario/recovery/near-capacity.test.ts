@@ -21,7 +21,7 @@ const SYSTEMS = {
 };
 
 function simulate(system: keyof typeof SYSTEMS, rate: number, seed: number, seconds: number, muted = false) {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 seed: ${seed}
 services: { ${SYSTEMS[system]} }
@@ -66,7 +66,7 @@ describe("a system near its capacity", () => {
 
   it("names the large backlog of the control run if its growth is too noisy to measure", () => {
     // The busiest consumers are about 4% over their capacity.
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: T
 services:
   kafka: { program: stream, partitions: 8, consumerGroups: { relay: { consumer: workers } } }
@@ -89,7 +89,7 @@ run: { until: 200s }`;
 
 describe("a pause near the capacity", () => {
   function pause(work: string, rate: number, seed: number, seconds: number, muted = false) {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: T
 seed: ${seed}
 services: { s: { serviceTime: ${work} } }
@@ -136,7 +136,7 @@ run: { until: ${seconds}s }`;
 describe("a load change near the capacity", () => {
   /** Returns the verdict, and when the backlog first has the limit for the mean of an M/M/1 queue, that mean, and zero, µs after the change. */
   function changeLoad(services: string, rate: number, to: number, seed: number) {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: T
 seed: ${seed}
 services: { ${services} }
@@ -184,7 +184,7 @@ run: { until: 240s }`;
 
 it("does not report a failure to recover at 99% load if the backlog of the fault drains later", () => {
   const simulatePause = (seconds: number, muted: boolean) => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: T
 seed: 1
 services: { api: { concurrency: 4, serviceTime: constant(20ms) } }

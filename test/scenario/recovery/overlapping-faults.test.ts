@@ -97,7 +97,7 @@ it.each([
 ])("ends a fault when one of its targets is released: %s", (faults, expected) => {
   const run = createRun(
     open(
-      `lightcone: 1\ntitle: T\nservices: { ${SERVICES} }\nclients: { ${CLIENTS} }\nfaults: [${faults}]\nchecks: []\nrun: { until: 6s }`,
+      `lightcone: 2\ntitle: T\nservices: { ${SERVICES} }\nclients: { ${CLIENTS} }\nfaults: [${faults}]\nchecks: []\nrun: { until: 6s }`,
     ),
   );
   run.advance();
@@ -125,7 +125,7 @@ it.each([
 
 it("does not hide a cut behind a crash if it keeps a connected peer from noticing the crash", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 network: { connections: {} }
 services: { ${SERVICES} }

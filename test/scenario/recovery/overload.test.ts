@@ -9,7 +9,7 @@ const PAUSE = "{ at: 10s, pause: api1, for: 1s }";
 /** Runs a service with a capacity of 100 requests per second, and clients without a timeout. */
 function runOf(rate: number, fault: string, service = ""): ReturnType<typeof createRun> {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 network: { latency: 1ms }
 services: { api: { concurrency: 1, serviceTime: 10ms, ${service} } }

@@ -35,7 +35,7 @@ describe("health checks and recovery", () => {
     "counts only client requests after %s",
     (fault) => {
       const { metrics } = resultOf(
-        open(`lightcone: 1
+        open(`lightcone: 2
 title: T
 services: { ${balanced(", healthCheck: {}", "concurrency: 1, serviceTime: 10ms")} }
 clients: { ${CLIENT} }
@@ -52,7 +52,7 @@ metrics: [requests of lb, requests of s, queue-length max of s1 from 18s to 20s,
 
   it("does not warn about the requests that timed out at a replica that was taken out", () => {
     const result = resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { ${balanced(", healthCheck: { interval: 5s }")} }
 clients: { ${CLIENT.replace("10/s", "20/s")} }

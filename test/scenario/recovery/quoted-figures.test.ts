@@ -39,7 +39,7 @@ it("quotes the failure rates that the history has in the quoted time spans", { t
 
 it("counts the requests that wait for the CPU in a quoted backlog", () => {
   const graph = {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     services: { db: { slots: 100, work: "0ms", cpu: "10ms" } },
     clients: { p: { calls: "db", rate: "40/s", policy: { timeout: "300ms", retry: { maxAttempts: 4 } } } },
@@ -77,7 +77,7 @@ it("does not take a lull at the end of a permanent overload for the current fail
 it("finds no recovery if a permanent overload fails requests in bursts", () => {
   // The capacity is 50 of the 51 requests per second.
   const graph = {
-    lightcone: 1,
+    lightcone: 2,
     title: "T",
     seed: 6,
     services: {

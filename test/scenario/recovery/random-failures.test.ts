@@ -8,7 +8,7 @@ const REJECTING = "services: { s: { serviceTime: exponential(10ms), concurrency:
 const LOSSY = "services: { s: { serviceTime: 5ms, concurrency: 20 } }\nnetwork: { loss: 2% }";
 
 function titleOf(system: string, faults: string, seed: number, seconds: number): string {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 seed: ${seed}
 ${system}

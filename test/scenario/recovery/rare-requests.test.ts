@@ -64,7 +64,7 @@ it("does not call the sample of one operation too small if another one decides",
 
 describe("a baseline of a few requests", () => {
   function recoveryOf(body: string, seed: number, seconds: number) {
-    const text = `lightcone: 1\ntitle: T\nseed: ${seed}\nchecks: []\nrun: { until: ${seconds}s }\n${body}`;
+    const text = `lightcone: 2\ntitle: T\nseed: ${seed}\nchecks: []\nrun: { until: ${seconds}s }\n${body}`;
     const run = createRun(open(text), { record: "least", analyzesRecovery: true });
     run.advance();
     return run.result().recovery!;

@@ -64,7 +64,7 @@ it("states a symptom of several operations once", () => {
 
 it("calls a recovery time uncertain if the lookahead has a different one", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 network: { latency: 1ms }
 services: { s: { serviceTime: exponential(10ms) } }
@@ -192,7 +192,7 @@ it.each([
   "cluster: { program: raft, nodes: 3 }\nworkload: { clients: 2, rate: 10/s, from: 5s }",
   "cluster: { program: raft, nodes: 3 }\nchecks: [convergence]",
 ])("does not pass a run without requests: %j", (body) => {
-  expect(resultOf(open(`lightcone: 1\ntitle: T\n${body}\nrun: { until: 2s }`))).toMatchObject({
+  expect(resultOf(open(`lightcone: 2\ntitle: T\n${body}\nrun: { until: 2s }`))).toMatchObject({
     verdict: "unknown",
     summary: { status: "unknown", title: "No request was sent" },
   });
@@ -276,7 +276,7 @@ it.each([
   ],
 ])("states the origin of the recovery time and the impact of a %s", (kind, impact) => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 network: { latency: 1ms }
 services: { s: { concurrency: 4, serviceTime: 10ms } }
@@ -300,7 +300,7 @@ it.each([
   ],
 ])("accounts for every failed request of a run with %s", (_, network, expected) => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 network: { latency: 1ms, ${network} }
 services: { s: { concurrency: 100, serviceTime: 2s } }
@@ -319,7 +319,7 @@ run: { until: 60s }`),
 it("includes the requests that are only just slow in the impact", () => {
   // Each of the 50 requests of the crash is retried at least once, after the default timeout of 500 ms.
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms } }
 clients: { c: { calls: s, rate: 50/s, arrivals: constant, mix: { read: 1 } } }
@@ -337,7 +337,7 @@ it.each([
   ["10s", "the only request from 70 s to 70.1 s took at least 11 s"],
 ])("compares an operation without a baseline with the others after a pause of %s", (duration, impact) => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { concurrency: 10, serviceTime: 1s } }
 clients:
@@ -352,7 +352,7 @@ run: { until: 600s }`),
 
 it("compares each client group with its own baseline in the impact", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { fast: { concurrency: 4, serviceTime: 1ms }, slow-link: { concurrency: 100, serviceTime: 2s } }
 clients:
@@ -368,7 +368,7 @@ run: { until: 60s }`),
 it("gives no recovery time if a longer run contradicts it", () => {
   const resultUntil = (until: string) => {
     const run = createRun(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: A lease that ends late in the run
 services: { q: { program: queue, consumer: w, visibilityTimeout: 30s }, w: { replicas: 2, serviceTime: 10ms } }
 clients: { c: { count: 3, calls: q, rate: 10/s, mix: { write: 100 } } }

@@ -6,7 +6,7 @@ import { open, resultOf } from "../open.ts";
 const RETRIES = "policy: { timeout: 500ms, retry: { maxAttempts: 3 } }";
 
 function scenarioOf(services: string, clients: string, faults: string, rest = "run: { until: 40s }"): string {
-  return `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\n${rest}`;
+  return `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\n${rest}`;
 }
 
 function run(...parts: Parameters<typeof scenarioOf>): RunResult {

@@ -5,7 +5,7 @@ import { verdictOf } from "./verdict.ts";
 
 /** One timeout ejects a replica for 30 s. The other one is then at 80% load, so it soon times out too. This also happens without a fault. */
 function resultOf(seed: number, seconds: number, claim: string) {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: Ejections
 seed: ${seed}
 network: { latency: 1ms }

@@ -105,7 +105,7 @@ it.each([
   // The first node of a chain is its master, which keeps no data.
   const sides = program === "chain" ? "[db3], [db1, db2" : "[db1], [db2, db3";
   const run = createRun(
-    open(`lightcone: 1\ntitle: T\nservices: { db: { nodes: 3, program: ${program} }${monitors} }
+    open(`lightcone: 2\ntitle: T\nservices: { db: { nodes: 3, program: ${program} }${monitors} }
 clients:
   p: { calls: db, target: db1, rate: 20/s, keys: 1000000, mix: { write: 1 }, policy: { timeout: 200ms } }
   q: { calls: db, count: 3, target: db2, from: 4s, rate: 30/s, keys: 1000000, mix: { write: 1 }, policy: { timeout: 200ms } }

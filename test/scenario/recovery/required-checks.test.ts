@@ -30,7 +30,7 @@ it.each([
 ])("is inconclusive if the %s is interrupted", (name, fault) => {
   const run = createRun(
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: { concurrency: 1, serviceTime: 5ms } }\nclients: { p: { calls: s, rate: 20/s, ${reads} } }\nfaults: [${fault}]\nrun: { until: 15s }`,
+      `lightcone: 2\ntitle: T\nservices: { s: { concurrency: 1, serviceTime: 5ms } }\nclients: { p: { calls: s, rate: 20/s, ${reads} } }\nfaults: [${fault}]\nrun: { until: 15s }`,
     ),
   );
   run.advance();
@@ -72,7 +72,7 @@ it("continues a run whose overload is caused only by the retries of an earlier b
 it("looks ahead if the backlog of a retry storm grows only by chance", () => {
   // At most 3 × 31 attempts per second arrive at a capacity of 100.
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { u: { serviceTime: exponential(10ms) } }
 clients: { p: { calls: u, rate: 31/s, mix: { read: 1 }, policy: { timeout: 200ms, retry: { maxAttempts: 3, initialBackoff: 1ms } } } }

@@ -94,7 +94,7 @@ it.each([
   [394, "{ at: 10s, slow-node: s, factor: 1.3 }"],
   [832, "{ at: 100s, crash: s, for: 1s }"],
 ])("does not take a busy period for a series, with seed %i", (seed, fault) => {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 seed: ${seed}
 services: { s: { serviceTime: 'lognormal(50ms, 1)', concurrency: 1 } }

@@ -12,7 +12,7 @@ const SHORT_PAUSE = "{ at: 10s, pause: s1, for: 200ms }";
 const READS = "mix: { read: 100 }, policy: {}";
 
 function recoveryOf(services: string, clients: string, faults: string, seed: number, seconds = 40): Recovery {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 services: { ${services} }
 clients: { p: { calls: s, ${clients} } }
@@ -134,7 +134,7 @@ describe("a system with a long latency tail", () => {
   });
 
   it("does not take requests that a lossy network leaves hanging for a tail", () => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: T
 network: { loss: 0.5% }
 services: { ${HEAVY_TAIL} }
@@ -192,7 +192,7 @@ run: { until: 40s }`;
 describe("a random busy period soon after a short pause", () => {
   const timeOf = (policy: string, seed: number) =>
     analyze(
-      `lightcone: 1
+      `lightcone: 2
 title: T
 services: { s: { concurrency: 2, serviceTime: "lognormal(20ms, 1.5)" } }
 clients: { c: { calls: s, rate: 10/s, ${policy} } }

@@ -4,7 +4,7 @@ import { open } from "../open.ts";
 
 /** The pause leaves a backlog of 150 requests, which drains at 50 per second, in 3 s. */
 function resultWith(secondFault: string, seconds: number, metric: string) {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 50/s, arrivals: constant, policy: {} } }

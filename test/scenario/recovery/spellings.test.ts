@@ -166,7 +166,7 @@ it.each([
   ["load: p, to: 35/s", "load: p, to: 30/s"],
 ])("gives no verdict for a run that is cut short before the undo of %s", (fault, undo) => {
   const cutShort = (faults: string): unknown => {
-    const text = `lightcone: 1\ntitle: T\nservices: { ${SYSTEMS[0]!} }\nclients: { p: { calls: s, arrivals: constant, rate: 30/s } }\nfaults: [${faults}]\nchecks: []\nrun: { until: 600s }`;
+    const text = `lightcone: 2\ntitle: T\nservices: { ${SYSTEMS[0]!} }\nclients: { p: { calls: s, arrivals: constant, rate: 30/s } }\nfaults: [${faults}]\nchecks: []\nrun: { until: 600s }`;
     const run = createRun(open(text), { record: "least", analyzesRecovery: true, untilUs: 20e6 });
     run.advance();
     return formatRecovery(run.result().recovery!).reason;
@@ -182,7 +182,7 @@ it.each([
 function runWith(faults: readonly string[]) {
   const entries = faults.map((one) => `{ at: ${one.replace(" ", "00ms, ")} }`);
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services:
   db: { program: raft, nodes: 3 }

@@ -9,7 +9,7 @@ const DELAY_END = 'the end of "slow c1 to s1"';
 
 function resultOf(client: string, faults: string, network = "fifo: true", until = 300) {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 5ms, concurrency: 4 } }
 clients: { c: { calls: s, ${client}, policy: {} } }

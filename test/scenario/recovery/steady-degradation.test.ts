@@ -56,7 +56,7 @@ it("names no earlier fault if the last one begins the degradation", () => {
 
 it("leads with duplicates if the system keeps up under a lasting change", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services:
   q: { program: queue, consumer: w, visibilityTimeout: 1s, prefetch: 10 }

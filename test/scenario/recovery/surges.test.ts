@@ -90,7 +90,7 @@ it.each([
   ["rate: 4000/s, from: 1s, until: 1100ms", ""],
   ["rate: [[0s, 0/s]]", "{ at: 1s, load: p, to: 4000/s, for: 100ms }"],
 ])("gives no verdict for a burst without background traffic: %s", (load, faults) => {
-  const text = `lightcone: 1\ntitle: T\nservices: { ${TICKETS} }\nclients: { ${group("p", load, retry(1))} }\nfaults: [${faults}]\nmetrics: [operations-ok]\nrun: { until: 20s }`;
+  const text = `lightcone: 2\ntitle: T\nservices: { ${TICKETS} }\nclients: { ${group("p", load, retry(1))} }\nfaults: [${faults}]\nmetrics: [operations-ok]\nrun: { until: 20s }`;
   const { recovery, metrics } = resultOf(open(text));
   expect(metrics["operations-ok"]).toBeGreaterThan(390);
   expect(recovery).toBeUndefined();

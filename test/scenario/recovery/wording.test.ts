@@ -23,7 +23,7 @@ it.each([
   ["at: 20300ms, slow-link: [p1, s1], add: 1ms", undefined],
 ])("says that no request met a fault only if none was in flight: %s", (fault, span) => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 150ms } }
 clients: { p: { calls: s, rate: 1/s, arrivals: constant, policy: { timeout: 1s } } }
@@ -38,7 +38,7 @@ run: { until: 60s }`),
 
 it("explains that there is no recovery time because the system did not recover", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms } }
 clients: { p: { calls: s, rate: 20/s, policy: { timeout: 100ms } } }

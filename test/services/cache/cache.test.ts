@@ -110,7 +110,7 @@ describe("a cache before a store", () => {
     const seeds = fc.assert(
       fc.property(fc.nat(1_000_000), fc.constantFrom("delete", "update", "behind"), (seed, writes) => {
         const leases = writes === "behind" ? "flushInterval: 1ms" : "leases: true";
-        const scenario = open(`lightcone: 1
+        const scenario = open(`lightcone: 2
 title: Leases
 seed: ${seed}
 network: { latency: "lognormal(2ms, 1.2)" }
@@ -132,7 +132,7 @@ run: { until: 3s }
   it("loses what it has not written, if it writes behind and dies", () => {
     const lostWith = (writes: string): string[] => {
       const run = createRun(
-        open(`lightcone: 1
+        open(`lightcone: 2
 title: Behind
 network: { latency: 1ms }
 services:

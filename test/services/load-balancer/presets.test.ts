@@ -145,7 +145,7 @@ describe("dead servers without health checks", () => {
     [20, 88.2],
   ])("round-robin with two dead servers that take %d ms to fail serves %d percent", (failureMs, measured) => {
     const run = createRun(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: Concurrent retries
 network: { latency: ${failureMs * 500}us, connections: {} }
 services:

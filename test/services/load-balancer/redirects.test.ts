@@ -4,7 +4,7 @@ import { open, resultOf } from "../../scenario/open.ts";
 
 const behindBalancer = (program: string) =>
   open(`
-lightcone: 1
+lightcone: 2
 title: T
 services:
   router: { program: load-balancer, calls: db, algorithm: hash }

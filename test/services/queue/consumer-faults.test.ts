@@ -19,7 +19,7 @@ function systemOf(program: string): string {
 
 /** The producer sends one message every 100 ms. The first fault is at 3.05 s. */
 function scenarioOf(system: string, faults: string, broker = QUEUE): string {
-  return `lightcone: 1
+  return `lightcone: 2
 title: Consumer faults
 services: { q: ${broker}, ${system} }
 clients: { p: { calls: q, rate: 10/s, arrivals: constant, until: 9950ms, keys: 1000, mix: { write: 1 } } }
@@ -229,7 +229,7 @@ it.each([2, 4])(
 it("returns to a former Redis primary that restarts with its old term", () => {
   // Sentinel promotes w2 and demotes w1 by 16 s. The queue follows a redirect, so its last heartbeat still shows w1 in term 0.
   // Then everything crashes, and only w1 returns: as the primary in term 0, because Redis persists nothing.
-  const source = `lightcone: 1
+  const source = `lightcone: 2
 title: Failback
 services:
   q: { program: queue, consumer: w, visibilityTimeout: 15s }

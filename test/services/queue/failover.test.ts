@@ -8,7 +8,7 @@ import { open } from "../../scenario/open.ts";
 // No built-in store both sends leader hints and redirects writes while it leads, so this test calls the handlers directly.
 it("forgets a leader hint once a heartbeat has confirmed the leader", () => {
   const run = createRun(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: Failover
 services: { q: { program: queue, consumer: w }, w: { program: chain, nodes: 4 } }
 clients: { p: { calls: q, rate: 10/s, arrivals: constant, mix: { write: 1 } } }

@@ -3,7 +3,7 @@ import { open, resultOf } from "../../scenario/open.ts";
 
 function metricsOf(body: string, metrics: readonly string[]): (number | null)[] {
   const { metrics: found } = resultOf(
-    open(`lightcone: 1\ntitle: Messaging\n${body}\nchecks: []\nmetrics: [${metrics.join(", ")}]`),
+    open(`lightcone: 2\ntitle: Messaging\n${body}\nchecks: []\nmetrics: [${metrics.join(", ")}]`),
   );
   return metrics.map((name) => found[name]!);
 }
@@ -65,7 +65,7 @@ run: { until: 5s }`,
 describe("a consumer whose responses are cut", () => {
   const run = (cut: string, replicas = 1): ReturnType<typeof resultOf> =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: Messaging
 services: { q: { program: queue, consumer: w, visibilityTimeout: 1s, maxDeliveries: 3 }, w: { replicas: ${replicas}, serviceTime: 5ms, calls: db }, ${DB} }
 ${ONE_MESSAGE}
@@ -140,7 +140,7 @@ describe("a queue in front of", () => {
     ["a store that elects its leader late", "b: { program: raft, options: { electionTimeout: 3s..4s } }"],
   ])("%s delivers every message once", (_, services) => {
     const { checks, metrics } = resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: Chained
 services: { q: { program: queue, consumer: b, prefetch: 4 }, ${services} }
 clients: { p: { calls: q, rate: 25/s, maxOperations: 50, mix: { write: 1 } } }
@@ -207,7 +207,7 @@ run: { until: 10s }`,
 it("needs a bounded number of events per message, however long its delivery takes", () => {
   const eventsUntil = (until: string): number =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: Slow deliveries
 services: { q: { program: queue, consumer: w, prefetch: 1000, visibilityTimeout: 1h }, w: { serviceTime: 1000s } }
 clients: { p: { calls: q, rate: 100/s, until: 1s, mix: { write: 1 } } }
@@ -329,7 +329,7 @@ it.each([
   "program: stream, consumerGroups: { g: { consumer: w, commit: before } }",
 ])("does not take a dropped response for a certain loss when its consumer restarts: %s", (broker) => {
   const { summary, metrics } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { q: { ${broker} }, w: { serviceTime: 10ms } }
 ${ONE_MESSAGE}
@@ -344,7 +344,7 @@ run: { until: 10s }`),
 describe("messages that expire while an at-most-once consumer is down", () => {
   const resultWith = (fault: string) =>
     resultOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services:
   q: { program: stream, retention: 1s, consumerGroups: { g: { consumer: w, commit: before } } }
@@ -380,7 +380,7 @@ it.each([
   ["is still being processed", "1h", "", "1 message pending at the end"],
 ])("reports an at-most-once delivery that %s before its lease expires", (_, work, faults, title) => {
   const { summary } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1min }, w: { serviceTime: ${work} } }
 clients: { p: { calls: q, count: [c], script: [{ at: 1s, client: c, write: [k, 1] }] } }

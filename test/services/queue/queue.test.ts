@@ -209,7 +209,7 @@ describe("presets", () => {
 describe("whatever dies and stands still", () => {
   const play = (seed: number, acknowledges: string) => {
     const run = createRun(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: Any faults
 seed: ${seed}
 network: { latency: 1ms..5ms }
@@ -255,7 +255,7 @@ it("settings that contradict each other are refused, with what they need", () =>
 it("a lease that is over before any consumer can answer is named before the run", () => {
   const warnings = (queue: string): readonly string[] =>
     warningsOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services: { s: { program: queue, consumer: w, ${queue} }, w: { serviceTime: 2s } }
 clients: { people: { calls: s, rate: 1/s, mix: { write: 1 } } }

@@ -4,7 +4,7 @@ import { open, resultOf } from "../../scenario/open.ts";
 /** The only message is a dead letter at 3 s. It is redriven at 10 s, and due again at 12 s. */
 function metricsWith(fault: string) {
   return resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { q: { program: queue, consumer: w, visibilityTimeout: 1s, maxDeliveries: 1, deliveryDelay: 2s }, w: { serviceTime: 10ms } }
 clients: { p: { calls: q, rate: 1/s, arrivals: constant, maxOperations: 1, mix: { write: 100 } } }

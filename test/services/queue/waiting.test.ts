@@ -6,7 +6,7 @@ import { open, resultOf } from "../../scenario/open.ts";
 import { runOf } from "../answers-of.ts";
 
 function run(body: string, metrics: readonly string[] = []) {
-  return resultOf(open(`lightcone: 1\ntitle: Messaging\n${body}\nmetrics: ${JSON.stringify(metrics)}`));
+  return resultOf(open(`lightcone: 2\ntitle: Messaging\n${body}\nmetrics: ${JSON.stringify(metrics)}`));
 }
 
 function metricsOf(body: string, metrics: readonly string[]): (number | null)[] {

@@ -134,7 +134,7 @@ it.each([
   ["", 1],
   [PAUSE, 0],
 ])("a patience without space for a queue and with the faults %j has %i warnings", (faults, count) => {
-  const scenario = open(`lightcone: 1
+  const scenario = open(`lightcone: 2
 title: T
 services: { s: { concurrency: 4, maxInFlight: 4, serviceTime: 10ms, queueTimeout: 100ms } }
 clients: { p: { calls: s, rate: 10/s } }

@@ -32,7 +32,7 @@ it.each([
 it("consumers without a partition or enough time, and partitions without a key, are named before the run", () => {
   const warnings = (partitions: number, keys: string, group = ""): readonly string[] =>
     warningsOf(
-      open(`lightcone: 1
+      open(`lightcone: 2
 title: T
 services:
   s: { program: stream, partitions: ${partitions}, consumerGroups: { billing: { consumer: workers${group} } } }

@@ -4,7 +4,7 @@ import { exportParts, type ExportInput, type ExportFormat } from "../../../src/s
 import { faultSpansOf } from "../../../src/session/index.ts";
 
 /** Loss, a crash and a partition, in four seconds. */
-export const smallScenario = `lightcone: 1
+export const smallScenario = `lightcone: 2
 title: A small cluster
 concept: consensus
 cluster: { nodes: 3, program: raft }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { lastingFaults } from "../../../src/session/exports/fault-spans.ts";
 import { factsOf } from "./facts-of.ts";
 
-const document = (nodes: string): string => `lightcone: 1
+const document = (nodes: string): string => `lightcone: 2
 title: T
 cluster: { nodes: [${nodes}], program: raft }
 faults:
@@ -19,7 +19,7 @@ it("a fault lasts as long whatever the nodes are called, and one that met nobody
 });
 
 it("a load lasts when it has an end", () => {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: T
 services: { api: { concurrency: 1, serviceTime: 1ms } }
 clients: { people: { calls: api, rate: 10/s } }

@@ -7,14 +7,14 @@ import { createRun, parseScenario } from "../../../src/scenario/index.ts";
 import { type ExportInput } from "../../../src/session/exports/index.ts";
 import { exportText, factsOf, smallScenario } from "./facts-of.ts";
 
-const transactionsScenario = `lightcone: 1
+const transactionsScenario = `lightcone: 2
 title: Transactions
 cluster: { nodes: 2, program: transactional }
 workload: { kind: transactions, clients: 3, thinkTime: 5ms, keys: 3 }
 run: { until: 1s }
 `;
 
-const twoStores = `lightcone: 1
+const twoStores = `lightcone: 2
 title: Two stores and a service
 services: { store: { program: raft }, cache: { program: single-node, nodes: 1 }, web: { program: service } }
 clients:
@@ -82,7 +82,7 @@ describe("a history as Jepsen writes it", () => {
   ])(
     "repeats the updates that an outbox forwards under the receiving store's keys, with faults [%s]",
     (faults, verdict) => {
-      const text = `lightcone: 1
+      const text = `lightcone: 2
 title: An outbox
 services: { d: { program: single-node, nodes: 1, options: { cdc: v } }, v: { program: single-node, nodes: 1 } }
 clients:
@@ -102,7 +102,7 @@ run: { until: 10s }
   );
 
   it("keeps the keys of two transactional stores apart", () => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: Two transactional stores
 services: { a: { program: transactional, nodes: 1 }, b: { program: transactional, nodes: 1 } }
 clients:
@@ -115,7 +115,7 @@ run: { until: 1s }
   });
 
   it("has no operations if no system keeps data", () => {
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: A service
 services: { web: { program: service } }
 clients: { visitor: { calls: web, rate: 40/s } }

@@ -113,10 +113,10 @@ describe("a saved run as a file", () => {
   });
 
   it("is told from a scenario, which may be JSON too", () => {
-    expect(isRunFile('{ "lightcone": 1, "title": "run" }')).toBe(false);
+    expect(isRunFile('{ "lightcone": 2, "title": "run" }')).toBe(false);
     expect(isRunFile(facts.scenario.text)).toBe(false);
     expect(isRunFile('{"lightcone":"run","broken')).toBe(true);
-    expect(isRunFile('{ "lightcone": 1, "params": { "lightcone": "run" } }')).toBe(false);
+    expect(isRunFile('{ "lightcone": 2, "params": { "lightcone": "run" } }')).toBe(false);
   });
 
   it("is one with its keys in another order, as a tool for JSON sorts them", () => {

@@ -9,7 +9,7 @@ import { tries } from "../../thorough.ts";
 
 const facts = factsOf(
   undefined,
-  "lightcone: 1\ntitle: Short\ncluster: { program: raft }\nrun: { until: 200ms }\n",
+  "lightcone: 2\ntitle: Short\ncluster: { program: raft }\nrun: { until: 200ms }\n",
 );
 const CARRIERS = ["perfetto", "shiviz", "otlp", "jepsen"] as const;
 
@@ -138,7 +138,7 @@ describe("a trace that others wrote", () => {
   });
 
   it("is told from scenarios and everything else, which are no business of this reader", () => {
-    const json = JSON.stringify({ lightcone: 1, title: "T", workload: { type: "x", process: 1 } });
+    const json = JSON.stringify({ lightcone: 2, title: "T", workload: { type: "x", process: 1 } });
     for (const text of [facts.scenario.text, json, "", "# lesson", "\u0000"])
       expect(readTraceFile(text, "a")).toBeUndefined();
   });

@@ -32,7 +32,7 @@ describe.each([
 ])("three requests that end as %s%s (%s) %s", (fate, server, network, fault) => {
   const facts = factsOf(
     "1",
-    `lightcone: 1
+    `lightcone: 2
 title: Undelivered messages
 cluster: { nodes: 1, program: single-node${server} }
 network: { ${network} }
@@ -70,7 +70,7 @@ run: { until: 150ms }`,
 it("puts every message span in the trace of its parent, including pending heartbeats", () => {
   const facts = factsOf(
     "1",
-    `lightcone: 1
+    `lightcone: 2
 title: Closed loop
 cluster: { nodes: 3, program: raft }
 network: { latency: 5ms }

@@ -12,7 +12,7 @@ const histories = {
 };
 
 const others = {
-  "a scenario": "# A comment\nlightcone: 1\ntitle: Two leaders\n",
+  "a scenario": "# A comment\nlightcone: 2\ntitle: Two leaders\n",
   "a scenario as JSON": '{"title": "Two leaders", "cluster": {"nodes": 3}}',
   "a saved run": '{\n "lightcone": "run",\n "version": 1}',
   "a Jepsen history that carries its run":

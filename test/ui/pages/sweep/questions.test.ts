@@ -13,7 +13,7 @@ import {
 } from "../../../../src/ui/pages/sweep/sensitivity/run-sensitivity.ts";
 import { crewOfOne } from "./crew-of-one.ts";
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: A small cluster
 cluster: { nodes: 3, program: raft, options: { electionTimeout: 150ms..300ms } }
 network: { latency: 1ms }

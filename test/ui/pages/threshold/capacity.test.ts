@@ -20,7 +20,7 @@ test.each([
   "the capacity bounds contain slots / service time with $name",
   async ({ slots, workMs, more, policy, other }) => {
     const expected = (slots * 1000) / workMs - other;
-    const text = `lightcone: 1
+    const text = `lightcone: 2
 title: Capacity
 services:
   api: { concurrency: ${slots}, serviceTime: ${workMs}ms${more} }

@@ -13,7 +13,7 @@ function scenarioWith(settings: string): string {
     { length: REQUESTS },
     (_, index) => `{ at: ${10 * (index + 1)}ms, client: c${index + 1}, read: k1 }`,
   );
-  return `lightcone: 1
+  return `lightcone: 2
 title: Pending messages
 workload: { clients: ${REQUESTS}, timeout: 5s, deadline: 5s, script: [${script.join(", ")}] }
 run: { until: 150ms }

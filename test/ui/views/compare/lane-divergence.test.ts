@@ -4,7 +4,7 @@ import { LaneDivergence, type LaneSide } from "../../../../src/ui/views/compare/
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 
 const text = `
-lightcone: 1
+lightcone: 2
 title: Two runs
 cluster: { program: raft, nodes: 5, options: { initialLeader: n1, initialLog: [1, 1, 1, 1, 1] } }
 network: { latency: 5ms..9ms }

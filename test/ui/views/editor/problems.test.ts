@@ -14,7 +14,7 @@ function underlined(source: string): readonly (readonly [words: string, fix: str
   ]);
 }
 
-const HEAD = "lightcone: 1\ntitle: T\n";
+const HEAD = "lightcone: 2\ntitle: T\n";
 const TAIL = "run: { until: 1s }\n";
 
 test("the misspelt key, name or word is underlined, whole and nothing else, with the nearest one as its mending", () => {

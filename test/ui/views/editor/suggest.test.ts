@@ -37,7 +37,7 @@ describe("keys", () => {
     expect(offered("|")).toEqual(expect.arrayContaining(["cluster", "services", "faults"]));
   });
   test("what is there already is not offered again", () => {
-    const keys = offered("lightcone: 1\ntitle: T\nne|\nrun: { until: 1s }\n");
+    const keys = offered("lightcone: 2\ntitle: T\nne|\nrun: { until: 1s }\n");
     expect(keys).toContain("network");
     expect(keys).not.toContain("title");
     expect(keys).not.toContain("run");

@@ -13,7 +13,7 @@ import {
 import { editForm, type FaultForm, type Values } from "../../../../src/ui/views/inject/fault-forms.ts";
 
 const text =
-  "lightcone: 1\ntitle: A run\ncluster: { program: raft, nodes: 3 }\nworkload: { clients: 1, rate: 1/s }\nrun: { until: 10s }\n";
+  "lightcone: 2\ntitle: A run\ncluster: { program: raft, nodes: 3 }\nworkload: { clients: 1, rate: 1/s }\nrun: { until: 10s }\n";
 const atUs = 2_000_000;
 
 const everything = new Set(["cut", "partition", "slow-link", "packet-loss", "duplicate", "reorder"] as const);
@@ -33,7 +33,7 @@ test.each([...new Set(offered)])("the engine accepts what a menu offers: %s", (y
   expect(added.ok && parseScenario(added.value, "run.yaml")).toMatchObject({ ok: true });
 });
 
-const systems = `lightcone: 1
+const systems = `lightcone: 2
 title: A run
 services: { store: { program: raft }, backup: { program: primary-backup, nodes: 2 } }
 clients: { people: { calls: store, rate: 1/s }, robots: { calls: backup, rate: 1/s } }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { parseScenario } from "../../../../src/scenario/index.ts";
 import { lessonFiles } from "../../../../src/ui/views/lesson/lesson-files.ts";
 
-const text = "lightcone: 1\ntitle: Mine\ncluster: { nodes: 3, program: raft }\nrun: { until: 1s }\n";
+const text = "lightcone: 2\ntitle: Mine\ncluster: { nodes: 3, program: raft }\nrun: { until: 1s }\n";
 
 test("a scenario is saved with the name of the lesson beside it, and both are read together", () => {
   const [scenario, lesson] = lessonFiles({ fileName: "mine.yaml", text }, "# Mine\n\nIt costs $& much.");

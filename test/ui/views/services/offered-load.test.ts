@@ -43,7 +43,7 @@ async function run(
   clients = RETRYING,
   until = "10s",
 ): Promise<Run> {
-  const text = `lightcone: 1
+  const text = `lightcone: 2
 title: Outage
 services: { ${services} }
 clients: { ${clients} }

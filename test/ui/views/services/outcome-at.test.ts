@@ -14,7 +14,7 @@ test.each([
   ["slow-node: s, factor: 1.001, for: 2s", "valid"],
 ])("marks a recovery between repetitions of { %s } as %s", (fault, mark) => {
   const { recovery, summary } = resultOf(
-    open(`lightcone: 1
+    open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 20ms } }
 clients: { p: { calls: s, rate: 30/s, arrivals: constant, policy: {} } }

@@ -4,7 +4,7 @@ import { onlyShownBranch } from "../../../../src/ui/views/share/shown-branch.ts"
 import { edited, finish, openSmall, smallText } from "../../../session/small-run.ts";
 
 const QUESTION = "predict: { question: Why?, choices: [A, B], answer: 2 }\n";
-const OTHER = `lightcone: 1
+const OTHER = `lightcone: 2
 title: Other
 cluster: { nodes: 3, program: abd }
 faults: [{ at: 100ms, pause: n1, for: 100ms }]
@@ -30,7 +30,7 @@ test.each([
   expect((await finish(session)).last.fingerprint).toBe(last.fingerprint);
 });
 
-const OWN = `lightcone: 1
+const OWN = `lightcone: 2
 title: Backlog
 services: { db: { serviceTime: 10ms } }
 clients: { users: { calls: db, rate: 80/s } }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { describeReferences } from "../../../../src/ui/views/topology/describe-references.ts";
 import { parseScenario, removeNode } from "../../../../src/scenario/index.ts";
 
-const text = `lightcone: 1
+const text = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
 workload:
