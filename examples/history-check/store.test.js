@@ -43,13 +43,13 @@ async function recordHistory(store) {
   return history;
 }
 
-test("the store is linearizable if writes invalidate the caches", async () => {
+await test("the store is linearizable if writes invalidate the caches", async () => {
   const history = await recordHistory(createStore({ invalidatesCaches: true }));
   const { verdict, why } = checkHistory(history, { model: "register", consistency: "linearizable" });
   assert.equal(verdict, "valid", why);
 });
 
-test("stale caches violate linearizability but not sequential consistency", async () => {
+await test("stale caches violate linearizability but not sequential consistency", async () => {
   const history = await recordHistory(createStore({ invalidatesCaches: false }));
   assert.equal(checkHistory(history, { consistency: "linearizable" }).verdict, "invalid");
   assert.equal(checkHistory(history, { consistency: "sequential" }).verdict, "valid");

@@ -48,7 +48,7 @@ export function outstandingOf({ calls }: RpcClient): number[] {
  */
 export function spentReserveOf({ layers, options: { policy } }: RpcClient): string | undefined {
   if (layers === undefined || policy?.retryBudget === undefined) return undefined;
-  const { maxTokens: maxTokens, retryCost, threshold } = policy.retryBudget;
+  const { maxTokens, retryCost, threshold } = policy.retryBudget;
   // In a steady state, the balance stays within a few retries of its upper or its lower bound.
   const margin = 10 * retryCost;
   const { tokens } = layers.budget;

@@ -36,7 +36,7 @@ export {
   retryAfterUs,
   type RateLimitState,
 } from "./policy/limit.ts";
-export { rateLimit, type RateLimit } from "./policy/limit-fields.ts";
+export { rateLimitSchema, type RateLimit } from "./policy/limit-fields.ts";
 export { callRandom } from "./policy/call-random.ts";
 export { retryBackoffUs } from "./policy/retry.ts";
 export { PRESETS as policyPresets } from "./policy/presets.ts";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { engineLayers } from "./import-table.ts";
 
@@ -38,7 +38,7 @@ function lint(): Map<string, string[]> {
   };
   const findings = report.diagnostics
     .map(({ filename, code, labels }) => ({
-      layer: basename(dirname(filename)),
+      layer: dirname(filename).replace(/^.*\bsrc\//, ""),
       line: labels[0]!.span.line,
       rule: code.replace(/.*\((.*)\)/, "$1"),
     }))

@@ -44,28 +44,28 @@ browserTest("in a sandboxed frame the run computes, and the page around steers i
   const { page, problems } = await host("#/run/consensus/first-election", browser);
   await until("it is ready", async () => (await last(page, "ready")) !== undefined);
   expect(await last(page, "ready")).toMatchObject({
-    lightcone: 2,
+    lightcone: 1,
     title: "First election",
     untilUs: 1_000_000,
   });
   await until("the run is computed", async () => (await last(page, "state"))?.fingerprint !== undefined);
 
   const frame = page.frameLocator("iframe");
-  await say(page, { lightcone: 2, type: "pause" });
-  await say(page, { lightcone: 2, type: "seek", timeUs: 734_567 });
+  await say(page, { lightcone: 1, type: "pause" });
+  await say(page, { lightcone: 1, type: "seek", timeUs: 734_567 });
   await until("it is there", async () => (await clockOf(frame)) === "0.734 567");
   await until("it says so", async () => (await last(page, "state"))?.timeUs === 734_567);
   expect((await last(page, "state"))?.isPlaying).toBe(false);
-  await say(page, { lightcone: 2, type: "seek", event: 3 });
+  await say(page, { lightcone: 1, type: "seek", event: 3 });
   await until("the event", async () => (await last(page, "state"))?.event === 3);
-  await say(page, { lightcone: 2, type: "play" });
+  await say(page, { lightcone: 1, type: "play" });
   await until("it plays", async () =>
     (await heard(page)).some(({ event, isPlaying }) => isPlaying === true && event! >= 3),
   );
 
-  await say(page, { lightcone: 2, type: "open", hash: "#/run/consensus/split-vote" });
+  await say(page, { lightcone: 1, type: "open", hash: "#/run/consensus/split-vote" });
   await until("another run", async () => /split vote/i.test((await last(page, "ready"))?.title ?? ""));
-  await say(page, { lightcone: 2, type: "open", hash: "#/x/damaged" });
+  await say(page, { lightcone: 1, type: "open", hash: "#/x/damaged" });
   await until("the error", async () => /cannot be read/.test((await last(page, "error"))?.message ?? ""));
   expect(problems).toEqual([]);
 });
@@ -78,9 +78,9 @@ browserTest("messages that cannot be used are answered, those of others are not"
     (await heard(page)).filter(({ type }) => type === "error").map(({ message }) => message);
   const wrong = [
     { lightcone: 2, type: "play" },
-    { lightcone: 2, type: "explode" },
-    { lightcone: 2, type: "seek", timeUs: -1 },
-    { lightcone: 2, type: "open", hash: "https://example.org" },
+    { lightcone: 1, type: "explode" },
+    { lightcone: 1, type: "seek", timeUs: -1 },
+    { lightcone: 1, type: "open", hash: "https://example.org" },
   ];
   for (const message of wrong) await say(page, message);
   await until("four answers", async () => (await errors()).length >= wrong.length);

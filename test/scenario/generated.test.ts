@@ -44,7 +44,7 @@ type KnownMetrics = readonly [
   names: readonly string[],
 ];
 
-/** Made from the metrics, like the scenario format's files: see test/scenario/generated.test.ts. */
+/** Generated from the metric definitions. See test/scenario/generated.test.ts. */
 // prettier-ignore
 export const KNOWN_METRICS: readonly KnownMetrics[] = [
 ${lines.join("")}];

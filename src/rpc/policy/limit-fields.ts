@@ -74,7 +74,7 @@ const serverFields = limitFields.extend({
 });
 
 /** A rate such as `100/s`, or the same options as a call policy's `rateLimit` plus `per`. */
-export const rateLimit = z
+export const rateLimitSchema = z
   .union([callRate.transform((rate): z.output<typeof serverFields> => ({ rate })), serverFields])
   .transform((config, context): RateLimit => {
     const limit: RateLimit = { ...resolveRateLimit(config), per: config.per ?? "all" };

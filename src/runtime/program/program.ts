@@ -241,7 +241,6 @@ export interface Context {
   // The type parameter allows a message literal in the call. With a plain `Message`, its fields would be rejected as
   // excess properties.
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
-  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
   send<M extends Message>(to: NodeId, message: M): void;
   /** Responds to a client's request. See `ClientResponse`. */
   respond(to: NodeId, response: ClientResponse): void;

@@ -86,7 +86,11 @@ export function migrateSetting([name, value]: SettingText, data: unknown): Setti
 }
 
 /** Replaces the errors that version 1 names cause in a version 2 scenario with errors that name their replacements. */
-export function explainOldNames(errors: readonly InputError[], yaml: YamlText): InputError[] {
+export function explainOldNames(errors: readonly InputError[], { text, file }: YamlText): InputError[] {
+  // Settings have modified the parsed document, so parse the original text again.
+  const parsed = parseYaml(text, file);
+  if (!parsed.ok) return [...errors];
+  const yaml = parsed.value;
   const explained = visitScenario(yaml).renames.map(({ offset, old, replacement }): InputError => {
     const { line, col } = yaml.lines.linePos(offset);
     const problem = `"${old}" is version 1 syntax; version 2 uses "${replacement}"`;

@@ -9,7 +9,7 @@ import {
   signedDuration,
   wholeNumber,
 } from "../../runtime/index.ts";
-import { callPolicy, rateLimit } from "../../rpc/index.ts";
+import { callPolicy, rateLimitSchema } from "../../rpc/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
 
 /** A single selector, such as `n1`, `leader`, `store` or `store.leader`. */
@@ -247,7 +247,7 @@ const faultForms = (known: typeof workloads) => ({
         queueTimeout: distribution.describe(
           "New queue timeout of a service. Also applies to requests that are already queued.",
         ),
-        rateLimit: rateLimit.describe("New rate limit of a service or load balancer."),
+        rateLimit: rateLimitSchema.describe("New rate limit of a service or load balancer."),
       })
       .partial()
       .describe("New settings, such as `{ policy: { timeout: 1s } }` or `{ maxInFlight: 40 }`."),

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { pluralize } from "../../base/index.ts";
-import { override, rateLimit } from "../../rpc/index.ts";
+import { override, rateLimitSchema } from "../../rpc/index.ts";
 import {
   distribution,
   wholeNumber,
@@ -41,7 +41,7 @@ export const balancerOptions = z.strictObject({
     .describe(
       "Number of nodes that serve each tenant under shuffle sharding, selected by hashing the tenant's name. Default: all nodes.",
     ),
-  rateLimit: rateLimit
+  rateLimit: rateLimitSchema
     .optional()
     .describe("Rate limit, such as `100/s`. Excess requests get a `throttled` response with Retry-After."),
   serviceTime: distribution
@@ -51,7 +51,7 @@ export const balancerOptions = z.strictObject({
 
 export type BalancerConfig = z.output<typeof balancerOptions>;
 
-export function resolveBalancerOptions({ preset: preset = {}, ...own }: BalancerConfig): BalancerOptions {
+export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig): BalancerOptions {
   const { calls, weights, shuffleShardSize, rateLimit, serviceTime, ...knobs } = own;
   const {
     algorithm,

@@ -99,7 +99,7 @@ export const queueOptions = z.strictObject({
 
 export type QueueConfig = z.output<typeof queueOptions>;
 
-export function resolveQueueOptions({ preset: preset = {}, ...own }: QueueConfig): QueueOptions {
+export function resolveQueueOptions({ preset = {}, ...own }: QueueConfig): QueueOptions {
   const merged = override<Partial<QueueConfig>>(preset, own);
   return {
     consumer: own.consumer,

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { callPolicy, MAX_DOWNSTREAM_SYSTEMS, type CallPolicy } from "../../rpc/index.ts";
-import { probability } from "../../runtime/index.ts";
+import { probability as probabilitySchema } from "../../runtime/index.ts";
 
 /** A call to a downstream system. */
 export interface DownstreamCall {
@@ -33,7 +33,7 @@ const callSchema = z.union([
   z
     .strictObject({
       to: system.describe("System to call, by its key under `services`."),
-      probability: probability
+      probability: probabilitySchema
         .optional()
         .describe("Probability that a request makes this call, such as `10%`. Default: 100%."),
       only: z

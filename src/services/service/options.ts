@@ -5,7 +5,7 @@ import {
   NEVER_APPLIES,
   positiveDistribution,
   positiveDuration,
-  probability,
+  probability as probabilitySchema,
   wholeNumber,
   type ContextField,
   type Distribution,
@@ -14,7 +14,7 @@ import {
   type SystemCall,
   type Usage,
 } from "../../runtime/index.ts";
-import { callPolicy, rateLimit, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
+import { callPolicy, rateLimitSchema, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
 import type { Weights } from "../tenant.ts";
 import { adaptiveLimitSchema, type AdaptiveLimitPolicy } from "./adaptive-limit.ts";
 import { callList, type CallStep } from "./call-list.ts";
@@ -93,7 +93,7 @@ export const serviceOptions = z.strictObject({
   loadShedding: shedding
     .optional()
     .describe("Load shedding, which rejects queued requests to keep the queueing delay low for the rest."),
-  rateLimit: rateLimit
+  rateLimit: rateLimitSchema
     .optional()
     .describe("Rate limit, such as `100/s`. Excess requests get a `throttled` response with Retry-After."),
   queueTimeout: distribution
@@ -157,7 +157,7 @@ export const serviceOptions = z.strictObject({
   warmUp: z
     .strictObject({
       duration: positiveDuration.describe("Time from process start until full speed."),
-      initialSpeed: probability
+      initialSpeed: probabilitySchema
         .refine((share) => share > 0, "`initialSpeed` must be greater than 0")
         .prefault("10%")
         .describe("Initial speed, as a fraction of full speed. It increases linearly."),

@@ -41,8 +41,8 @@ describe("the version 1 gallery", () => {
       document;
     return {
       model: { cluster, services, network, workload, clients, faults, nemesis, modelCheck, run, seed },
-      params: params.map(({ label: _, ...param }) => param),
-      claims: document.claims.map(({ description: _, ...claim }) => claim),
+      params: params.map((param) => ({ ...param, label: undefined })),
+      claims: document.claims.map((claim) => [claim.with, claim.expect]),
       checks,
       metrics,
     };
@@ -181,6 +181,11 @@ describe("errors", () => {
     ["{}", "params: { n: { path: services.api.slots } }", "services.api.slots", "services.api.concurrency"],
   ])("name the replacement in a version 2 file: %s %s", (service, rest, found, nearest) => {
     expect(errorsOf(scenario(2, service, rest))).toContainEqual(expect.objectContaining({ found, nearest }));
+  });
+
+  it("name the replacement of an old metric in a setting", () => {
+    const parsed = parseScenario(scenario(2, "{}"), "test.yaml", { set: [["metrics", "[comes-back]"]] });
+    expect(parsed).toMatchObject({ error: [{ file: "--set metrics=[comes-back]", nearest: "recovered" }] });
   });
 
   it("do not mistake the version 2 metric throughput for an old name", () => {

@@ -17,12 +17,7 @@ interface ScenarioFile {
 export const shownScenarios: readonly GalleryHead[] = gallery.filter((entry) => entry.lesson !== undefined);
 
 /** The scenario that opens if the URL has no route. */
-export const firstScenario: GalleryHead | undefined =
-  gallery.find(
-    (entry) => entry.name.startsWith("consensus/") && /cut[- ]off/i.test(`${entry.name} ${entry.title}`),
-  ) ??
-  shownScenarios[0] ??
-  gallery[0];
+export const firstScenario: GalleryHead | undefined = findScenario("consensus/leader-partition");
 
 export function findScenario(name: string): GalleryHead | undefined {
   return gallery.find((entry) => entry.name === migrateScenarioName(name));
