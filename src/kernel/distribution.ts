@@ -270,6 +270,7 @@ function parsePercentiles(args: readonly string[]): Parsed {
     const us = match === null ? undefined : parseExactDuration(match[2]!.trim());
     if (match === null || us === undefined || !us.ok)
       return parseError(`"${shorten(arg.trim())}" is not a percentile`);
+    if (us.value < 0) return parseError(`the percentile "${shorten(arg.trim())}" is negative`);
     points.push([Number(match[1]), us.value]);
   }
   for (let index = 1; index < points.length; index++) {

@@ -133,6 +133,7 @@ describe("distributions", () => {
     ["lognormal(5ms)", "expected a duration and a number"],
     ["uniform(5ms, 1ms)", "must not end before it starts"],
     ["exponential(-1ms)", "negative"],
+    ["percentiles(p0=-1ms, p100=1ms)", "negative"],
     ["percentiles(p50=1ms)", "start at p0 and end at p100"],
     ["mix(50% 1ms)", "add up to 50%"],
     ["constructor(1ms)", "unknown distribution"],

@@ -42,6 +42,8 @@ export function isCounterConsistent(
       if (++tried > MAX_ATTEMPTS || !budget.spend(operations.length)) return undefined;
       seen.push({ ...read, output: some.map(({ index }) => index) });
       const isValid = find(toHistory(adds, seen), budget) === undefined;
+      // `find` also returns undefined if it exhausts the budget.
+      if (isValid && budget.exceeded !== undefined) return undefined;
       const result = isValid ? isPossible() : false;
       if (result !== false) return result;
       seen.pop();

@@ -21,7 +21,7 @@ export function describeQueue(operations: readonly Operation[]): ElementsReport 
   const counts = { taken: 0, lost: 0, neverRead: 0, unexpected: 0, duplicated: 0 };
   const elements: ElementHistory[] = [];
   for (const queueElement of stories) {
-    const outcome = outcomeOf(queueElement, isDrained);
+    const outcome = outcomeOf(queueElement, isDrained(queueElement.key));
     const { key, element, enqueues, dequeues } = queueElement;
     const surplus = enqueues.length === 0 ? undefined : dequeues[enqueues.length];
     // A value can be enqueued several times. Count each enqueue, as `attempted` does.
@@ -60,14 +60,17 @@ function outcomeOf({ enqueues, dequeues, acknowledged }: QueueElement, isDrained
   return dequeues.length === 0 ? "never-read" : "taken";
 }
 
-function collect(operations: readonly Operation[]): { stories: QueueElement[]; isDrained: boolean } {
+function collect(operations: readonly Operation[]): {
+  stories: QueueElement[];
+  isDrained: (key: string | undefined) => boolean;
+} {
   const stories = new Map<string, QueueElement>();
-  let lastEnqueue = -1;
-  let lastEmpty = -1;
+  const lastEnqueue = new Map<string | undefined, number>();
+  const lastEmpty = new Map<string | undefined, number>();
   for (const { f, key, type, input, output, index, invokeEntry, completeEntry } of operations) {
     if (type === "fail" || (f !== "enqueue" && f !== "dequeue")) continue;
     if (f === "dequeue" && output === null) {
-      if (type === "ok") lastEmpty = Math.max(lastEmpty, invokeEntry);
+      if (type === "ok") lastEmpty.set(key, Math.max(lastEmpty.get(key) ?? -1, invokeEntry));
       continue;
     }
     const element = f === "enqueue" ? input : output;
@@ -80,7 +83,10 @@ function collect(operations: readonly Operation[]): { stories: QueueElement[]; i
     }
     queueElement.enqueues.push(index);
     if (type === "ok") queueElement.acknowledged++;
-    lastEnqueue = Math.max(lastEnqueue, invokeEntry, completeEntry);
+    lastEnqueue.set(key, Math.max(lastEnqueue.get(key) ?? -1, invokeEntry, completeEntry));
   }
-  return { stories: Array.from(stories.values()), isDrained: lastEmpty > lastEnqueue };
+  return {
+    stories: Array.from(stories.values()),
+    isDrained: (key) => (lastEmpty.get(key) ?? -1) > (lastEnqueue.get(key) ?? -1),
+  };
 }

@@ -31,3 +31,12 @@ it("counts each copy of a value that was enqueued several times", () => {
   expect(counts(text)).toMatchObject({ attempted: 4, taken: 2, neverRead: 2, lost: 0, duplicated: 0 });
   expect(counts(`${text}2 invoke drain\n2 ok drain []`)).toMatchObject({ taken: 2, neverRead: 0, lost: 2 });
 });
+
+it("does not report an element as lost because another queue was found empty", () => {
+  const lost = (emptyQueue: string): number => {
+    const enqueue = entriesOf("0 invoke enqueue 1\n0 ok enqueue 1", "a");
+    const dequeue = entriesOf("1 invoke dequeue\n1 ok dequeue null", emptyQueue);
+    return describeElements(toOperations([...enqueue, ...dequeue])).lost;
+  };
+  expect([lost("a"), lost("b")]).toEqual([1, 0]);
+});

@@ -85,6 +85,12 @@ describe("porcupine's operations", () => {
     expect(entries.at(-1)!.timeUs).toBe(durationUs);
   });
 
+  it.each(["1700000000003", 1_700_000_000_003])("apply the unit to a quoted time that ends at %j", (end) => {
+    const operation = { op: "write", key: "x", value: 1, start_ms: "1700000000000", end_ms: end };
+    const { entries } = recordingOf(JSON.stringify(operation));
+    expect(entries.at(-1)!.timeUs).toBe(3_000);
+  });
+
   it("may tell all in one object, with a beginning and an end in other units", () => {
     const text = [
       { client: "a", op: "write", key: "x", value: 1, start: 0.5, end: 1.5 },

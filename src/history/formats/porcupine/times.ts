@@ -26,14 +26,15 @@ const NEVER = 0x7fffffffffffffffn;
  */
 export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUnitless: boolean } {
   const isLarge = fields.some(({ call }) => typeof call?.value === "string" && /^\d+$/.test(call.value));
-  const base = isLarge ? toInteger(fields[0]!.call!) : 0n;
+  const base = isLarge ? toNanoseconds(fields[0]!.call!) : 0n;
   let isUnitless = false;
   const toNumber = (field: TimestampField): number => {
     isUnitless ||= field.isHybrid ?? false;
     const date = typeof field.value === "string" ? parseIsoDateUs(field.value) : undefined;
     if (date !== undefined) return date * 1000;
-    if (typeof field.value === "number" && (field.unit ?? 1) > 1) return field.value * field.unit!;
-    if (isLarge || typeof field.value !== "number") return Number(toInteger(field) - base);
+    if (!isLarge && typeof field.value === "number" && (field.unit ?? 1) > 1)
+      return field.value * field.unit!;
+    if (isLarge || typeof field.value !== "number") return Number(toNanoseconds(field) - base);
     isUnitless ||= field.unit === undefined || !Number.isInteger(field.value);
     return field.value;
   };
@@ -58,9 +59,10 @@ function isNever({ value, isHybrid }: TimestampField): boolean {
   return !isHybrid && typeof value === "string" && /^\d+$/.test(value) && BigInt(value) >= NEVER;
 }
 
-function toInteger({ value, offset }: TimestampField): bigint {
-  if (typeof value === "number" && Number.isInteger(value)) return BigInt(value);
-  if (typeof value === "string" && /^-?\d+$/.test(value)) return BigInt(value);
+function toNanoseconds({ value, offset, unit = 1 }: TimestampField): bigint {
+  if (typeof value === "number" && Number.isInteger(value)) return BigInt(value) * BigInt(unit);
+  if (typeof value === "number" && unit > 1) return BigInt(Math.round(value * unit));
+  if (typeof value === "string" && /^-?\d+$/.test(value)) return BigInt(value) * BigInt(unit);
   const found = shorten(toCanonicalJson(value));
   throw new HistorySyntaxError(offset, `a time must be a number of nanoseconds, not ${found}`, {
     found,

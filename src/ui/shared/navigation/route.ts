@@ -132,11 +132,12 @@ export const questionHash = (address: Required<Omit<FindUrlParams, "question">>)
   `#/find?question=${btoa(`${address.family} ${address.holds} ${address.broken}`).replace(/=+$/, "")}`;
 
 /**
- * Decodes the models encoded by `questionHash`. Falls back to the plain fields if `question` is absent or has
- * characters outside base64.
+ * Decodes the models encoded by `questionHash`. Falls back to the plain fields if `question` is absent or is not
+ * valid base64.
  */
 export function decodeExamQuestion({ question, ...address }: FindUrlParams): FindUrlParams {
-  if (question === undefined || !/^[A-Za-z0-9+/]+$/.test(question)) return address;
+  if (question === undefined || !/^[A-Za-z0-9+/]+$/.test(question) || question.length % 4 === 1)
+    return address;
   const [family = "", holds = "", broken = ""] = atob(question).split(" ");
   return { family, holds, broken };
 }

@@ -17,7 +17,8 @@ export const openedHistory = (): HistorySource | undefined => opened;
 export function openHistory(source: HistorySource): void {
   opened = source;
   // The counter gives each opened file a different URL.
-  location.hash = `#/history?${++count}`;
+  if (location.hash === `#/history?${++count}`) count++;
+  location.hash = `#/history?${count}`;
 }
 
 /** Number of leading bytes read to detect the file type. */
