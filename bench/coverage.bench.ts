@@ -66,7 +66,7 @@ for (const { what, service, clients, inside } of known) {
     for (let seed = 1; seed <= runs; seed++) {
       const mean = await estimateSteadyStateMean(
         service,
-        `${clients}, operations: ${operations}`,
+        `${clients}, maxOperations: ${operations}`,
         String(seed),
       );
       if (mean === undefined) continue;

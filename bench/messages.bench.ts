@@ -35,7 +35,7 @@ function measure(system: string, updates: number): Cost {
 const updates = scaled(100_000);
 const systems = {
   calls: "program: load-balancer, calls: workers",
-  "a queue": "program: queue, calls: workers, prefetch: 8",
+  "a queue": "program: queue, consumer: workers, prefetch: 8",
   "a consumer group": "program: stream, partitions: 64, consumerGroups: { workers: { consumer: workers } }",
 };
 // Run one warm-up round, then take the best of three interleaved rounds.

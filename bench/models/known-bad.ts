@@ -24,7 +24,7 @@ export function withoutSchedule(name: string): string {
     title,
     cluster: { ...cluster, options },
     network: { latency: network.latency },
-    ...(workload === undefined ? {} : { workload: omitUndefined({ kind, style, think: "10ms" }) }),
+    ...(workload === undefined ? {} : { workload: omitUndefined({ kind, style, thinkTime: "10ms" }) }),
     run,
     checks: checks.map((check) => (typeof check === "string" ? check : Object.keys(check)[0])),
   });

@@ -17,7 +17,7 @@ export function runQueue(customers: number): Cluster {
   const { program, options } = services["service"]!;
   const gap = distribution("exponential(100ms)");
   const nodes = [
-    node("service", program, options.parse({ work: "exponential(80ms)" })),
+    node("service", program, options.parse({ serviceTime: "exponential(80ms)" })),
     node("source", arrivals, { gap }, "client"),
   ];
   const cluster = Cluster.create(clusterOf(nodes, distribution("0")), "queueing", "off");

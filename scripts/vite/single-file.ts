@@ -32,7 +32,7 @@ function inlineAssets(): Plugin {
       },
     },
     transform: {
-      filter: { id: /\/src\/ui\/views\/editor\/format\.ts$/ },
+      filter: { id: /\/src\/ui\/views\/editor\/scenario-schema\.ts$/ },
       handler(code) {
         const schema: unknown = JSON.parse(readFileSync("public/scenario.schema.json", "utf8"));
         const url = JSON.stringify(toDataUrl("application/json", JSON.stringify(schema)));

@@ -12,12 +12,12 @@ describe("a seed", () => {
   it.each([
     ["", "must not be empty"],
     ["x".repeat(MAX_SEED_LENGTH + 1), "at most 200 characters"],
-    ["a\nb", "one line"],
-    ["a\rb", "one line"],
-    ["tab\t", "one line"],
-    ["\u2028", "one line"],
-    ["\u0085", "one line"],
-    ["\u001b[31m", "one line"],
+    ["a\nb", "a single line"],
+    ["a\rb", "a single line"],
+    ["tab\t", "a single line"],
+    ["\u2028", "a single line"],
+    ["\u0085", "a single line"],
+    ["\u001b[31m", "a single line"],
   ])("is not %j", (text, says) => {
     expect(validateSeed(text)).toContain(says);
   });

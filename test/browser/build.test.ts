@@ -29,10 +29,10 @@ async function turnLoad(page: Page, perSecond: number): Promise<void> {
 }
 
 /** The first stage with a fourth of its load, for half of its time: a storm with a tenth of the events. */
-const small = START.replace("nodes: 20", "nodes: 5")
+const small = START.replace("count: 20", "count: 5")
   .replace("rate: 200/s", "rate: 50/s")
   .replace("concurrency: 16", "concurrency: 4")
-  .replace("room: 500", "room: 125")
+  .replace("maxInFlight: 500", "maxInFlight: 125")
   .replace("until: 60s", "until: 30s");
 
 browserTest("two moves lead to a storm, and one out of it", async ({ visit }) => {
@@ -130,7 +130,7 @@ browserTest("a run of the gallery is built further", async ({ visit }) => {
   await mark(page, "robots").waitFor();
   await screenshot(page, "build-further");
   await page.goto(page.url().replace(/#.*/, "#/gallery"));
-  await page.getByRole("link", { name: "Build" }).waitFor();
+  await page.getByRole("link", { name: "Build", exact: true }).waitFor();
   await screenshot(page, "gallery-build");
   expect(problems).toEqual([]);
 });

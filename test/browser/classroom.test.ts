@@ -60,7 +60,7 @@ browserTest("a prediction is not graded or stored after a parameter change", asy
   await page.getByRole("button", { name: "Commit and watch" }).click();
   const answer = page.getByRole("region", { name: "Your prediction" });
   await answer.getByText("Not graded").waitFor();
-  expect(await answer.textContent()).not.toMatch(/\(right\)|below capacity/);
+  expect(await answer.textContent()).not.toMatch(/\(correct\)|below capacity/);
   await answer.getByRole("link", { name: "Your answers" }).click();
   await page.getByRole("heading", { name: "Your answers" }).waitFor();
   expect(await page.getByText("Is the queue stable?").count()).toBe(0);

@@ -28,25 +28,25 @@ describe("the scenario as text", () => {
     const { page, problems } = await visit(landing);
     await openEditor(page);
     const before = await computed(page);
-    await goBehind(page, "heartbeat");
+    await goBehind(page, "heartbeatInterval");
     await page.keyboard.type("s");
     await page.locator(".cm-lintRange-error").waitFor();
-    expect(await page.locator(".cm-lintRange-error").textContent()).toBe("heartbeats");
+    expect(await page.locator(".cm-lintRange-error").textContent()).toBe("heartbeatIntervals");
     await until("it says so", async () => (await standing(page).textContent())!.includes("1 problem"));
     await page.waitForTimeout(600);
     expect(await fingerprint(page)).toBe(before);
 
     const first = page.getByRole("status", { name: "First problem" });
-    expect(await first.textContent()).toContain('9:45 unknown key "heartbeats"');
+    expect(await first.textContent()).toContain('9:45 unknown key "heartbeatIntervals"');
     expect(await first.textContent()).toContain("expected: electionTimeout");
-    await first.getByRole("button", { name: "Change to heartbeat" }).click();
+    await first.getByRole("button", { name: "Change to heartbeatInterval" }).click();
     await until("the first is mended", async () => (await first.count()) === 0);
-    await goBehind(page, "heartbeat");
+    await goBehind(page, "heartbeatInterval");
     await page.keyboard.type("s");
     await standing(page).getByRole("button").click();
     const list = page.getByRole("list", { name: "Problems" });
-    expect(await list.textContent()).toContain('9:45 unknown key "heartbeats"');
-    await list.getByRole("button", { name: /Change to heartbeat/ }).click();
+    expect(await list.textContent()).toContain('9:45 unknown key "heartbeatIntervals"');
+    await list.getByRole("button", { name: /Change to heartbeatInterval/ }).click();
     await until(
       "it is mended",
       async () => (await standing(page).textContent()) === "The run uses this text",
@@ -65,7 +65,7 @@ describe("the scenario as text", () => {
     const { page } = await visit(landing);
     await openEditor(page);
     await computed(page);
-    await goBehind(page, "heartbeat");
+    await goBehind(page, "heartbeatInterval");
     await page.keyboard.type("q");
     await page.locator(".cm-lintRange-error").waitFor();
     // What is in no run stays in the editor.
@@ -107,16 +107,16 @@ describe("the scenario as text", () => {
     await loss.press("Enter");
     await until("the text has it", async () => (await editor.textContent())!.includes("loss: 0.2"));
 
-    await goBehind(page, "heartbeat");
+    await goBehind(page, "heartbeatInterval");
     await page.keyboard.type("s");
     await page.locator(".cm-lintRange-error").waitFor();
     await loss.fill("0.1");
     await loss.press("Enter");
     await page.locator(".editor-conflict").waitFor();
-    expect(await editor.textContent()).toContain("heartbeats");
+    expect(await editor.textContent()).toContain("heartbeatIntervals");
     await page.getByRole("button", { name: "Take the run’s" }).click();
     await until("it is the run's", async () => (await editor.textContent())!.includes("loss: 0.1"));
-    expect(await editor.textContent()).not.toContain("heartbeats");
+    expect(await editor.textContent()).not.toContain("heartbeatIntervals");
   });
 });
 

@@ -120,7 +120,7 @@ export function testLaboratory(name: string, page: () => DrivenPage): void {
     const last = (): Promise<unknown> =>
       page().evaluate("heard.findLast(({ type }) => type === 'state') ?? {}");
     await until("the run is computed", async () => "fingerprint" in ((await last()) as object));
-    expect(await last()).toMatchObject({ lightcone: 2, isDone: true, computedUs: 1_000_000 });
+    expect(await last()).toMatchObject({ lightcone: 1, isDone: true, computedUs: 1_000_000 });
   });
 }
 

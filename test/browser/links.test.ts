@@ -155,11 +155,55 @@ run: { until: 2s }`;
   const url = page.url().replace(/#.*/, link);
   await page.goto("about:blank");
   await page.goto(url);
-  await page.getByRole("group", { name: "slots" }).getByText("2", { exact: true }).click();
+  await page.getByRole("group", { name: "concurrency" }).getByText("2", { exact: true }).click();
   await computed(page, shared);
   release();
   await addressHolds(page, "the change", ({ run }) => run.branches.length === 1);
   expect(await mismatch.count()).toBe(0);
+});
+
+const VERSION_1 = `lightcone: 1
+title: Old format
+services: { api: { slots: 2, work: 10ms } }
+clients: { users: { calls: api, nodes: 3, rate: 20/s } }
+run: { until: 2s }
+`;
+
+const VERSION_2 = `lightcone: 2
+title: Old format
+services: { api: { concurrency: 2, serviceTime: 10ms } }
+clients: { users: { calls: api, count: 3, rate: 20/s } }
+run: { until: 2s }
+`;
+
+browserTest("version 1 links and pasted text run like their version 2 equivalents", async ({ visit }) => {
+  const fingerprintAt = async (address: string): Promise<string> => {
+    const { page, problems } = await visit(address);
+    const fingerprint = await computed(page);
+    expect(problems).toEqual([]);
+    return fingerprint;
+  };
+  const expected = await fingerprintAt(await documentAddress("old.yaml", VERSION_2));
+  expect(await fingerprintAt(await documentAddress("old.yaml", VERSION_1))).toBe(expected);
+
+  const current = "#/run/messages/duplicate-delivery";
+  const changed = await fingerprintAt(`${current}?set=services.payments.visibilityTimeout=5s`);
+  expect(changed).not.toBe(await fingerprintAt(current));
+  expect(await fingerprintAt("#/run/messages/paid-twice?set=services.payments.lease=5s")).toBe(changed);
+
+  const { page, problems } = await visit(current);
+  const before = await computed(page);
+  await page.getByRole("tab", { name: "Scenario" }).click();
+  await page.getByRole("textbox", { name: "Scenario as YAML" }).click();
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.insertText(VERSION_1);
+  expect(await computed(page, before)).toBe(expected);
+  const editorText = async (): Promise<string> =>
+    (await page.locator(".cm-line").allTextContents()).join("\n");
+  await until("the editor shows version 2", async () => (await editorText()).startsWith("lightcone: 2"));
+  expect(await editorText()).toBe(VERSION_2);
+  expect(await page.locator(".editor-standing").textContent()).toBe("The run uses this text");
+  expect(problems).toEqual([]);
 });
 
 browserTest(

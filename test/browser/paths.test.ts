@@ -23,7 +23,7 @@ browserTest(
 
     await page.getByRole("link", { name: "Lightcone: the gallery" }).click();
     await path.getByRole("link", { name: "Continue with 2" }).waitFor();
-    await path.getByRole("link", { name: /^Read: One copy/ }).waitFor();
+    await path.getByRole("link", { name: /^Read: Single point of failure/ }).waitFor();
     expect(await page.evaluate(() => localStorage.getItem("lightcone-read"))).toBe(
       '{"names":["replication/single-point-of-failure"]}',
     );

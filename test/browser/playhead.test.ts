@@ -128,7 +128,7 @@ browserTest("Ctrl+K finds what the run and the page have, and goes there", async
     await page.keyboard.press("Enter");
     await page.getByRole("dialog").waitFor({ state: "detached" });
   };
-  await find("n4 lead");
+  await find("n4 leads");
   await until("its moment", async () => Math.abs((await clock(page)) - 2.133) < 0.001);
   await inspector(page)
     .getByRole("heading", { name: /^Event / })

@@ -56,7 +56,7 @@ run: { until: 61s }
   await computed(page);
   await page.locator(".call-drawing").getByText("no current counts").waitFor();
   expect(await page.locator(".replica-down").count()).toBe(0);
-  expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 waiting/);
+  expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 waiting|0 queued/);
   expect(await inspector(page).locator("p.look-fault").count()).toBe(0);
   expect(await inspector(page).locator(".story li").first().innerText()).toContain("crash api1: ended");
   const bar = (await page.locator(".fault-bar").last().boundingBox())!;
@@ -230,7 +230,7 @@ browserTest("abridges a scenario with many groups, and shows any group on reques
   const source = JSON.stringify({
     lightcone: 2,
     title: "Many groups",
-    services: Object.fromEntries(ids.slice(0, 50).map((id) => [`s${id}x`, { work: "10ms" }])),
+    services: Object.fromEntries(ids.slice(0, 50).map((id) => [`s${id}x`, { serviceTime: "10ms" }])),
     clients: Object.fromEntries(
       ids.map((id) => [`c${id}x`, { calls: `s${id < 50 ? id : 0}x`, rate: "1/s" }]),
     ),

@@ -74,12 +74,14 @@ metrics: [latency mean]
 `;
   const { page, problems } = await visit(await documentAddress("one-service.yaml", service));
   await opened(page);
-  await page.getByRole("button", { name: "Vary work" }).click();
+  await page.getByRole("button", { name: "Vary serviceTime" }).click();
   await page.getByText("Vary another setting").click();
   await page.getByRole("button", { name: "Sensitivity analysis" }).click();
   await page.getByRole("button", { name: "Repeat with 4 × the runs" }).waitFor();
-  expect(await page.getByRole("row", { name: /^work/ }).textContent()).toContain("8 ms");
-  expect(await page.getByRole("row", { name: /^slots/ }).textContent()).toMatch(/Not detected in \d+ runs/);
+  expect(await page.getByRole("row", { name: /^serviceTime/ }).textContent()).toContain("8 ms");
+  expect(await page.getByRole("row", { name: /^concurrency/ }).textContent()).toMatch(
+    /Not detected in \d+ runs/,
+  );
   expect(await page.getByText(/^Method:/).textContent()).toContain("Morris screening and Sobol indices");
   expect(await axeFindings(page)).toEqual([]);
   await screenshot(page, "sensitivity");
@@ -167,7 +169,7 @@ browserTest("a sweep labels a log axis and says why a run has no recovery time",
   const { page, problems } = await visit(
     "#/sweep/overload/outlier-ejection?vary=services.shop.serviceTime=5ms,2s&seeds=1&show=recovery-time&cell=1",
   );
-  await page.getByText("work (log scale)").waitFor();
+  await page.getByText("serviceTime (log scale)").waitFor();
   await page.getByRole("cell", { name: /^no value: \w+/ }).waitFor();
   expect(problems).toEqual([]);
 });

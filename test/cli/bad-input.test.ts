@@ -156,11 +156,11 @@ describe("a wrong command line", () => {
     ],
     [
       ["run", "good.yaml", "--seed", ""],
-      ["--seed", "one character"],
+      ["--seed", "must not be empty"],
     ],
     [
       ["export", "good.yaml", "--format", "jepsen", "--seed", "7\n8"],
-      ["--seed", "one line"],
+      ["--seed", "a single line"],
     ],
     [
       ["check-determinism", "good.yaml", "--seed", "7".repeat(201)],

@@ -72,7 +72,7 @@ describe("lightcone cache-replay", () => {
     ["no room at all", ["trace.txt", "--capacity", "0"], ["whole number"]],
     ["a file that is no text", ["image"], ["image:1:1", "UTF-8"]],
     ["a program or a database", ["binary"], ["binary:2:1", "binary"]],
-    ["a packed file", ["trace.gz"], ["packed", "gunzip trace.gz"]],
+    ["a packed file", ["trace.gz"], ["compressed", "gunzip trace.gz"]],
     ["a file without a key", ["empty.txt"], ["no keys", "one key per line"]],
     ["a folder", ["."], ["folder"]],
     ["a megabyte in one line", ["long.txt"], ["long.txt:2", "1000000 bytes"]],

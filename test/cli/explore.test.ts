@@ -80,7 +80,7 @@ describe("lightcone model-check", () => {
   });
 
   it("gives no count of orders for a program that makes random choices", async () => {
-    write("random.yaml", cluster("clocks", "timeouts: 1"));
+    write("random.yaml", cluster("clocks", "maxTimeouts: 1"));
     const { code, out } = await run("model-check", "random.yaml", "--count-interleavings", "--json");
     expect(code).toBe(2);
     expect(JSON.parse(out)).toMatchObject({
@@ -90,24 +90,24 @@ describe("lightcone model-check", () => {
   });
 
   it("gives no verdict on invariants that only client operations exercise", async () => {
-    const idle = await run("model-check", write("abd.yaml", cluster("abd", "timeouts: 0")));
+    const idle = await run("model-check", write("abd.yaml", cluster("abd", "maxTimeouts: 0")));
     expect(idle.code).toBe(2);
-    expect(idle.out).toMatch(/unknown +abd\/"monotonic-tags": .*explore\.operations/);
+    expect(idle.out).toMatch(/unknown +abd\/monotonic-tags: .*modelCheck\.operations/);
     expect(idle.out).not.toContain("holds");
     const used = await run("model-check", "abd.yaml", "--set", "modelCheck.operations=[{ write: [x, 1] }]");
     expect([used.code, used.out]).toEqual([0, expect.stringContaining("holds     abd/monotonic-tags\n")]);
   });
 
   it("says that an invariant was checked without client operations", async () => {
-    const { code, out } = await run("model-check", write("raft.yaml", cluster("raft", "timeouts: 1")));
+    const { code, out } = await run("model-check", write("raft.yaml", cluster("raft", "maxTimeouts: 1")));
     expect(code).toBe(0);
     expect(out).toContain("holds     raft/election-safety: checked without client operations");
   });
 
   it("gives no verdict on invariants that the listed operations do not exercise", async () => {
     // Without a timeout there is no leader, and a read changes no tag.
-    const leaderless = cluster("raft", "timeouts: 0, operations: [{ write: [x, 1] }]");
-    const readOnly = cluster("abd", "timeouts: 0, operations: [{ read: x }]");
+    const leaderless = cluster("raft", "maxTimeouts: 0, operations: [{ write: [x, 1] }]");
+    const readOnly = cluster("abd", "maxTimeouts: 0, operations: [{ read: x }]");
     for (const text of [leaderless, readOnly]) {
       const { code, out } = await run("model-check", write("idle.yaml", text));
       expect([code, out.includes("holds")]).toEqual([2, false]);
@@ -117,7 +117,7 @@ describe("lightcone model-check", () => {
 
   it("names an operation that the bounds keep from succeeding", async () => {
     // The leader's empty entry fills a log of one entry.
-    write("full.yaml", cluster("raft", "timeouts: 1, capacity: 1, operations: [{ write: [x, 1] }]"));
+    write("full.yaml", cluster("raft", "maxTimeouts: 1, maxEntries: 1, operations: [{ write: [x, 1] }]"));
     expect((await run("model-check", "full.yaml")).out).toContain(
       "holds     raft/log-matching: modelCheck.operations[0] never succeeded",
     );
@@ -127,7 +127,7 @@ describe("lightcone model-check", () => {
   });
 
   it("lists the settings that apply only to runs", async () => {
-    write("plain.yaml", cluster("raft", "timeouts: 1"));
+    write("plain.yaml", cluster("raft", "maxTimeouts: 1"));
     expect((await run("model-check", "plain.yaml")).out).not.toContain("ignored");
     const settings = ["--set", "cluster.initiallyDown=[n2]", "--set", "faults=[{ at: 1ms, crash: n1 }]"];
     expect((await run("model-check", "plain.yaml", ...settings)).out).toContain(
@@ -136,7 +136,7 @@ describe("lightcone model-check", () => {
   });
 
   it("exits with 2 if there is no property", async () => {
-    const { code, out } = await run("model-check", write("none.yaml", cluster("ping", "timeouts: 1")));
+    const { code, out } = await run("model-check", write("none.yaml", cluster("ping", "maxTimeouts: 1")));
     expect([code, out]).toEqual([2, expect.stringContaining("no property to check")]);
   });
 

@@ -113,7 +113,7 @@ describe("lightcone export", () => {
   });
 
   it("writes what a budget allowed, says so and answers 2", async () => {
-    write("budget.yaml", small.replace("until: 2s", "until: 2s, budget: { events: 300 }"));
+    write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     const { code, out, err } = await run("export", "budget.yaml", "--format", "csv");
     expect(code).toBe(2);
     expect(err).toContain("the budget of 300 events ran out (run.limits)");

@@ -389,7 +389,7 @@ it.each(["SIGINT", "SIGTERM", "SIGHUP"])("check accounts for every file after %s
     Error.stackTraceLimit = 100;
     let checks = 0;
     performance.now = () => {
-      if (!new Error().stack.includes("at limitOf") || ++checks < 2) return now();
+      if (!new Error().stack.includes("at createTimeLimit") || ++checks < 2) return now();
       process.kill(process.pid, "${signal}");
       for (;;);
     };`;
@@ -426,7 +426,7 @@ it("check keeps a violation that it has found before the signal", () => {
     Error.stackTraceLimit = 100;
     let isSent = false;
     Atomics.load = (array, index) => {
-      if (!isSent && new Error().stack.includes("at findRightAnswers")) {
+      if (!isSent && new Error().stack.includes("at findExpectedValues")) {
         isSent = process.kill(process.pid, "SIGINT");
         while (load(array, index) === 0);
       }

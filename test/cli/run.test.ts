@@ -23,7 +23,7 @@ describe("lightcone run", () => {
         info: expect.any(Number),
         inFlight: expect.any(Number),
       },
-      claims: [{ say: "Nothing is lost", verdict: "valid" }],
+      claims: [{ description: "Nothing is lost", verdict: "valid" }],
     });
     expect(result["checks"]).toContainEqual(
       expect.objectContaining({ name: "linearizable", verdict: "valid" }),
@@ -122,7 +122,7 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
   });
 
   it("answers 2 and names the budget when that runs out", async () => {
-    write("budget.yaml", small.replace("until: 2s", "until: 2s, budget: { events: 300 }"));
+    write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     const { code, out } = await run("run", "budget.yaml");
     expect(code).toBe(2);
     expect(out).toMatch(/300 events/);
@@ -173,7 +173,7 @@ run: { until: 30s }
 
 describe("lightcone check-determinism", () => {
   it("answers 2 and names the budget when that runs out", async () => {
-    write("budget.yaml", small.replace("until: 2s", "until: 2s, budget: { events: 300 }"));
+    write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     const { code, out } = await run("check-determinism", "budget.yaml");
     expect(code).toBe(2);
     expect(out).toMatch(/unknown.*300 events/);

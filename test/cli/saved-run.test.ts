@@ -54,7 +54,7 @@ describe("a saved run on the command line", () => {
     expect((await run("export", file, "--format", "jepsen")).err).toContain(ANOTHER);
     const verified = await run("check-determinism", file);
     expect(verified.code).toBe(1);
-    expect(verified.out).toMatch(/✓ same .*\n✗ invalid .*another run/);
+    expect(verified.out).toMatch(/✓ same .*\n✗ invalid .*differs from the saved run/);
     const told = await run("check-determinism", file, "--json");
     expect([told.code, JSON.parse(told.out)]).toMatchObject([
       1,

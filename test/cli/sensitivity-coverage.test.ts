@@ -42,7 +42,7 @@ title: Chain ${model}
 services:
   noise: { concurrency: 50, serviceTime: "${noise}", calls: front }
   front: { concurrency: 50, serviceTime: 10ms, calls: [{ to: back, probability: 1 }] }
-  requeue: { concurrency: 50, serviceTime: 10ms }
+  back: { concurrency: 50, serviceTime: 10ms }
 clients: { p: { calls: noise, rate: 100/s, maxOperations: 8, mix: { read: 1 }, policy: {} } }
 network: { latency: 2ms }
 run: { until: 20s }

@@ -10,7 +10,7 @@ title: One service
 services: { s: { concurrency: 9, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, policy: {} } }
 run: { until: 1s }
-params: { serviceTime: { path: services.s.serviceTime } }
+params: { work: { path: services.s.serviceTime } }
 metrics: [latency mean]
 `;
 
@@ -109,7 +109,7 @@ it("leaves overridden settings out of a replay command", () => {
 });
 
 it("warns about the parts of a map that the command replaces", async () => {
-  const set = ["--set", "run={ until: 1s, budget: { events: 100000 } }"];
+  const set = ["--set", "run={ until: 1s, limits: { events: 100000 } }"];
   const fuzz = await run("fuzz", "consensus/first-election", "--max-runs", "1", ...set);
   expect(fuzz.err).toContain("Warning: run.limits in --set run has no effect: trials do not use it");
   expect(fuzz.err).not.toMatch(/run\.(until|record) in/);

@@ -12,7 +12,7 @@ services: { s: { concurrency: 100, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
 network: { latency: 1ms }
 run: { until: 2s, limits: { events: 500 } }
-params: { serviceTime: { path: services.s.serviceTime } }
+params: { work: { path: services.s.serviceTime } }
 metrics: [latency mean]
 `;
 
@@ -104,7 +104,7 @@ describe("result tables", () => {
       "clients.p.rate=24000/min",
       "network.loss=1%",
       "work=exponential(1ms)",
-      "services.s.maxInFlight={ by: aimd }",
+      "services.s.maxInFlight={ algorithm: aimd }",
     );
     expect(other.types).toEqual(one.types);
     expect(one.types).toMatchObject({ budget: "BYTE_ARRAY", work: "BYTE_ARRAY", "network.loss": "DOUBLE" });

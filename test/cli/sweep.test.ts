@@ -151,7 +151,7 @@ describe("lightcone sweep", () => {
   });
 
   it("says of each run what run says: a budget that ran out is unknown, a false claim invalid", async () => {
-    write("budget.yaml", small.replace("until: 2s", "until: 2s, budget: { events: 300 }"));
+    write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     write("claim.yaml", small.replace("== valid", "== invalid"));
     const budget = await run("sweep", "budget.yaml", "--seeds", "2", "--rows");
     expect(budget.code).toBe(2);

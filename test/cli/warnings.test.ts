@@ -34,7 +34,7 @@ it("abridges long lists of warnings and faults without effect, except in JSON", 
     { length: 50 },
     (_, index) => `  - { at: ${index + 1}ms, disk-stall: s1, for: 100us }`,
   );
-  const file = write("many.yaml", `${SOURCE.replace(", cancels: true", "")}faults:\n${faults.join("\n")}`);
+  const file = write("many.yaml", `${SOURCE.replace(", cancellable: true", "")}faults:\n${faults.join("\n")}`);
   const { out, err } = await run("run", file);
   expect(out.match(/many\.yaml:\d+/g)).toEqual(["many.yaml:8", "many.yaml:9", "many.yaml:10"]);
   expect(err.match(/Warning:/g)).toHaveLength(3);
@@ -73,14 +73,14 @@ it.each([
   ["2,3", 1],
   ["4,3,2", 1],
 ])("a sweep over the slots %s warns %i times that utilization ignores 2 cores", async (slots, times) => {
-  const file = write("cores.yaml", SOURCE.replace("cancels: true", "cores: 2"));
+  const file = write("cores.yaml", SOURCE.replace("cancellable: true", "cores: 2"));
   const flags = `--seeds 1 --workers 1 --metric utilization --vary services.s.concurrency=${slots}`;
   const { err, code } = await run("sweep", file, ...flags.split(" "));
   expect([code, err.split('"utilization" counts slots').length - 1]).toEqual([0, times]);
 });
 
 it("cheapest warns that utilization ignores cores if it is the cost", async () => {
-  const file = write("cores.yaml", SOURCE.replace("cancels: true", "cores: 2"));
+  const file = write("cores.yaml", SOURCE.replace("cancellable: true", "cores: 2"));
   const flags =
     "--max-runs 100 --workers 1 --constraint metric(availability)>1 --minimize utilization --vary services.s.concurrency=2,3";
   const { err } = await run("optimize", file, ...flags.split(" "));
@@ -101,7 +101,7 @@ it.each([
 it("does not call a setting ineffective if the runs stop before it applies", async () => {
   const file = write(
     "late.yaml",
-    `${SOURCE.replace("until: 200ms", "until: 60s, budget: { events: 100 }")}faults: [{ at: 30s, load: p, to: 60/s }]\n`,
+    `${SOURCE.replace("until: 200ms", "until: 60s, limits: { events: 100 }")}faults: [{ at: 30s, load: p, to: 60/s }]\n`,
   );
   const flags = "--seeds 1 --workers 1 --vary services.s.maxInFlight=50,60 --json".split(" ");
   const { out, err } = await run("sweep", file, ...flags);

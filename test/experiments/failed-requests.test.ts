@@ -38,7 +38,7 @@ describe("the answer of a search", () => {
     expect(answerFor("15ms")).toMatch(/With 15ms, 50(\.\d)?% of the completed requests failed/);
   });
 
-  it.each(["room: 1, overflow: drop-newest", "room: 1, overflow: drop-oldest", "ttl: 15ms"])(
+  it.each(["maxLength: 1, overflow: drop-newest", "maxLength: 1, overflow: drop-oldest", "ttl: 15ms"])(
     "counts the messages that a queue with %s discards",
     (queue) => {
       const [, lost, requests] =
@@ -51,7 +51,7 @@ describe("the answer of a search", () => {
   );
 
   it("does not mention a queue that keeps its messages", () => {
-    expect(answerFor("5ms", "room: 1, overflow: drop-newest")).toMatch(/^The cheapest(?!.*dropped)/);
+    expect(answerFor("5ms", "maxLength: 1, overflow: drop-newest")).toMatch(/^The cheapest(?!.*dropped)/);
   });
 
   it("does not mention failures if there are none", () => {

@@ -24,7 +24,7 @@ test("a parameter of the load gives the range; the rest of the document is held"
     load: 60,
     held: [
       ["fault", "crash shop1 for 1 s"],
-      ["shop", "2 × 3 slots, room 60"],
+      ["shop", "2 × 3 slots, maxInFlight 60"],
     ],
     unharmed: [["faults[0].disabled", "true"]],
   });

@@ -122,7 +122,7 @@ describe("an overload", () => {
   });
 
   it("is reported as a warning while a buffer hides it from the named clients", () => {
-    const queue = "program: queue, maxInFlight: 5000, calls: w }, w: { serviceTime: 20ms";
+    const queue = "program: queue, maxLength: 5000, consumer: w }, w: { serviceTime: 20ms";
     expect(evaluate("metric(availability of users) > 0.99", queue, STEADY)).toMatchObject({
       held: true,
       growingBacklog: expect.stringMatching(
@@ -259,7 +259,7 @@ it.each([
   ["20ms", false],
   ["5ms", true],
 ])("does not let a queue meet an objective by dropping messages: consumer at %s", (work, held) => {
-  const services = `program: queue, calls: w, maxInFlight: 10, overflow: drop-newest }, w: { serviceTime: ${work}`;
+  const services = `program: queue, consumer: w, maxLength: 10, overflow: drop-newest }, w: { serviceTime: ${work}`;
   for (const condition of [
     "metric(queue-age max) < 1s",
     "metric(latency p99) < 1s",
@@ -270,7 +270,7 @@ it.each([
 
 it("extends a run in which the age of the oldest message is below its limit, but still rising", () => {
   // The consumer takes half of the messages, so the oldest one is half as old as the run.
-  const services = "program: queue, calls: w }, w: { serviceTime: 20ms";
+  const services = "program: queue, consumer: w }, w: { serviceTime: 20ms";
   expect(evaluate("metric(queue-age max) < 6s", services, STEADY)).toMatchObject({
     held: false,
     extendedTo: "20s",
@@ -280,7 +280,7 @@ it("extends a run in which the age of the oldest message is below its limit, but
 it("counts discarded messages as misses of a maximum, unless the condition allows them", () => {
   // The consumer takes 50 of the 100 messages per second, and the 10 that fit in the queue wait for about 200 ms.
   const services =
-    "program: queue, calls: w, maxInFlight: 10, overflow: drop-newest }, w: { serviceTime: 20ms";
+    "program: queue, consumer: w, maxLength: 10, overflow: drop-newest }, w: { serviceTime: 20ms";
   const withAge = (rest: string) => evaluate(`metric(queue-age max) < 1s${rest}`, services, STEADY);
   const { evidence } = withAge("");
   expect(evidence).not.toContain("unbounded");
@@ -396,8 +396,8 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
 
 it.each([
   ["write-behind cache", "program: cache, calls: w, writePolicy: write-behind"],
-  ["queue", "program: queue, calls: w"],
-  ["queue with a large prefetch", "program: queue, calls: w, prefetch: 1000"],
+  ["queue", "program: queue, consumer: w"],
+  ["queue with a large prefetch", "program: queue, consumer: w, prefetch: 1000"],
 ])("warns of the backlog of a %s, which clients do not wait for", (_, front) => {
   const services = `${front} }, w: { serviceTime: 50ms, concurrency: 1`;
   const clients = "rate: 50/s, keys: 100000, arrivals: constant, policy: {}";
@@ -467,7 +467,7 @@ describe.each(["full", "metrics"])("a run that ends in a transient, recording %s
 
 describe("messages that an at-most-once consumer loses", () => {
   const services =
-    "program: queue, calls: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 2s }, w: { serviceTime: 1ms, replicas: 2";
+    "program: queue, consumer: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 2s }, w: { serviceTime: 1ms, replicas: 2";
   const withCrash = (condition: string, end: string) =>
     evaluate(condition, services, STEADY, `faults: [{ at: 3s, crash: w1${end} }]\nrun: { until: 30s }`);
 
@@ -495,8 +495,8 @@ describe("messages that an at-most-once consumer loses", () => {
 });
 
 describe.each([
-  "program: queue, calls: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 500ms",
-  "program: queue, calls: w, delivery: at-most-once, prefetch: 1000",
+  "program: queue, consumer: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 500ms",
+  "program: queue, consumer: w, delivery: at-most-once, prefetch: 1000",
   "program: stream, consumerGroups: { g: { consumer: w, commit: before, maxPollRecords: 1000, sessionTimeout: 2s } }",
 ])("the availability of a time span with { %s }", (broker) => {
   const crash = "{ at: 8s, crash: w1, for: 400ms }";
@@ -533,7 +533,7 @@ it("does not blame a queue for the requests in flight of clients that do not use
 });
 
 it("does not let the loss of one consumer group hide that of another", () => {
-  const group = (calls: string) => `{ calls: ${calls}, commit: before, inFlight: 1000, session: 2s }`;
+  const group = (calls: string) => `{ consumer: ${calls}, commit: before, maxPollRecords: 1000, sessionTimeout: 2s }`;
   const services = `program: stream, consumerGroups: { a: ${group("v")}, b: ${group("w")} } }, v: { serviceTime: 1ms }, w: { serviceTime: 1ms`;
   const more =
     "faults: [{ at: 5s, crash: v1, for: 500ms }, { at: 15s, crash: w1, for: 400ms }]\nrun: { until: 30s }";
@@ -546,7 +546,7 @@ it("does not let the loss of one consumer group hide that of another", () => {
 
 it("allows for messages that an upstream queue holds at an end of a time span", () => {
   const services =
-    "program: queue, calls: m, delay: 5s }, m: { serviceTime: 1ms, calls: q }, q: { program: queue, consumer: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 500ms }, w: { serviceTime: 1ms";
+    "program: queue, consumer: m, deliveryDelay: 5s }, m: { serviceTime: 1ms, calls: q }, q: { program: queue, consumer: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 500ms }, w: { serviceTime: 1ms";
   const more = "faults: [{ at: 10s, crash: w1, for: 400ms }]\nrun: { until: 30s }";
   const held = (span: string) => evaluate(`metric(availability ${span}) > 0.99`, services, STEADY, more).held;
   // The lost messages belong to the requests from 5 s to 5.4 s.
@@ -554,7 +554,7 @@ it("allows for messages that an upstream queue holds at an end of a time span", 
 });
 
 it.each([
-  "program: cache, writePolicy: write-behind, delay: 5s, calls: q",
+  "program: cache, writePolicy: write-behind, flushInterval: 5s, calls: q",
   "program: single-node, nodes: 1, options: { cdc: { to: q, pollInterval: 5s } }",
 ])("allows for writes that { %s } holds at the end of a time span", (front) => {
   const services = `${front} }, q: { program: queue, consumer: w, maxLength: 2, overflow: drop-newest }, w: { serviceTime: 2s`;
@@ -568,7 +568,7 @@ it.each([
 describe("the availability of a time span around a burst that overflows a queue", () => {
   const held = (span: string, startMs: number, latency = "0") => {
     const services =
-      "program: queue, calls: w, maxInFlight: 10, overflow: drop-newest }, w: { serviceTime: 5ms";
+      "program: queue, consumer: w, maxLength: 10, overflow: drop-newest }, w: { serviceTime: 5ms";
     const burst = `rate: 1000/s, arrivals: constant, mix: { write: 1 }, from: ${startMs}ms, until: ${startMs + 50}ms`;
     const clients = `rate: 2/s, arrivals: constant }, burst: { calls: s, ${burst}`;
     const more = `faults: [{ at: 1s, slow-link: [burst, s], add: ${latency} }]`;

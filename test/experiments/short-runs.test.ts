@@ -102,7 +102,7 @@ it.each([
   ["at: 0s", undefined],
   ["at: 0s, every: 9s", "`faults[0]` is scheduled every 9s"],
   ["at: 0s, every: 9s, disabled: true", undefined],
-])("a permanent fault with { %s } in a run of 5s is a scheduled reconfigure: %s", (when, change) => {
+])("a permanent fault with { %s } in a run of 5s is a scheduled change: %s", (when, change) => {
   const faults = `faults: [{ ${when}, reconfigure: s, to: { concurrency: 2 } }]`;
   expect(findScheduledChange(parse(document("", "5s", undefined, faults)))).toBe(change);
 });

@@ -80,7 +80,7 @@ it.each<[string, Variation]>([
   ["overloaded", { client: "rate: 120/s, policy: {}" }],
   ["overloaded", { client: "rate: 150/s, policy: {}", service: "queueDiscipline: lifo" }],
   ["failed or are still in flight", { client: "rate: 50/s, policy: { timeout: 30ms }" }],
-  ["failed or are still in flight", { service: "room: 2" }],
+  ["failed or are still in flight", { service: "maxInFlight: 2" }],
   ["no request succeeded", { client: "rate: 50/s", faults: "{ at: 0s, crash: s }" }],
   ['the fault "pause s1 for 1s" at 5s', { faults: "{ at: 5s, pause: s1, for: 1s }" }],
   ["changes the system", { faults: "{ at: 5s, load: users, to: 20/s }" }],
@@ -97,7 +97,7 @@ it.each<[string, Variation]>([
   ],
   ["using up its burst allowance", { service: "rateLimit: { rate: 1/s, burst: 100000 }" }],
   // Samples are ten times rarer after 600 s. The bucket is empty at 1200 s, and the quota at 2500 s.
-  ...["rate: 1/s, burst: 1200", "rate: 5000/h, by: window"].map((limit): [string, Variation] => [
+  ...["rate: 1/s, burst: 1200", "rate: 5000/h, algorithm: fixed-window"].map((limit): [string, Variation] => [
     "using up its burst allowance",
     { service: `rateLimit: { ${limit} }`, client: "rate: 2/s, policy: {}", run: "until: 1000s" },
   ]),
@@ -148,7 +148,7 @@ it.each<[string, Variation]>([
     { clients: "batch: { calls: s, script: [{ at: 20s, client: batch1, read: x }] }" },
   ],
   [
-    "a fixed number of `operations`",
+    "a fixed number of `maxOperations`",
     { clients: "batch: { calls: s, rate: 5/s, overrides: { batch1: { maxOperations: 900 } } }" },
   ],
   ["the nemesis", { rest: "nemesis: { every: 100h, quietPeriod: 0s }" }],
@@ -156,7 +156,7 @@ it.each<[string, Variation]>([
     [`\`${key}\` is expected 0.00`, { network: `${key}: 0.000001` }],
     [`\`${key}\` is expected 0.00`, { network: `clients: { ${key}: 0.000001 }` }],
   ]),
-  ["`lossy` is expected 0.00", { faults: "{ at: 0s, packet-loss: [users, s], probability: 0.000001 }" }],
+  ["`packet-loss` is expected 0.00", { faults: "{ at: 0s, packet-loss: [users, s], probability: 0.000001 }" }],
   [
     'the tail of a distribution of "s"',
     { faults: '{ at: 0s, reconfigure: s, to: { serviceTime: "mix(99.99% 1ms, 0.01% 20s)" } }' },
@@ -168,7 +168,7 @@ it.each<[string, Variation]>([
   ["less popular half of its keys", { client: "rate: 50/s, keys: 4, keyDistribution: zipf(10), policy: {}" }],
   ...[
     ['a request from "b" to s2 is expected 0.01', "weights: { s2: 0.00001 }"],
-    ['the timer `every` of "b" is expected 7.5 times', "healthCheck: { every: 4s }"],
+    ['the timer `interval` of "b" is expected 7.5 times', "healthCheck: { interval: 4s }"],
   ].map(([reason, option]): [string, Variation] => [
     reason!,
     { service: "replicas: 2", services: `b: { program: load-balancer, calls: s, ${option} }`, calls: "b" },
@@ -233,7 +233,7 @@ it.each<[string, Variation]>([
       run: "until: 2s",
     },
   ],
-  ["stopped early", { run: "until: 30s, budget: { events: 100 }" }],
+  ["stopped early", { run: "until: 30s, limits: { events: 100 }" }],
 ])("is inconclusive with the reason: %s", async (reason, variation) => {
   const mean = await estimate(variation);
   expect(mean.kind === "inconclusive" && mean.reason).toContain(reason);
@@ -269,7 +269,7 @@ it.each([
   "serviceTime: 1ms, pauses: { interval: 20s, duration: 1s }",
   "serviceTime: 1ms, pauses: { interval: 2000.1ms, duration: 1ms }",
   "program: cache, calls: s, ttl: 1h",
-  "program: queue, calls: s, ttl: 1h",
+  "program: queue, consumer: s, ttl: 1h",
   "program: load-balancer, calls: s",
   "program: raft, nodes: 3",
   "program: primary-backup, nodes: 3",
@@ -299,7 +299,7 @@ it("is inconclusive if the only cold start is in the warm-up", async () => {
   // With 13.5 requests in flight on average, the service is idle about every e^13.5 / 135 = 5,400 s.
   const mean = await estimate({
     work: "exponential(100ms)",
-    service: "concurrency: 200, start: 1s",
+    service: "concurrency: 200, coldStart: 1s",
     client: "rate: 135/s, policy: {}",
   });
   expect(mean.kind === "inconclusive" && mean.reason).toMatch(/a cold start at .* occurred 1 time in/);
@@ -308,7 +308,7 @@ it("is inconclusive if the only cold start is in the warm-up", async () => {
 it("covers the mean when cold starts are frequent", async () => {
   const mean = await estimate({
     work: "exponential(1ms)",
-    service: "start: 2ms",
+    service: "coldStart: 2ms",
     client: "rate: 200/s, policy: {}",
     run: "until: 60s",
   });

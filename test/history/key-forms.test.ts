@@ -28,6 +28,6 @@ describe("a key in quotes", () => {
 
   it("is not noted where all keys have one form", () => {
     const lines = [...both({ f: "write", key: 7, value: 1 }), ...both({ f: "write", key: "x", value: 1 })];
-    expect(checkHistory(lines.join("\n")).read.notes.join(" ")).not.toContain("quotes");
+    expect(checkHistory(lines.join("\n")).read.notes.join(" ")).not.toContain("quoted");
   });
 });

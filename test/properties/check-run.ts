@@ -71,10 +71,10 @@ function describeNodes(cluster: Cluster): void {
 
 /** Settings under which no program promises its invariants: disks that lose acknowledged writes, clocks outside their bounds, timers that fire early, replicas with different options, and causal replication without dependencies. */
 const BREAKS_ASSUMPTIONS =
-  /"(disk-lose|flush|clock-step|clock-drift|clocks|fire|nodeOptions)"|"dependencies":false/;
+  /"(disk-lose-writes|clock-step|clock-drift|clocks|fire-timer|nodeOptions)"|"disk":\{[^}]*"flushInterval"|"dependencies":false/;
 
 /** Settings that trade consistency away: a call that only some requests make, and Spanner without commit wait. */
-const WEAKENS_CONSISTENCY = /"(share|only)"|"commitWait":false|"isolation":"(?!serializable)/;
+const WEAKENS_CONSISTENCY = /"(probability|only)"|"commitWait":false|"isolation":"(?!serializable)/;
 
 function falseViolations(
   data: Generated,
@@ -90,7 +90,7 @@ function falseViolations(
   const isDirect = replicas.every((node) => storing.includes(node) || !("Response" in node.program.messages));
   const isConsistent =
     !BREAKS_ASSUMPTIONS.test(text) &&
-    !WEAKENS_CONSISTENCY.test(text) &&
+    !WEAKENS_CONSISTENCY.test(JSON.stringify(data.services)) &&
     new Set(storing.map(({ spec }) => spec.group)).size === 1 &&
     storing.every(({ program, spec }) => (program.tokens?.(spec.options) ?? "needless") === "needless") &&
     // Caches, queues and streams answer before the store has a write.

@@ -37,13 +37,13 @@ const networkFields = format.properties!["network"]!.properties!;
 /** Settings that the generator chooses itself, so that every scenario has load and stays small. */
 const FIXED_CLIENT_KEYS = [
   "calls",
-  "nodes",
+  "count",
   "kind",
   "rate",
-  "think",
+  "thinkTime",
   "from",
   "until",
-  "operations",
+  "maxOperations",
   "script",
 ];
 
@@ -141,7 +141,7 @@ function drawClients(systems: readonly DrawnSystem[], luck: FuzzRandom): Record<
       `to-${name}-`,
       {
         calls: name,
-        nodes: luck.between(1, 3),
+        count: luck.between(1, 3),
         kind: luck.pick(
           program.answers?.(schema.parse(options)) ?? [
             "key-value",
@@ -150,7 +150,7 @@ function drawClients(systems: readonly DrawnSystem[], luck: FuzzRandom): Record<
             "write-then-read",
           ],
         ),
-        ...(luck.chance(0.7) ? { rate: luck.pick(["20/s", "60/s"]) } : { think: "exponential(40ms)" }),
+        ...(luck.chance(0.7) ? { rate: luck.pick(["20/s", "60/s"]) } : { thinkTime: "exponential(40ms)" }),
         until: luck.pick(["1200ms", "2s"]),
       },
     ]),
@@ -203,7 +203,7 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
   const formOf = (action: string): JsonSchema =>
     faultForms.find(({ required }) => required!.includes(action))!;
   // Crashes, pauses and reconfigurations interact with the most code, so they get half of the draws.
-  const form = luck.chance(0.5) ? formOf(luck.pick(["crash", "pause", "change"])) : luck.pick(faultForms);
+  const form = luck.chance(0.5) ? formOf(luck.pick(["crash", "pause", "reconfigure"])) : luck.pick(faultForms);
   const replicas = systems.flatMap(({ name, nodes }) => [name, ...nodes]);
   const nodes = luck.chance(0.2) ? [...replicas, ...groups.map((name) => `${name}1`)] : replicas;
   const words = systems.flatMap(({ component: { program } }) => [
@@ -212,7 +212,7 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
     "none",
   ]);
   const fault = drawValue(
-    { ...form, properties: without(form.properties!, ["muted", "every", "until"]) },
+    { ...form, properties: without(form.properties!, ["disabled", "every", "until"]) },
     luck,
     { nodes, words },
   ) as Data;
@@ -222,7 +222,7 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
     ...(luck.chance(0.1) ? { every: "700ms" } : {}),
   };
   if ("load" in fault) return { ...fault, ...timing, load: luck.pick(groups) };
-  if (!("change" in fault)) return { ...fault, ...timing };
+  if (!("reconfigure" in fault)) return { ...fault, ...timing };
   const targets = [
     ...groups.map((name) => ({ name, keys: ["policy"] })),
     ...systems.flatMap(({ name, component: { program } }) =>
@@ -233,7 +233,7 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
   const to = luck
     .subset(keys)
     .map((key) => [key, drawValue(form.properties!["to"]!.properties![key]!, luck, { nodes, words })]);
-  return { ...timing, change: name, to: Object.fromEntries(to) as Data };
+  return { ...timing, reconfigure: name, to: Object.fromEntries(to) as Data };
 }
 
 /** Applies the edits that leave the scenario valid, finding the others by bisection. */

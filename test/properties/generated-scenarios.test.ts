@@ -14,6 +14,14 @@ const batches = Array.from({ length: Math.ceil(RUNS / BATCH) }, (_, index) => [
   FIRST_SEED + Math.min(RUNS, (index + 1) * BATCH) - 1,
 ]);
 
+it("generates services with and without space in their queue", () => {
+  const sizes = Array.from({ length: 300 }, (_, seed) => Object.values(drawScenario(seed).services))
+    .flat()
+    .flatMap(({ program, queueSize }) => (program === "service" && queueSize !== undefined ? queueSize : []));
+  expect(sizes).toContain(0);
+  expect(sizes).toContain(1);
+});
+
 it.each(batches)(
   "generated scenarios %i to %i run without a crash, a hang, a false violation or an impossible metric",
   (first, last) => {

@@ -74,7 +74,7 @@ describe("adding an idle system before the others", () => {
   const ping = components.find(({ name }) => name === "ping")!;
   const withIdle = (data: Generated): Data => ({
     ...data,
-    services: { idle: systemOf(ping, { wait: "1h" }, 10), ...data.services },
+    services: { idle: systemOf(ping, { interval: "1h" }, 10), ...data.services },
   });
 
   it.each(defaults)("changes no result and no event count of $name", ({ data }) => {
@@ -97,7 +97,7 @@ describe("adding an idle system before the others", () => {
       const extended = {
         ...data,
         services: { idle: { program: "single-node" }, ...data.services },
-        clients: { nobody: { calls: "idle", nodes: 2, rate: "1/s", operations: 0 }, ...data.clients },
+        clients: { nobody: { calls: "idle", count: 2, rate: "1/s", maxOperations: 0 }, ...data.clients },
       };
       const [alone, second] = [observe(data, data), observe(extended, data)];
       expect.soft(second["metrics"], JSON.stringify(data)).toEqual(alone["metrics"]);
@@ -125,7 +125,7 @@ describe("a neutral setting", () => {
     const explicit = fields
       .filter(
         ({ path: at, schema }) =>
-          schema.default !== undefined && !["calls", "watches", "latency"].includes(at.at(-1)!),
+          schema.default !== undefined && !["calls", "consumer", "monitor", "latency"].includes(at.at(-1)!),
       )
       .map(({ path: at, schema }) => withValueAt(data, at, schema.default) as Data)
       // The parser rejects a setting that cannot have an effect.
@@ -148,17 +148,18 @@ describe("a neutral setting", () => {
   const INERT: readonly Data[] = [
     { cores: 2 },
     { warmUp: { duration: "1s" } },
-    { start: "0" },
-    { room: 100_000 },
-    { limit: { rate: "1000000/s", burst: 100_000 } },
-    { patience: "1h" },
+    { coldStart: "0" },
+    { maxInFlight: 100_000 },
+    { queueSize: 100_000 },
+    { rateLimit: { rate: "1000000/s", burst: 100_000 } },
+    { queueTimeout: "1h" },
   ];
 
   it.each(INERT)("such as %j changes no result of an overloaded service", (setting) => {
     const overloaded = (settings: Data): Data => ({
       lightcone: 2,
       title: "Overload with cancellation",
-      services: { api: { slots: 2, work: "exponential(20ms)", cancels: true, ...settings } },
+      services: { api: { concurrency: 2, serviceTime: "exponential(20ms)", cancellable: true, ...settings } },
       clients: {
         app: { calls: "api", rate: "150/s", policy: { timeout: "100ms", propagateCancellation: true } },
       },
@@ -187,7 +188,7 @@ describe("adding an idle store with clients", () => {
           },
           network: NETWORK,
           faults: [
-            { at: "1s", "disk-lose": "s0", for: "3s" },
+            { at: "1s", "disk-lose-writes": "s0", for: "3s" },
             { at: "3500ms", crash: "s0", for: "1s" },
           ],
           metrics: ["discarded-writes", "lost-updates"],

@@ -8,26 +8,27 @@ const POLICY = "clients.p.policy";
 const CACHE = { program: "cache", calls: "w", ttl: "100ms" };
 const BALANCER = { program: "load-balancer", calls: "w", timeout: "30ms" };
 const QUEUE = { program: "queue", consumer: "w", visibilityTimeout: "30ms" };
-const BACKEND = { slots: 2, work: "exponential(12ms)", replicas: 2 };
-const BREAKER = { opens: 2, openFor: "60ms" };
+const BACKEND = { concurrency: 2, serviceTime: "exponential(12ms)", replicas: 2 };
+const BREAKER = { consecutiveFailures: 2, openDuration: "60ms" };
 
 /** An option, its value, the system `s`, and the policy of its clients. The siblings of each option may act while it does not. */
 const CASES: readonly (readonly [string, unknown, Data, Data?])[] = [
-  ["services.s.refreshAhead", "80%", { ...CACHE, renews: true }],
-  ["services.s.slidingTtl", true, { ...CACHE, refresh: "80%" }],
+  ["services.s.refreshAhead", "80%", { ...CACHE, slidingTtl: true }],
+  ["services.s.slidingTtl", true, { ...CACHE, refreshAhead: "80%" }],
   ["services.s.retries.onlyIdempotent", true, { ...BALANCER, retries: { most: 2 } }],
-  ["services.s.slowStart", "100ms", { ...BALANCER, ejects: { maxFailures: 3, ejectionDuration: "10s" } }],
-  ["services.s.pause", "20ms", { ...QUEUE, ttl: "10ms" }],
-  ["services.s.maxInFlight", 5, { ...QUEUE, ttl: "20ms" }],
+  ["services.s.slowStart", "100ms", { ...BALANCER, passiveHealthCheck: { maxFailures: 3, ejectionDuration: "10s" } }],
+  ["services.s.redeliveryDelay", "20ms", { ...QUEUE, ttl: "10ms" }],
+  ["services.s.maxLength", 5, { ...QUEUE, ttl: "20ms" }],
   ["services.s.maxDeliveries", 3, QUEUE],
-  ["services.s.late", "refused", { ...QUEUE, ttl: "10ms" }],
-  [`${POLICY}.hedge.atFailure`, false, BACKEND, { timeout: "30ms", hedge: { delay: "10ms" } }],
-  [`${POLICY}.hedge.attempts`, 3, BACKEND, { hedge: { delay: "40ms" } }],
-  [`${POLICY}.retry.onlySafe`, true, BACKEND, { timeout: "30ms", retry: {} }],
-  [`${POLICY}.retry.factor`, 5, BACKEND, { timeout: "40ms", retry: {} }],
-  [`${POLICY}.retry.capLast`, true, BACKEND, { timeout: "40ms", retry: { maxBackoff: "60ms" } }],
-  [`${POLICY}.breaker.atSuccess`, true, BACKEND, { timeout: "30ms", breaker: BREAKER }],
-  [`${POLICY}.breaker.goodCloses`, true, BACKEND, { timeout: "30ms", breaker: BREAKER }],
+  ["services.s.lateAck", "rejected", { ...QUEUE, ttl: "10ms" }],
+  ["services.w.queueSize", 2, BACKEND, { timeout: "30ms" }],
+  [`${POLICY}.hedging.onFailure`, false, BACKEND, { timeout: "30ms", hedging: { delay: "10ms" } }],
+  [`${POLICY}.hedging.maxAttempts`, 3, BACKEND, { hedging: { delay: "40ms" } }],
+  [`${POLICY}.retry.retryMethods`, "safe", BACKEND, { timeout: "30ms", retry: {} }],
+  [`${POLICY}.retry.multiplier`, 5, BACKEND, { timeout: "40ms", retry: {} }],
+  [`${POLICY}.retry.capAfterJitter`, true, BACKEND, { timeout: "40ms", retry: { maxBackoff: "60ms" } }],
+  [`${POLICY}.circuitBreaker.compat.evaluateOnSuccess`, true, BACKEND, { timeout: "30ms", circuitBreaker: BREAKER }],
+  [`${POLICY}.circuitBreaker.compat.closeOnLateSuccess`, true, BACKEND, { timeout: "30ms", circuitBreaker: BREAKER }],
 ];
 
 const FAULTS = [[], [{ at: "100ms", for: "200ms", crash: ["w1"] }]];

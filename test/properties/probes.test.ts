@@ -5,7 +5,7 @@ import { metricsOf, runOf, script } from "../services/answers-of.ts";
 
 /** Metrics and measures of resources and of backend health, which probes do affect. */
 const PHYSICAL =
-  /utilization|busy|^time (of|in) (slots|cores|checks)$|^(slots|room|checked|alive|ejections|burst in use|members|rebalances)$/;
+  /utilization|\bactive$|^time (of|in) (slots|cores|checks)$|^(slots|room|checked|healthy|ejections|burst in use|members|rebalances)$/;
 
 const NAMES = metrics
   .filter(({ name, isSampled }) => isSampled && !PHYSICAL.test(name))
@@ -28,7 +28,7 @@ const BACKS = [
   "serviceTime: 30ms, concurrency: 8, cores: 1, cpuPerEvent: 10ms",
   "serviceTime: 30ms, loadShedding: { algorithm: codel }",
   "program: cache, calls: db, serviceTime: 30ms",
-  "program: queue, calls: db",
+  "program: queue, consumer: db",
   "program: stream, consumerGroups: { g: { consumer: db } }",
 ];
 
@@ -61,7 +61,7 @@ it.each(FRONTS.flatMap((front) => BACKS.map((back) => [front, back])))(
 it("does not dilute wasted work with the responses to health checks", () => {
   // Both writes outlast the balancer's timeout, and no check does.
   const services = `s: { program: load-balancer, calls: back, timeout: 100ms, retries: 0, ${CHECKS} }
-requeue: { concurrency: 4, serviceTime: 1ms, calls: db }
+back: { concurrency: 4, serviceTime: 1ms, calls: db }
 db: { serviceTime: 200ms }`;
   const writes = script(["write: [x, 1]", "write: [x, 2]"]);
   expect(metricsOf(["late-responses", "wasted-work"], services, writes, "", "3s")).toEqual([2, 1]);

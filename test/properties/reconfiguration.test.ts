@@ -8,7 +8,7 @@ import { components, servicesOf, tryParse } from "./components.ts";
 import { drawValue, format, formsOf, type Data } from "./draw-value.ts";
 
 const changeable = formsOf(format.properties!["faults"]!.items as JsonSchema).find(({ required }) =>
-  required!.includes("change"),
+  required!.includes("reconfigure"),
 )!.properties!["to"]!.properties!;
 
 /** Returns every value of an enumeration, or `count` values drawn from any other schema. */
@@ -30,7 +30,7 @@ function drains(services: Data, client: Data, change: Data): boolean {
     lightcone: 2,
     title: "A reconfiguration under load",
     services,
-    clients: { app: { calls: "s0", rate: "200/s", operations: 100, ...client } },
+    clients: { app: { calls: "s0", rate: "200/s", maxOperations: 100, ...client } },
     faults: [{ at: "300ms", ...change }],
     run: { until: "10min" },
   };
@@ -70,7 +70,7 @@ it.each(settings)("changing $name from any value to any other ends every request
       drains(
         servicesOf([component], options),
         { policy: { timeout: "1min" } },
-        { change: "s0", to: { [key]: value } },
+        { reconfigure: "s0", to: { [key]: value } },
       ),
     ),
   );
@@ -82,9 +82,9 @@ it("changing a client's policy from any policy to any other ends every request",
   const [before, after] = ["before", "after"].map((name) => valuesOf(changeable["policy"]!, count, name));
   const accepted = before!.filter((policy, index) =>
     drains(
-      { s0: { work: "10ms" } },
+      { s0: { serviceTime: "10ms" } },
       { policy },
-      { change: "app", to: { policy: after![index % after!.length] } },
+      { reconfigure: "app", to: { policy: after![index % after!.length] } },
     ),
   );
   expect(accepted.length).toBeGreaterThan(count / 2);

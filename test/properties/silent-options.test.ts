@@ -13,24 +13,24 @@ import type { Data } from "./draw-value.ts";
 /** By subject: the options that leave a healthy run unchanged without a report. */
 const EXCEPTIONS: Record<string, readonly string[]> = {
   // These change what is measured: the error budget, utilization, and the numbers of acknowledged and retained messages.
-  clients: ["objective", "priorRate"],
+  clients: ["slo", "priorRate"],
   ...Object.fromEntries(
-    workloads.slice(1).map(({ name }) => [`${name} clients`, ["objective", "priorRate"]]),
+    workloads.slice(1).map(({ name }) => [`${name} clients`, ["slo", "priorRate"]]),
   ),
-  service: ["slots"],
+  service: ["concurrency"],
   stream: ["retention"],
-  queue: ["acknowledges"],
+  queue: ["delivery"],
   // These change the timestamps in every message, although no decision differs.
   clocks: ["clock"],
   quorum: ["versions"],
 };
 
 /** These define the scenario's structure or select a bundle of other options. */
-const SKIPPED = /\.(calls|program|kind|like|nodes|replicas|script|overrides|nodeOptions|directory)$/;
+const SKIPPED = /\.(calls|consumer|program|kind|preset|nodes|count|replicas|script|overrides|nodeOptions|discovery)$/;
 
 const CLIENTS = { calls: "s", rate: "100/s", keys: 8 };
 const PRODUCERS = { ...CLIENTS, mix: { write: 1 } };
-const BACKEND = { slots: 8, work: "exponential(2ms)", replicas: 2 };
+const BACKEND = { concurrency: 8, serviceTime: "exponential(2ms)", replicas: 2 };
 
 /** A healthy scenario in which clients call the system `s`. */
 function scenarioOf(s: Data, p: Data = CLIENTS, others: Data = {}): Data {
@@ -65,7 +65,7 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
     ["services", "m", "options"],
   ],
   ...Object.fromEntries(
-    ["clocks", "ping", "two-phase"].map((program) => [
+    ["clocks", "ping", "two-phase-commit"].map((program) => [
       program,
       [{ ...scenarioOf({ program }), clients: undefined }, [...S, "options"]],
     ]),
@@ -74,7 +74,7 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
     scenarioOf({ program: "single-node", nodes: 1, options: { cdc: { to: "w" } } }, CLIENTS, {
       w: BACKEND,
     }),
-    [...S, "options", "publishes"],
+    [...S, "options", "cdc"],
   ],
   ...Object.fromEntries(
     workloads.slice(1).map(({ name: kind }) => {
@@ -88,7 +88,7 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
   ),
   clients: [scenarioOf(BACKEND), ["clients", "p"]],
   service: [scenarioOf({ ...BACKEND, calls: "w" }, CLIENTS, { w: BACKEND }), S],
-  balancer: [scenarioOf({ program: "load-balancer", calls: "w" }, CLIENTS, { w: BACKEND }), S],
+  "load-balancer": [scenarioOf({ program: "load-balancer", calls: "w" }, CLIENTS, { w: BACKEND }), S],
   cache: [scenarioOf({ program: "cache", calls: "w" }, CLIENTS, { w: BACKEND }), S],
   "cache with a TTL": [
     scenarioOf({ program: "cache", calls: "w", ttl: "400ms" }, CLIENTS, { w: BACKEND }),
@@ -100,7 +100,7 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
   ],
   queue: [scenarioOf({ program: "queue", consumer: "w" }, { ...PRODUCERS, keys: 1 }, { w: BACKEND }), S],
   stream: [
-    scenarioOf({ program: "stream", partitions: 4, consumerGroups: { g: { calls: "w" } } }, PRODUCERS, {
+    scenarioOf({ program: "stream", partitions: 4, consumerGroups: { g: { consumer: "w" } } }, PRODUCERS, {
       w: BACKEND,
     }),
     S,

@@ -5,7 +5,7 @@ import { open } from "../scenario/open.ts";
 
 const STREAM =
   "program: stream, partitions: 6, consumerGroups: { g: { consumer: w, sessionTimeout: 3s, rebalanceDuration: 100ms } }";
-const QUEUE = "program: queue, calls: w, prefetch: 3, visibilityTimeout: 2s";
+const QUEUE = "program: queue, consumer: w, prefetch: 3, visibilityTimeout: 2s";
 const BALANCER = "program: load-balancer, calls: w, healthCheck: { interval: 500ms, timeout: 200ms }";
 const RULES = [
   "round-robin",

@@ -10,30 +10,34 @@ const NEVER = "1h";
 
 /** By the end of a setting's path: a value, or the fields of one, with which it cannot act. The first valid one is used. Other settings are removed. */
 const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
+  [/(hedging\.delay|(bulkhead|connections)\.queueTimeout|retry\.maxBackoff)$/, NEVER],
   [
-    /([tT]imeout|resend|giveUp|inquiry|deadline|ttl|absent|lease|retention|session|maxPoll|idempotency|maxSkew)$/,
+    /([tT]imeout|latencyThreshold|retransmitInterval|deadline|ttl|negativeTtl|retention|maxPollInterval|idempotency|maxSkew)$/,
     NEVER,
     undefined,
   ],
-  [/(groups\.\w+\.retry|pause|replay|slowStart)$/, NEVER],
-  [/(hedge\.after|(room|connections)\.wait|retry\.upTo)$/, NEVER],
-  [/(retry\.attempts|hedge\.attempts)$/, 100],
-  [/expiries$/, 100_000, 1_000],
+  [/(retryBackoff|redeliveryDelay|rebalanceDuration|replayTime|slowStart)$/, NEVER],
+  [/(retry|hedging)\.maxAttempts$/, 100],
+  [/maxStalledCount$/, 100_000, 1_000],
   // Any jitter uses the same random draws.
-  [/jitter$/, "0.001%"],
-  [/breaker\.of$/, NEVER],
-  [/retry$/, { attempts: 1 }, undefined],
+  [/(jitter|ttlJitter)$/, "0.001%"],
+  [/circuitBreaker\.window$/, NEVER],
+  [/retry$/, { maxAttempts: 1 }, undefined],
   [/retries$/, 0],
-  [/budget$/, { tokens: 1_000_000 }],
-  [/breaker$/, { opens: 1_000_000 }, { opens: 1_000 }],
-  [/limit$/, "1000000/s"],
-  [/(room|connections|entries|deliveries|snapshots|maxBatch|batch)$/, 100_000, 1_000],
-  [/checks$/, { down: 1_000_000 }],
-  [/ejects$/, { failures: 1_000_000 }],
-  [/contention$/, { at: 1_000_000 }],
+  [/retryBudget$/, { maxTokens: 1_000_000 }],
+  [/circuitBreaker$/, { consecutiveFailures: 1_000_000 }, { consecutiveFailures: 1_000 }],
+  [/rateLimit$/, "1000000/s"],
+  [
+    /(maxInFlight|queueSize|bulkhead|maxLength|connections|capacity|maxDeliveries|snapshotEvery|maxBatch)$/,
+    100_000,
+    1_000,
+  ],
+  [/healthCheck$/, { unhealthyThreshold: 1_000_000 }],
+  [/passiveHealthCheck$/, { maxFailures: 1_000_000 }],
+  [/contention$/, { halfSpeedAt: 1_000_000 }],
   [/cores$/, 100_000],
-  [/(?<!breaker)\.slots$/, 1_000],
-  [/queue$/, "fifo"],
+  [/concurrency$/, 1_000],
+  [/queueDiscipline$/, "fifo"],
 ];
 
 function run(data: Data) {
@@ -55,10 +59,12 @@ function loosen(data: Data, setting: string) {
   const current = path.reduce<unknown>((value, key) => (value as Data)[key], data);
   const [, ...others] = LOOSE.find(([pattern]) => pattern.test(setting)) ?? [/./, undefined];
   // A scaled distribution uses the same random draws.
-  const candidates = setting.endsWith("patience") ? [String(current).replaceAll("ms", "s")] : others;
+  const candidates = /((?<!bulkhead|connections)\.queue|dependency|participant)Timeout$/.test(setting)
+    ? [String(current).replaceAll("ms", "s")]
+    : others;
   for (const candidate of candidates) {
     // Health checks are requests, so their schedule must stay the same.
-    const value = setting.endsWith("checks") ? { ...(current as Data), ...(candidate as Data) } : candidate;
+    const value = setting.endsWith("healthCheck") ? { ...(current as Data), ...(candidate as Data) } : candidate;
     const result = run(withValueAt(data, path, value) as Data);
     if (result !== undefined) return result;
   }

@@ -7,7 +7,7 @@ import { answersOf, metricsOf, runOf, script } from "../services/answers-of.ts";
 it.each([false, true])(
   "a breaker without trial calls closes after its open duration (whenAsked: %s)",
   (whenAsked) => {
-    const policy = `policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 1, openDuration: 1500ms, halfOpenCalls: 0, whenAsked: ${whenAsked} } }`;
+    const policy = `policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 1, openDuration: 1500ms, halfOpenCalls: 0, compat: { lazyHalfOpen: ${whenAsked} } } }`;
     const clients = script(["read: a", "read: b", "read: c", "read: d"], policy);
     expect(
       answersOf("s: { serviceTime: 0 }", clients, "faults: [{ at: 900ms, pause: s, for: 300ms }]"),
@@ -57,7 +57,7 @@ describe("a timeout around a bulkhead", () => {
     const clients = script(
       ["read: a"],
       policy(
-        "timeout: 100ms, timeoutMultipliers: [1, 4], retry: { initialBackoff: 1ms, jitter: 100% }, room: 1",
+        "timeout: 100ms, timeoutMultipliers: [1, 4], retry: { initialBackoff: 1ms, jitter: 100% }, bulkhead: 1",
       ),
     );
     expect(answersOf("s: { concurrency: 9, serviceTime: constant(300ms) }", clients)).toEqual([["a", 1401]]);
@@ -69,7 +69,7 @@ describe("a timeout around a bulkhead", () => {
   ])("is independent of a queue timeout of %s", (wait, expected) => {
     const clients = script(
       ["read: a", "read: b"],
-      policy(`timeout: 9s, room: { maxConcurrent: 1, queueSize: 1, queueTimeout: ${wait} }`),
+      policy(`timeout: 9s, bulkhead: { maxConcurrent: 1, queueSize: 1, queueTimeout: ${wait} }`),
     );
     expect(answersOf("s: { serviceTime: constant(1500ms) }", clients)).toContainEqual(expected);
   });
@@ -89,12 +89,12 @@ it("a retry joins a bulkhead's queue at the end", () => {
   ]);
 });
 
-describe.each(["breaker, limit", "breaker, retry", "breaker, limit, retry"])("with order [%s]", (order) => {
+describe.each(["circuitBreaker, rateLimit", "circuitBreaker, retry", "circuitBreaker, rateLimit, retry"])("with order [%s]", (order) => {
   it.each([
     [false, "client-rate-limited"],
     [true, "circuit-open"],
-  ])("a breaker counts rejections by the rate rateLimit: %s", (countsFull, error) => {
-    const policy = `policy: { rateLimit: 1/min, retry: {}, circuitBreaker: { consecutiveFailures: 1, countsFull: ${countsFull} }, order: [${order}] }`;
+  ])("a breaker counts rejections by the rate limit: %s", (countsFull, error) => {
+    const policy = `policy: { rateLimit: 1/min, retry: {}, circuitBreaker: { consecutiveFailures: 1, compat: { countLocalRejections: ${countsFull} } }, order: [${order}] }`;
     expect(
       answersOf("s: { serviceTime: 0 }", script(["read: a", "read: b", "read: c"], policy)).at(-1),
     ).toEqual(["c", 3000, error]);
@@ -133,10 +133,10 @@ describe("adaptive throttling", () => {
 });
 
 it.each<[Parameters<typeof callPolicy.parse>[0], string]>([
-  [{ limit: { rate: "1.5/s", algorithm: "sliding-log" } }, "such as 3/2s"],
-  [{ like: "rate-limiter-flexible" }, "requires `rate`"],
-  [{ like: "kafkajs", retry: { multiplier: "linear" } }, "`factor` must be a number"],
-  [{ breaker: { consecutiveFailures: 5, window: 3 } }, "never opens"],
+  [{ rateLimit: { rate: "1.5/s", algorithm: "sliding-log" } }, "such as 3/2s"],
+  [{ preset: "rate-limiter-flexible" }, "requires `rate`"],
+  [{ preset: "kafkajs", retry: { multiplier: "linear" } }, "`multiplier` must be a number"],
+  [{ circuitBreaker: { consecutiveFailures: 5, window: 3 } }, "never opens"],
 ])("rejects the policy %j", (policy, problem) => {
   expect(callPolicy.safeParse(policy).error?.issues[0]?.message).toContain(problem);
 });

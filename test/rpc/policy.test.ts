@@ -6,7 +6,7 @@ import { LoneCaller } from "./lone-caller.ts";
 type Written = Parameters<typeof callPolicy.parse>[0];
 
 const withPolicy = (policy: Written): LoneCaller => new LoneCaller({ policy: callPolicy.parse(policy) });
-const retry = { attempts: 3, wait: "100us", factor: 2, jitter: "100%" };
+const retry = { maxAttempts: 3, initialBackoff: "100us", multiplier: 2, jitter: "100%" };
 const failed = { session: 4, id: 1, outcome: "fail", error: "error" } as const;
 
 describe("a call under a policy", () => {
@@ -36,8 +36,8 @@ describe("a call under a policy", () => {
   });
 
   it("spreads its waits by the kind of jitter that the policy names", () => {
-    const waitsOf = (jitter: string, upTo = "20s"): number[] => {
-      const policy = callPolicy.parse({ retry: { initialBackoff: "10ms", multiplier: 3, jitter, upTo } });
+    const waitsOf = (jitter: string, maxBackoff = "20s"): number[] => {
+      const policy = callPolicy.parse({ retry: { initialBackoff: "10ms", multiplier: 3, jitter, maxBackoff } });
       return [0, 0.5, 0.999].map((spread) => retryBackoffUs(policy.retry!, 2, false, 20_000, spread, 0));
     };
     expect(waitsOf("50%..100%")).toEqual([15_000, 22_500, expect.closeTo(29_985)]);
@@ -115,10 +115,10 @@ describe("a call under a policy", () => {
 });
 
 describe("hedges", () => {
-  const hedge = { after: "50us", attempts: 3 };
+  const hedging = { delay: "50us", maxAttempts: 3 };
 
   it("are sent to other nodes while there is no answer, and the first answer counts", () => {
-    const lone = withPolicy({ hedge });
+    const lone = withPolicy({ hedging });
     lone.begin("read");
     lone.fire("timeout");
     lone.fire("timeout");
@@ -129,7 +129,7 @@ describe("hedges", () => {
   });
 
   it("follow a failure at once, and the call fails with the last of them", () => {
-    const lone = withPolicy({ hedge });
+    const lone = withPolicy({ hedging });
     lone.begin("read");
     expect(lone.hear(0, { ...failed, attempt: 1 })).toBeUndefined();
     expect(lone.hear(1, { ...failed, attempt: 2 })).toBeUndefined();
@@ -172,7 +172,7 @@ describe("the layers of a caller", () => {
   });
 
   it("see each attempt inside of the retries, and each call outside of them", () => {
-    const breaker = { opens: 2, openFor: "1s" };
+    const circuitBreaker = { consecutiveFailures: 2, openDuration: "1s" };
     const failAll = (lone: LoneCaller): string => {
       lone.begin("read");
       for (const attempt of [1, 2]) {
@@ -181,9 +181,9 @@ describe("the layers of a caller", () => {
       }
       return lone.caller.layers!.breaker!.state;
     };
-    const twice = { ...retry, attempts: 2 };
-    expect(failAll(withPolicy({ retry: twice, breaker }))).toBe("open");
-    expect(failAll(withPolicy({ retry: twice, breaker, order: ["circuitBreaker", "retry"] }))).toBe("closed");
+    const twice = { ...retry, maxAttempts: 2 };
+    expect(failAll(withPolicy({ retry: twice, circuitBreaker }))).toBe("open");
+    expect(failAll(withPolicy({ retry: twice, circuitBreaker, order: ["circuitBreaker", "retry"] }))).toBe("closed");
   });
 
   it("let retries through only while the budget pays for them", () => {
@@ -192,6 +192,6 @@ describe("the layers of a caller", () => {
     lone.hear(0, { ...failed, attempt: 1 });
     lone.fire("backoff");
     expect(lone.hear(1, { ...failed, attempt: 2 })).toMatchObject({ type: "fail" });
-    expect(lone.caller.layers).toMatchObject({ counts: { retryBudget: 1 }, retryBudget: { maxTokens: 2 } });
+    expect(lone.caller.layers).toMatchObject({ counts: { retryBudget: 1 }, budget: { tokens: 2 } });
   });
 });

@@ -60,8 +60,8 @@ describe("links", () => {
   });
 
   it("keeps the latencies of the kinds that an override does not name", () => {
-    const latencyOf = { A: distribution("7ms"), B: distribution("8ms") };
-    const network = networkOf({ latencyOf }, { latencyOf: { B: distribution("9ms") } });
+    const latencyByMessage = { A: distribution("7ms"), B: distribution("8ms") };
+    const network = networkOf({ latencyByMessage }, { latencyByMessage: { B: distribution("9ms") } });
     const delays = ["A", "B"].map((kind) => (network.route(0, 1, 0, kind, 100), network.delayUs));
     expect(delays).toEqual([7000, 9000]);
   });
@@ -79,15 +79,15 @@ describe("links", () => {
   });
 
   it("describes a reconfiguration with its values", () => {
-    const settings = { slots: 8, work: { kind: "constant", us: 40_000 }, limit: { calls: 100, perUs: 1e6 } };
+    const settings = { concurrency: 8, serviceTime: { kind: "constant", us: 40_000 }, rateLimit: { calls: 100, perUs: 1e6 } };
     expect(describeFault({ do: "reconfigure", nodes: ["s"], settings })).toBe(
-      "change s: slots 8, work 40ms, limit 100/s",
+      "reconfigure s: concurrency 8, serviceTime 40ms, rateLimit 100/s",
     );
   });
 
   it("does not describe a small probability as 0%", () => {
     expect(describeFault({ do: "packet-loss", from: ["a"], to: ["b"], probability: 1e-4 })).toBe(
-      "lossy a to b 0.01%",
+      "packet-loss a to b 0.01%",
     );
   });
 });

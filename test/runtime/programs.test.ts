@@ -13,8 +13,8 @@ function nodeOf(name: string, program: string, options: unknown = {}): NodeSpec 
 /** A store of three nodes beside two services, one of which is called, with all the store's invariants on. */
 function run(store: string): Cluster {
   const nodes: NodeSpec[] = [
-    nodeOf("s1", "service", { work: "1ms" }),
-    { ...nodeOf("s2", "service", { work: "1ms" }), group: "called" },
+    nodeOf("s1", "service", { serviceTime: "1ms" }),
+    { ...nodeOf("s2", "service", { serviceTime: "1ms" }), group: "called" },
     ...["n1", "n2", "n3"].map((name) => nodeOf(name, store)),
     {
       name: "caller",

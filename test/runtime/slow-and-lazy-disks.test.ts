@@ -36,7 +36,7 @@ it("a disk that is written out every so often loses what it acknowledged since, 
 it("loses all when power fails before it is written out, and nothing when each sync is real", () => {
   const never = resultOf(open(POWER.replace("FLUSH", "1min"))).metrics;
   expect(never["discarded-writes"]).toBe(never["writes-ok"]);
-  expect(resultOf(open(POWER.replace(", flush: FLUSH", ""))).metrics["discarded-writes"]).toBe(0);
+  expect(resultOf(open(POWER.replace(", flushInterval: FLUSH", ""))).metrics["discarded-writes"]).toBe(0);
 });
 
 it("does not flush a stalled disk until the stall ends", () => {

@@ -19,9 +19,9 @@ ${rest}`;
   return simulation.result({ countsDiscarded: true });
 }
 
-const QUEUE = "program: queue, calls: w";
+const QUEUE = "program: queue, consumer: w";
 const cache = (delay: string): string =>
-  `program: cache, calls: w, writePolicy: write-behind, delay: ${delay}`;
+  `program: cache, calls: w, writePolicy: write-behind, flushInterval: ${delay}`;
 const stream = (group = ""): string =>
   `program: stream, partitions: 1, consumerGroups: { g: { consumer: w, ${group} } }`;
 const PUBLISHER = "program: single-node, nodes: 1, options: { cdc: { to: w } }";
@@ -53,8 +53,8 @@ describe("acknowledged work without a store behind it", () => {
       `${QUEUE}, delivery: at-most-once, prefetch: 3, visibilityTimeout: 2s`,
       "{ at: 2s, crash: w }",
     ],
-    ["a session expires", stream("commit: before, inFlight: 3, session: 3s"), "{ at: 2s, crash: w }"],
-    ["a stream crashes", stream("commit: before, inFlight: 3"), "{ at: 2s, crash: q, for: 10s }"],
+    ["a session expires", stream("commit: before, maxPollRecords: 3, sessionTimeout: 3s"), "{ at: 2s, crash: w }"],
+    ["a stream crashes", stream("commit: before, maxPollRecords: 3"), "{ at: 2s, crash: q, for: 10s }"],
   ])("is unconfirmed if %s", (_, front, faults) => {
     expect(run(front, faults, "serviceTime: 3s, concurrency: 3").summary).toMatchObject({
       status: "unknown",
@@ -92,7 +92,7 @@ describe("acknowledged work without a store behind it", () => {
   });
 
   it("is not pending before its delay is over", () => {
-    expect(run(`${QUEUE}, delay: 1h`, "").summary).toMatchObject(CLEAN);
+    expect(run(`${QUEUE}, deliveryDelay: 1h`, "").summary).toMatchObject(CLEAN);
     expect(run(cache("1h"), "").summary).toMatchObject(CLEAN);
   });
 });
@@ -103,7 +103,7 @@ describe("a consumer with `commit: before` whose session expires", () => {
     ["loses its messages if it restarts", "crash: w, for: 8s", 3],
     ["may still process its messages while it is silent", "pause: w", null],
   ])("%s", (_, fault, lost) => {
-    const front = stream("commit: before, inFlight: 3, session: 3s");
+    const front = stream("commit: before, maxPollRecords: 3, sessionTimeout: 3s");
     const result = run(
       front,
       `{ at: 2s, ${fault} }`,

@@ -44,7 +44,7 @@ describe("clients whose policy is changed while they run", () => {
     expect(served(storm, three, "12/s")[5]).toBe(0);
     for (const policy of [
       "{ timeout: 1s }",
-      "{ timeout: 1s, retry: { maxAttempts: 3 }, budget: { maxTokens: 10 } }",
+      "{ timeout: 1s, retry: { maxAttempts: 3 }, retryBudget: { maxTokens: 10 } }",
     ]) {
       const cured = served(
         `${storm}, { at: 16s, reconfigure: people, to: { policy: ${policy} } }`,
@@ -95,5 +95,5 @@ run: { until: 2s }
 `,
     "typo.yaml",
   );
-  expect(parsed.ok ? [] : parsed.error.map(({ problem }) => problem)).toEqual(['unknown late "ignored"']);
+  expect(parsed.ok ? [] : parsed.error.map(({ problem }) => problem)).toEqual(['unknown lateAck "ignored"']);
 });

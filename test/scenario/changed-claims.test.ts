@@ -25,7 +25,7 @@ function parse(set: readonly SettingText[]): Scenario {
 }
 
 it.each<[string, readonly SettingText[], string]>([
-  ["a changed setting", [["work", "20ms"]], "Condition of a claim is not met with the changed settings"],
+  ["a changed setting", [["serviceTime", "20ms"]], "Condition of a claim is not met with the changed settings"],
   ["the settings of its `with`", WITH, "Claim is false"],
   ["its `with` and another seed", [...WITH, ["seed", "2"]], "Claim is false"],
   ["its `with` and an unchanged value", [...WITH, ["network.latency", "1ms"]], "Claim is false"],
@@ -48,11 +48,11 @@ it("compares a series of edits with the original scenario", () => {
     if (changed.ok) recipe = changed.value;
     return recipe.scenario.claims[0]!.isForOtherSettings === true;
   };
-  expect([after("work", "20ms"), after("title", "Other"), after("work", "5ms")]).toEqual([true, true, false]);
+  expect([after("serviceTime", "20ms"), after("title", "Other"), after("serviceTime", "5ms")]).toEqual([true, true, false]);
 });
 
 it("quotes the condition of an undecided claim, not its text, if the settings have changed", () => {
-  const run = createRun(parse([["work", "1s"]]));
+  const run = createRun(parse([["serviceTime", "1s"]]));
   run.advance();
   const { summary } = run.result();
   expect([summary, ...summary.others].at(-1)).toMatchObject({

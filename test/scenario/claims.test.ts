@@ -186,6 +186,6 @@ describe("an expression that makes no sense", () => {
     const places = parsed.ok
       ? []
       : parsed.error.map(({ line, column, problem }) => `${line}:${column} ${problem}`);
-    expect(places).toEqual(['6:37 "one" is not a number', '8:25 "n4" is not a node']);
+    expect(places).toEqual(['6:45 "one" is not a number', '8:25 "n4" is not a node']);
   });
 });

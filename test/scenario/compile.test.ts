@@ -39,12 +39,12 @@ workload: { clients: 2, thinkTime: 1s, target: b, overrides: { c2: { target: sti
     ]);
     expect(spec.nodes[0]).toMatchObject({
       costUs: 10,
-      options: { heartbeatUs: 40_000, electionTimeoutUs: [150_000, 300_000] },
+      options: { heartbeatIntervalUs: 40_000, electionTimeoutUs: [150_000, 300_000] },
     });
     expect(spec.nodes[1]).toMatchObject({
       clockOffsetUs: -5_000,
       driftPpm: 100,
-      options: { heartbeatUs: 40_000, electionTimeoutUs: [1_000_000, 2_000_000] },
+      options: { heartbeatIntervalUs: 40_000, electionTimeoutUs: [1_000_000, 2_000_000] },
     });
     expect(spec.nodes[2]).toMatchObject({ clockOffsetUs: 1_000_000, options: { target: 1 } });
     expect(spec.nodes[3]).toMatchObject({ options: { target: "sticky" } });
@@ -175,7 +175,7 @@ workload: { thinkTime: 1s }
       { do: "disk-stall", nodes: ["n1"], forUs: 1_000_000 },
       { do: "disk-lose-writes", nodes: ["n1"] },
       { do: "slow-node", nodes: ["n1"], costUs: 1_000, factor: 1 },
-      { do: "admin", nodes: ["leader"], request: "transfer-leadership", about: ["n2"] },
+      { do: "admin", nodes: ["leader"], request: "transfer-leadership", target: ["n2"] },
       { do: "operation", nodes: ["c1"], f: "cas", key: "x", value: [7, "nine"] },
       { do: "drop-message", from: ["n1"], to: ["n2"], sentUs: 900_000, type: "AppendEntries", nth: 2 },
       { do: "delay-message", from: ["n1"], to: ["c1"], sentUs: 999_999, byUs: 50_000 },
@@ -194,7 +194,7 @@ describe("a nemesis", () => {
 
   it("strikes between its beginning and its end, lets go by then, and leaves a quiet tail", () => {
     for (const seed of ["1", "2", "3", "4", "5"]) {
-      const plan = planOf("{ from: 2s, quiet: 3s, every: exponential(200ms), for: exponential(2s) }", seed);
+      const plan = planOf("{ from: 2s, quietPeriod: 3s, every: exponential(200ms), for: exponential(2s) }", seed);
       const tail = plan.slice(-3);
       expect(tail.map(({ atUs, fault }) => [atUs, fault.do])).toEqual([
         [7_000_000, "heal"],
@@ -230,7 +230,7 @@ describe("a nemesis", () => {
   });
 
   it("leaves nobody slow, down, stalled or adrift in the quiet tail, however its faults overlapped", () => {
-    const kinds = "[crash, pause, isolate, slow, slow-node, clock-drift, disk-stall]";
+    const kinds = "[crash, pause, isolate, slow-link, slow-node, clock-drift, disk-stall]";
     const nemesis = `{ kinds: ${kinds}, every: exponential(50ms), for: exponential(3s), until: 5s }`;
     const run = createRun(open(`${HEAD}cluster: { program: raft, nodes: 3 }\nnemesis: ${nemesis}\n`));
     run.advance();

@@ -21,7 +21,7 @@ function warningsFor(text: string): string[] {
 }
 
 describe.each([
-  ["deduplicates", QUEUE, true],
+  ["deduplicationWindow", QUEUE, true],
   ["idempotency", SERVICE, false],
 ])("`%s`", (option, services, coversCas) => {
   it.each(["write: [x, 1]", "cas: [x, null, 1]", "delete: x", "write: [x, null]"])(

@@ -25,7 +25,7 @@ const BANK = "bank: { nodes: 1, program: single-node }";
 const step = (atMs: number, value: number, key = "k"): string =>
   `{ at: ${atMs}ms, client: c, write: [${key}, ${value}] }`;
 const people = (...steps: string[]): string =>
-  `people: { calls: s, nodes: [c], script: [${steps.join(", ")}] }`;
+  `people: { calls: s, count: [c], script: [${steps.join(", ")}] }`;
 
 describe("the fate of updates behind a queue", () => {
   it("is good where nothing happens", () => {
@@ -92,7 +92,7 @@ describe("the fate of updates behind a queue", () => {
 
   it("is judged for each system that clients call, although both lead to one store", () => {
     const both = `s: { program: queue, consumer: bank }, db: { nodes: 1, program: single-node, options: { cdc: bank } }, ${BANK}`;
-    const others = "others: { calls: db, nodes: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }";
+    const others = "others: { calls: db, count: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }";
     expect(judged(both, `${people(step(1000, 1))}, ${others}`).map(([verdict]) => verdict)).toEqual(
       CHECKS.map(() => "valid"),
     );
@@ -443,7 +443,7 @@ it.each([
   const [delivered] = judged(
     "s: { program: single-node, nodes: 1, options: { cdc: view } }, view: { program: single-node, nodes: 1 }",
     `${people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 1, 2] }")},
-  other: { calls: view, nodes: [d], script: [{ at: 2s, client: d, write: [k, ${value}] }] }`,
+  other: { calls: view, count: [d], script: [{ at: 2s, client: d, write: [k, ${value}] }] }`,
   );
   expect(delivered).toEqual(expected);
 });
@@ -463,7 +463,7 @@ it.each(["[bank, full, slow]", "[bank, [full, slow]]"])(
     const [delivered] = judged(
       `s: { serviceTime: 1ms, concurrency: 9, calls: ${calls}, policy: { timeout: 1h } }, ${BANK},
   full: { program: queue, consumer: u, maxLength: 1, overflow: drop-newest, deliveryDelay: 2s }, u: { program: single-node, nodes: 1 },
-  slow-link: { serviceTime: 1min, concurrency: 9, calls: v }, v: { program: single-node, nodes: 1 }`,
+  slow: { serviceTime: 1min, concurrency: 9, calls: v }, v: { program: single-node, nodes: 1 }`,
       people(step(1000, 1), step(2000, 2)).replace("calls: s", "calls: s, retry: false"),
     );
     expect(delivered).toEqual(["invalid", "write k 2 (at 2 s) lost in u"]);
@@ -474,7 +474,7 @@ it("finds a compare-and-set that fails in its first store and succeeds in the ne
   const [delivered] = judged(
     "s: { program: single-node, nodes: 1, options: { cdc: view } }, view: { program: single-node, nodes: 1 }",
     `${people("{ at: 3s, client: c, cas: [k, 1, 2] }")},
-  other: { calls: view, nodes: [d], script: [{ at: 2s, client: d, write: [k, 1] }] }`,
+  other: { calls: view, count: [d], script: [{ at: 2s, client: d, write: [k, 1] }] }`,
   );
   expect(delivered).toEqual(["invalid", "cas s/k 1 to 2 (at 3 s) lost in s"]);
 });
@@ -504,7 +504,7 @@ describe("an update that a service holds behind an at-most-once queue", () => {
       faults,
     )[0];
   const LOST = ["invalid", "write k 1 (at 1 s) lost in bank"];
-  const DROPPING = "packet-loss: { program: queue, consumer: bank, deliveryDelay: 2s, durable: false }";
+  const DROPPING = "lossy: { program: queue, consumer: bank, deliveryDelay: 2s, durable: false }";
 
   it("is pending while the call is retried", () => {
     const worker =
@@ -521,7 +521,7 @@ describe("an update that a service holds behind an at-most-once queue", () => {
   ])("is lost if only reads can reach the store through the rest of %s", (calls, slowCalls) => {
     expect(
       behindQueue(
-        `w: { serviceTime: 1ms, calls: ${calls}, policy: { timeout: 1h } }, ${DROPPING}, slow-link: { serviceTime: 1h, ${slowCalls} }`,
+        `w: { serviceTime: 1ms, calls: ${calls}, policy: { timeout: 1h } }, ${DROPPING}, slow: { serviceTime: 1h, ${slowCalls} }`,
         "{ at: 2s, crash: lossy, for: 1s }",
       ),
     ).toEqual(LOST);
@@ -531,7 +531,7 @@ describe("an update that a service holds behind an at-most-once queue", () => {
     const worker =
       "w: { serviceTime: 1ms, calls: [[{ to: down, policy: { timeout: 1s } }, slow], bank], policy: { timeout: 1h } }";
     expect(
-      behindQueue(`${worker}, initiallyDown: { serviceTime: 1h }, slow-link: { serviceTime: 1h }`),
+      behindQueue(`${worker}, down: { serviceTime: 1h }, slow: { serviceTime: 1h }`),
     ).toEqual(LOST);
   });
 });
@@ -541,7 +541,7 @@ it.each(["100ms", "1s"])(
   (delay) => {
     const [delivered] = judged(
       `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: ${delay} }, bank: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
-      `people: { calls: s, nodes: [c, d], script: [${step(1000, 1)}, { at: 1450ms, client: d, write: [k, 2] }] }`,
+      `people: { calls: s, count: [c, d], script: [${step(1000, 1)}, { at: 1450ms, client: d, write: [k, 2] }] }`,
       "{ at: 990ms, cut: [s, c], for: 100ms }",
     );
     expect(delivered).toEqual(["invalid", "write k 2 (at 1.45 s) lost in bank"]);
@@ -552,7 +552,7 @@ it("finds an old write that overwrites the replacement of a newer, coalesced wri
   // The cache receives the writes in the order 3, 2, 1. Write 2 is concurrent with the others, and replaces write 3.
   const [delivered, , inOrder] = judged(
     `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 2s }, ${BANK}`,
-    `people: { calls: s, nodes: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
+    `people: { calls: s, count: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
     "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow-link: [d, s], add: 1s, for: 200ms }",
   );
   expect([delivered![0], inOrder]).toEqual([
@@ -565,7 +565,7 @@ it("follows replacements through two caches if the second one also has clients o
   const [delivered] = judged(
     `s: { program: cache, calls: second, writePolicy: write-behind, flushInterval: 500ms }, second: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 5s }, ${BANK}`,
     `${people(step(1000, 1), step(1100, 2), step(2000, 3))},
-  other: { calls: second, nodes: [d], script: [{ at: 500ms, client: d, write: [j, 1] }] }`,
+  other: { calls: second, count: [d], script: [{ at: 500ms, client: d, write: [j, 1] }] }`,
   );
   expect(delivered).toEqual(["valid", "it holds for bank"]);
 });
@@ -574,7 +574,7 @@ it("finds a write that an older one replaces by way of a concurrent one", () => 
   // The cache receives the writes in the order 3, 2, 1, and flushes only the last. Write 2 is concurrent with the others.
   const [delivered] = judged(
     `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 9s }, ${BANK}`,
-    `people: { calls: s, nodes: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
+    `people: { calls: s, count: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
     "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow-link: [d, s], add: 1s, for: 200ms }",
   );
   expect(delivered).toEqual(["invalid", "write k 3 (at 1.2 s) lost in bank"]);
@@ -583,7 +583,7 @@ it("finds a write that an older one replaces by way of a concurrent one", () => 
 it("treats a replaced write as pending while the cache still retries its flush", () => {
   const [delivered] = judged(
     `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 100ms, policy: { timeout: 1s, retry: { maxAttempts: 50, initialBackoff: 1s } } }, ${BANK}`,
-    `people: { calls: s, nodes: [c, d], timeout: 2s, deadline: 9s, script: [${step(1000, 1)}, { at: 2s, client: d, write: [k, 2] }] }`,
+    `people: { calls: s, count: [c, d], timeout: 2s, deadline: 9s, script: [${step(1000, 1)}, { at: 2s, client: d, write: [k, 2] }] }`,
     "{ at: 990ms, cut: [s, c], for: 100ms }, { at: 1500ms, cut: [s, bank] }",
   );
   expect(delivered).toEqual(["valid", "it holds for bank; 1 update not delivered yet"]);
@@ -657,7 +657,7 @@ it("does not count a failed compare-and-set as lost while a queue will redeliver
   const [delivered] = judged(
     `s: { program: single-node, nodes: 1, options: { cdc: q } }, q: { program: queue, consumer: bank, redeliveryDelay: 1h }, ${BANK}`,
     `${people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 1, 2] }")},
-  other: { calls: bank, nodes: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }`,
+  other: { calls: bank, count: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }`,
   );
   expect(delivered![0]).toBe("valid");
 });

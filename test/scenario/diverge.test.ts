@@ -72,7 +72,7 @@ const fault = fc.record(
     crash: node,
     for: fc.constantFrom("20ms", "300ms"),
     every: fc.constantFrom("150ms", "700ms"),
-    muted: fc.boolean(),
+    disabled: fc.boolean(),
   },
   { requiredKeys: ["at", "crash"] },
 );
@@ -93,7 +93,7 @@ function edited(
   if (change === "add" || old === undefined) return plan.toSpliced(place, 0, other);
   if (change === "remove") return plan.toSpliced(place, 1);
   if (change === "replace") return plan.with(place, other);
-  if (change === "mute") return plan.with(place, { ...old, muted: old.muted !== true });
+  if (change === "mute") return plan.with(place, { ...old, disabled: old.disabled !== true });
   return [...plan.toSpliced(place, 1), old];
 }
 

@@ -41,7 +41,7 @@ describe("a node more", () => {
     expect(open(add(doc("cluster: { program: raft }\n"))).replicas).toHaveLength(4);
   });
   it("can be the last node of JSON", () => {
-    const json = '{"lightcone":1,"title":"T","cluster":{"nodes":2,"program":"raft"},"run":{"until":"1s"}}';
+    const json = '{"lightcone":2,"title":"T","cluster":{"nodes":2,"program":"raft"},"run":{"until":"1s"}}';
     expect(open(add(json)).replicas).toHaveLength(3);
   });
 });
@@ -125,7 +125,7 @@ it("every scenario of the gallery stays one when a node is added and placed", ()
     expect(positions).toEqual({ ...document.view?.positions, [first]: [0.5, 0.5] });
     const isStream = Object.values(document.services ?? {})[0]?.program === "stream";
     const more = (): number => open(add(text)).replicas.length;
-    if (isStream) expect(more).toThrow("a stream is one node");
+    if (isStream) expect(more).toThrow("a stream must have exactly one node");
     else expect(more()).toBe(replicas.length + 1);
   }
 });
@@ -156,7 +156,7 @@ const flat = Object.keys(services).filter((name) => services[name]!.isFlat === t
 
 it.each(flat)("a %s has a node more, and its own key for it", (program) => {
   const text = doc(
-    `services:\n  s: { program: ${program}${program === "service" ? "" : ", calls: t"} }\n  t: { concurrency: 2 }\nclients:\n  people: { calls: s, rate: 1/s }\n  others: { calls: t, rate: 1/s }\n`,
+    `services:\n  s: { program: ${program}${program === "service" ? "" : `, ${program === "queue" ? "consumer" : "calls"}: t`} }\n  t: { concurrency: 2 }\nclients:\n  people: { calls: s, rate: 1/s }\n  others: { calls: t, rate: 1/s }\n`,
   );
   expect(open(done(addNode(text, "f.yaml", "s"))).replicas).toEqual(["s1", "s2", "t1"]);
   expect(open(done(addNode(text, "f.yaml", "t"))).replicas).toEqual(["s1", "t1", "t2"]);

@@ -38,7 +38,7 @@ describe("a document's text follows its data", () => {
     expect(edited((data) => setAt(data, ["clients", "people", "policy"], { timeout: "1s" }))).toBe(
       text.replace("calls: orders\n", "calls: orders\n    policy: { timeout: 1s }\n"),
     );
-    expect(edited((data) => setAt(data, ["services", "mail"], { slots: 4 }))).toBe(
+    expect(edited((data) => setAt(data, ["services", "mail"], { concurrency: 4 }))).toBe(
       text.replace("program: raft }\n", "program: raft }\n  mail: { concurrency: 4 }\n"),
     );
   });
@@ -70,7 +70,7 @@ describe("a document's text follows its data", () => {
     const aliased = text
       .replace("stock: {}", "stock: &a { concurrency: 1 }")
       .replace("{ program: raft }", "*a");
-    expect(edited((data) => setAt(data, ["services", "stock", "slots"], 2), aliased)).toContain(
+    expect(edited((data) => setAt(data, ["services", "stock", "concurrency"], 2), aliased)).toContain(
       "edit the scenario text",
     );
   });

@@ -90,7 +90,7 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
     ["{ crash: n2, for: 2s }", "crash n2 for 2s"],
     ["restart: n1", "restart n1"],
     ["partition: [[n1, leader], [rest]]\nfor: 4ms", "partition n1 leader | rest for 4ms"],
-    ["{ slow-link: all, factor: 3, add: 2ms, for: 1s }", "slow all to all ×3 +2ms for 1s"],
+    ["{ slow-link: all, factor: 3, add: 2ms, for: 1s }", "slow-link all to all ×3 +2ms for 1s"],
   ])("has each fault replaced by %s, its time and muting kept", (yaml, words) => {
     [0, 1, 2].forEach((index) => {
       const after = textOf(replaceFault(before, "f", index, yaml));
@@ -149,11 +149,11 @@ describe("a fault that is edited", () => {
       before.replace("crash: n1", "pause: n2"),
     );
     expect(textOf(replaceFault(before, "f", 1, "{ slow-link: [n1, n2], factor: 2 }"))).toBe(
-      before.replace("cut:", "slow:").replace("for: 1s #", "factor: 2 #"),
+      before.replace("cut:", "slow-link:").replace("for: 1s #", "factor: 2 #"),
     );
     expect(
       textOf(replaceFault(before, "f", 1, "{ slow-link: [n1, n2], factor: 2, add: 1ms, for: 1s }")),
-    ).toBe(before.replace("cut:", "slow:").replace("# long\n", "# long\n    factor: 2\n    add: 1ms\n"));
+    ).toBe(before.replace("cut:", "slow-link:").replace("# long\n", "# long\n    factor: 2\n    add: 1ms\n"));
     expect(textOf(replaceFault(before, "f", 0, "{ at: 9s, disabled: true, crash: n1, for: 2s }"))).toBe(
       before,
     );
@@ -298,18 +298,18 @@ nemesis: { kinds: [pause-leader], every: 2s, for: 1s, until: 3s }
       text: "cut n1 to n2 for 1ms",
       entry: 0,
       yaml: "{ every: 4s, cut: { from: n1, to: [n2] }, for: 1ms }",
-      muted: false,
+      disabled: false,
     };
     expect(marks).toEqual([
       { atUs: 1_000_000, ...cut },
       { atUs: 5_000_000, ...cut },
       { atUs: 9_000_000, ...cut },
-      { atUs: marks[3]!.atUs, text: "crash leader", entry: 1, yaml: "{ crash: leader }", muted: true },
-      { atUs: 0, text: "crash n3", muted: false },
-      { atUs: 2_000_000, text: "pause leader for 1s", muted: false },
-      { atUs: 3_000_000, text: "heal all", muted: false },
-      { atUs: 3_000_000, text: "resume all", muted: false },
-      { atUs: 3_000_000, text: "restart all", muted: false },
+      { atUs: marks[3]!.atUs, text: "crash leader", entry: 1, yaml: "{ crash: leader }", disabled: true },
+      { atUs: 0, text: "crash n3", disabled: false },
+      { atUs: 2_000_000, text: "pause leader for 1s", disabled: false },
+      { atUs: 3_000_000, text: "heal all", disabled: false },
+      { atUs: 3_000_000, text: "resume all", disabled: false },
+      { atUs: 3_000_000, text: "restart all", disabled: false },
     ]);
   });
 

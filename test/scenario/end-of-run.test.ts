@@ -3,7 +3,7 @@ import { createRun, type RunResult } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
 function run(text: string, claims: readonly string[] = [], record?: "least"): RunResult {
-  const listed = JSON.stringify(claims.map((claim) => ({ say: claim, expect: claim })));
+  const listed = JSON.stringify(claims.map((claim) => ({ description: claim, expect: claim })));
   const simulation = createRun(
     open(`lightcone: 2\ntitle: Test\n${text}\nclaims: ${listed}`),
     record && { record },

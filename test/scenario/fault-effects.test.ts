@@ -18,9 +18,9 @@ const FAULTS: readonly Record<string, unknown>[] = [
   { cut: LINK, ...SPAN },
   { cut: ["c", "s"], ...SPAN },
   { heal: "all" },
-  { slow: LINK, factor: 20, ...SPAN },
-  { lossy: LINK, probability: 1, ...SPAN },
-  { lossy: LINK, probability: 0 },
+  { "slow-link": LINK, factor: 20, ...SPAN },
+  { "packet-loss": LINK, probability: 1, ...SPAN },
+  { "packet-loss": LINK, probability: 0 },
   { duplicate: LINK, probability: 1, ...SPAN },
   { reorder: LINK, probability: 1, ...SPAN },
   { "clock-step": "s", by: "1h" },
@@ -29,32 +29,38 @@ const FAULTS: readonly Record<string, unknown>[] = [
   { "disk-stall": "s", ...SPAN },
   { "disk-slow": "s", factor: 10 },
   { "disk-slow": "s", add: "10ms" },
-  { "disk-lose": "s" },
+  { "disk-lose-writes": "s" },
   { "slow-node": "s", factor: 10 },
   { "slow-node": "s", add: "5ms" },
-  { ask: "s", to: "promote" },
-  { change: "s", to: { slots: 1 } },
-  { change: "s", to: { work: "50ms" } },
+  { admin: "s", command: "promote" },
+  { reconfigure: "s", to: { concurrency: 1 } },
+  { reconfigure: "s", to: { serviceTime: "50ms" } },
   { load: "c", to: "200/s" },
   { operation: "c1", do: { read: "x" } },
   { reseed: "other" },
   { "drop-message": ["c1", "s1"], sent: "1us" },
   { "delay-message": ["c1", "s1"], sent: "1us", by: "1ms" },
   { deliver: ["s1", "c1"] },
-  { fire: "s1", timer: "heartbeat" },
+  { "fire-timer": "s1", timer: "heartbeat" },
   { sync: "s" },
 ];
 
 /** Systems for programs that need one to call. */
 const CALLEES: Readonly<Record<string, object>> = {
-  service: { work: "1ms" },
+  service: { serviceTime: "1ms" },
   redis: { program: "redis" },
 };
 
 /** A small valid scenario in which `s` runs the program, with clients if it serves any. */
 function baseOf(program: string): Record<string, unknown> {
   const { options, calls, isFlat, program: facts } = programs[program]!;
-  const forms = [{ groups: { g: { calls: "service" } } }, { calls: "service" }, { watches: "redis" }, {}];
+  const forms = [
+    { consumerGroups: { g: { consumer: "service" } } },
+    { calls: "service" },
+    { consumer: "service" },
+    { monitor: "redis" },
+    {},
+  ];
   const form = forms.find((one) => options.safeParse(one).success)!;
   const parsed = options.parse(form);
   const callees = calls(parsed).map(({ system }) => [system, CALLEES[system]]);

@@ -29,7 +29,7 @@ it.each([
   ["raft", "transfer-leadership", "[db2, db3]", "takes one node"],
   ["raft", "transfer-leadership", "db", "takes one node"],
   ["raft", "transfer-leadership", "db.followers", "takes one node"],
-  ["primary-backup", "promote", "db2", 'takes no "about"'],
+  ["primary-backup", "promote", "db2", 'takes no "target"'],
 ])("rejects %s %s about %s", (program, command, about, problem) => {
   const scenario = parse(`services: { db: { program: ${program}, nodes: 3 } }
 clients: { c: { calls: db, rate: 1/s } }

@@ -29,10 +29,10 @@ const RESTART = "faults=[{ at: 100ms, crash: s, for: 50ms }]";
 
 /** A setting, a scenario in which it has no effect, and optionally a further setting with which it has one. */
 const CASES: readonly (readonly [setting: string, scenario: string, ...enablers: string[]])[] = [
-  ["services.s.warmUp={ for: 1s }", scenarioText("s: {}"), RESTART],
-  ["services.s.warmUp={ for: 1s, from: 100% }", scenarioText("s: { start: 1ms }")],
+  ["services.s.warmUp={ duration: 1s }", scenarioText("s: {}"), RESTART],
+  ["services.s.warmUp={ duration: 1s, initialSpeed: 100% }", scenarioText("s: { coldStart: 1ms }")],
   [
-    "services.s.weights={ a: 5 }",
+    "services.s.tenantWeights={ a: 5 }",
     scenarioText("s: { concurrency: 4, cores: 1 }", "tenant: a"),
     "clients.q={ calls: s, rate: 50/s }",
   ],
@@ -42,7 +42,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     "clients.p.mix={ write: 1 }",
   ],
   [
-    "services.s.options.cdc={ to: b, every: 1s }",
+    "services.s.options.cdc={ to: b, pollInterval: 1s }",
     scenarioText(`${store("single-node", "cdc: { to: b }")}, ${BACKEND}`, READS),
     "clients.p.mix={ write: 1 }",
   ],
@@ -75,14 +75,24 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     "services.s.maxInFlight=9",
   ],
   [
+    "services.s.queueSize=3",
+    scenarioText("s: { concurrency: 2, maxInFlight: 4, serviceTime: 50ms }"),
+    "services.s.maxInFlight=9",
+  ],
+  [
+    "services.s.queueTimeout=1ms",
+    scenarioText("s: { queueSize: 0, serviceTime: 50ms }"),
+    "services.s.queueSize=9",
+  ],
+  [
     "clients.p.policy.deadline=21ms",
     scenarioText(
       "s: { serviceTime: 30ms, concurrency: 99 }",
       "policy: { timeout: 20ms, propagateDeadline: true }",
     ),
     "clients.p.policy.retry={}",
-    "clients.p.policy.hedging={ after: 5ms }",
-    "clients.p.policy.bulkhead={ calls: 1, queue: 9 }",
+    "clients.p.policy.hedging={ delay: 5ms }",
+    "clients.p.policy.bulkhead={ maxConcurrent: 1, queueSize: 9 }",
     "clients.p.policy.timeoutMultipliers=[2]",
   ],
   [
@@ -94,16 +104,16 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     "faults=[{ at: 100ms, every: 50ms, reconfigure: p, to: { policy: { timeout: 20ms, retry: { initialBackoff: 1ms } } } }]",
   ],
   [
-    "services.s.options.uncertainty=50ms",
+    "services.s.options.clockUncertainty=50ms",
     scenarioText(store("spanner", "commitWait: false")),
     "services.s.options.commitWait=true",
     RESTART,
-    "services.s.nodeOptions={ s1: { uncertainty: 4ms } }",
+    "services.s.nodeOptions={ s1: { clockUncertainty: 4ms } }",
     "services.s.clocks={ s1: { offset: -100ms }, s2: { offset: -100ms }, s3: { offset: -100ms } }",
   ],
   ...[
     ["transactional", "isolation=read-committed", "kind: transactions"],
-    ["spanner", "uncertainty=50ms"],
+    ["spanner", "clockUncertainty=50ms"],
     ["spanner", "commitWait=false"],
     ["causal", "dependencies=false"],
   ].map(
@@ -126,21 +136,21 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ],
   [
     "services.s.options.bug=merge-by-sum",
-    scenarioText(store("multi-leader", "data: pn-counter"), "kind: counter, mix: { read: 1, add: 1 }"),
+    scenarioText(store("multi-leader", "crdt: pn-counter"), "kind: counter, mix: { read: 1, add: 1 }"),
     "services.s.options.replication=state",
   ],
   [
     "services.s.options.bug=remove-by-value",
     scenarioText(
-      store("multi-leader", "data: or-set, replication: state"),
+      store("multi-leader", "crdt: or-set, replication: state"),
       `${SET}, mix: { add: 1, remove: 1 }`,
     ),
   ],
   [
     "services.s.options.bug=remove-by-value",
-    scenarioText(store("multi-leader", "data: or-set"), `${SET}, mix: { read: 1, add: 1 }`),
+    scenarioText(store("multi-leader", "crdt: or-set"), `${SET}, mix: { read: 1, add: 1 }`),
   ],
-  ...["delay=9ms", "durable=false", "acknowledges=before"].map(
+  ...["deliveryDelay=9ms", "durable=false", "delivery=at-most-once"].map(
     (option) =>
       [
         `services.s.${option}`,
@@ -164,12 +174,12 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
       "rate: null, thinkTime: 1ms, policy: { timeout: 20ms, circuitBreaker: { consecutiveFailures: 2, openDuration: 10ms } }",
     ).replace('"rate":null,', ""),
     "clients.p.policy.circuitBreaker.halfOpenFailureThreshold=50%",
-    "clients.p.policy.hedging={ after: 2ms }",
+    "clients.p.policy.hedging={ delay: 2ms }",
   ],
   ["services.s.queueDiscipline=priority", scenarioText("s: {}")],
-  ["services.s.queueDiscipline=fair", scenarioText("s: {}", "nodes: 1"), "clients.p.count=5"],
-  ["services.s.weights.gold=5", scenarioText("s: { queueDiscipline: fair, weights: {} }")],
-  ...["queue=lifo", "room=2", "patience=2ms"].flatMap((setting) => [
+  ["services.s.queueDiscipline=fair", scenarioText("s: {}", "count: 1"), "clients.p.count=5"],
+  ["services.s.tenantWeights.gold=5", scenarioText("s: { queueDiscipline: fair, tenantWeights: {} }")],
+  ...["queueDiscipline=lifo", "maxInFlight=2", "queueSize=1", "queueTimeout=2ms"].flatMap((setting) => [
     [
       `services.b.${setting}`,
       scenarioText(
@@ -177,7 +187,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
         "mix: { write: 1 }",
       ),
       // The order of messages that differ only in their payload does not change the fingerprint.
-      ...(setting === "queue=lifo" ? [] : ["services.s.prefetch=9"]),
+      ...(setting === "queueDiscipline=lifo" ? [] : ["services.s.prefetch=9"]),
     ] as const,
     [
       `services.s.${setting}`,
@@ -205,7 +215,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   [
     "services.s.rateLimit.burst=1",
     scenarioText("s: { rateLimit: { rate: 50/s, algorithm: fixed-window } }"),
-    "services.s.rateLimit.algorithm=bucket",
+    "services.s.rateLimit.algorithm=token-bucket",
   ],
   ["services.s.disk.fsyncLatency=5ms", scenarioText("s: {}")],
   [
@@ -237,7 +247,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     ),
     "services.s.algorithm=random",
   ],
-  ...["weights={ b1: 9 }", "rule=hash", "retries={ most: 1, to: another }"].map(
+  ...["weights={ b1: 9 }", "algorithm=hash", "retries={ most: 1, to: another }"].map(
     (setting) =>
       [
         `services.s.${setting}`,
@@ -264,7 +274,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     scenarioText("s: { program: load-balancer, calls: b, timeout: 20ms }, b: { serviceTime: 30ms }"),
     "services.b.replicas=3",
   ],
-  ...["retries={ most: 2, on: [unreachable] }", "ejects={ on: [unreachable] }"].map(
+  ...["retries={ most: 2, on: [unreachable] }", "passiveHealthCheck={ on: [unreachable] }"].map(
     (setting) =>
       [
         `services.s.${setting}`,
@@ -295,9 +305,9 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     "services.s.retries.to=same",
   ],
   [
-    "services.s.delay=5ms",
+    "services.s.flushInterval=5ms",
     scenarioText(`s: { program: cache, calls: db }, ${DB}`),
-    "services.s.writePolicy=behind",
+    "services.s.writePolicy=write-behind",
   ],
   ["services.s.order=priority", scenarioText(`s: { program: queue, consumer: b }, ${BACKEND}`)],
   [
@@ -308,7 +318,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     ),
     "services.s.policy.timeout=20ms",
   ],
-  ["services.s.options.replay=1ms", scenarioText(store("single-node")), RESTART],
+  ["services.s.options.replayTime=1ms", scenarioText(store("single-node")), RESTART],
   [
     "services.s.options.clockDriftBound=9",
     scenarioText(store("raft", "initialLeader: s1")),
@@ -327,7 +337,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     "services.s.options.proposers=distinguished",
   ],
   [
-    "services.s.options.queueTimeout=1ms",
+    "services.s.options.dependencyTimeout=1ms",
     scenarioText(store("causal"), "target: random", "network: { links: [{ within: s, latency: 50ms }] }"),
     "clients.p.session=token",
   ],
@@ -362,7 +372,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ],
   [
     "clients.p.policy.propagateCancellation=true",
-    scenarioText("s: { program: load-balancer, calls: b }, b: { cancels: true }", "policy: {}"),
+    scenarioText("s: { program: load-balancer, calls: b }, b: { cancellable: true }", "policy: {}"),
     "clients.p.policy.timeout=20ms",
   ],
   [
@@ -370,7 +380,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     scenarioText(`s: { program: cache, calls: b }, ${BACKEND}`, TIMEOUT),
   ],
   [
-    "clients.p.policy.retryBudget={ tokens: 5 }",
+    "clients.p.policy.retryBudget={ maxTokens: 5 }",
     scenarioText("s: {}", "policy: { timeout: 20ms, retry: { maxAttempts: 1 } }"),
     "clients.p.policy.retry.maxAttempts=3",
   ],
@@ -397,7 +407,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["network.buffer=100B", scenarioText("s: {}"), "network.bandwidth=8kbit/s"],
   ["network.duplicate=50%", scenarioText("s: {}", "", "network: { connections: {} }")],
   ["network.links=[{ within: s, latency: 1s }]", scenarioText("s: { replicas: 2 }")],
-  ...["nodeOptions={ s2: { serviceTime: 1ms } }", "cpu={ s2: 9ms }"].map(
+  ...["nodeOptions={ s2: { serviceTime: 1ms } }", "cpuPerEvent={ s2: 9ms }"].map(
     (setting) =>
       [
         `services.s.${setting}`,
@@ -442,7 +452,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     ),
     "clients.p.policy.retry.maxAttempts=4",
   ],
-  ...["throttledWait=300ms", "retryAfter={ upTo: 1ms }"].map(
+  ...["throttledBackoff=300ms", "retryAfter={ max: 1ms }"].map(
     (setting) =>
       [
         `clients.p.policy.retry.${setting}`,
@@ -498,7 +508,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
 ];
 
 /** Whether these act depends on timing, so a run reports them instead of a warning. */
-const REPORTED_BY_RUN = /policy\.(deadline|retry\.)|\.(evicts=fifo|queue=lifo|room=2|patience=2ms)/;
+const REPORTED_BY_RUN = /policy\.(deadline|retry\.)|\.(eviction=fifo|queueDiscipline=lifo|maxInFlight=2|queueSize=1|queueTimeout=2ms)/;
 
 function settingOf(text: string): SettingText {
   return [text.slice(0, text.indexOf("=")), text.slice(text.indexOf("=") + 1)];
@@ -511,7 +521,7 @@ describe.for(CASES)("%s (%#)", ([text, source, ...enablers]) => {
       open(source, [...set, ["metrics", "[latency mean]"]]),
     );
     // These change only internal events: other timers for the same service time, or cancellations that are ignored.
-    return /warmUp|cores|cancels/.test(text) ? { operations, metrics } : fingerprint;
+    return /warmUp|cores|cancellable|propagateCancellation/.test(text) ? { operations, metrics } : fingerprint;
   };
   const isReported = (set: readonly SettingText[]): boolean => {
     const scenario = open(source, set);
@@ -556,15 +566,15 @@ it.each([
 });
 
 it.each<[target: string, to: string, service: string, reported: string | undefined]>([
-  ["s", "queueDiscipline: priority", "", "queue"],
+  ["s", "queueDiscipline: priority", "", "queueDiscipline"],
   ["s", "queueDiscipline: priority", "queueDiscipline: lifo", undefined],
   ["s", "queueDiscipline: lifo", "", undefined],
-  ["s", "queueDiscipline: lifo", "room: 1", "queue"],
-  ["s", "queueDiscipline: lifo, room: 9", "room: 1", undefined],
-  ["s", "queueTimeout: 1ms", "room: 1", "patience"],
-  ["s", "concurrency: 3", "concurrency: 3", "slots"],
+  ["s", "queueDiscipline: lifo", "maxInFlight: 1", "queueDiscipline"],
+  ["s", "queueDiscipline: lifo, maxInFlight: 9", "maxInFlight: 1", undefined],
+  ["s", "queueTimeout: 1ms", "maxInFlight: 1", "queueTimeout"],
+  ["s", "concurrency: 3", "concurrency: 3", "concurrency"],
   ["s", "concurrency: 3", "", undefined],
-  ["s", "rateLimit: { rate: 9/s, algorithm: fixed-window, burst: 2 }", "", "limit.burst"],
+  ["s", "rateLimit: { rate: 9/s, algorithm: fixed-window, burst: 2 }", "", "rateLimit.burst"],
   ["p", "policy: { timeoutMultipliers: [1, 2] }", "", "policy.timeoutMultipliers"],
 ])("checks a change of %s to { %s } with { %s }", (target, to, service, reported) => {
   const faults = `faults: [{ at: 100ms, reconfigure: ${target}, to: { ${to} } }]`;
@@ -575,15 +585,15 @@ it.each<[target: string, to: string, service: string, reported: string | undefin
 });
 
 it.each([
-  ["retry: { maxAttempts: 2, multiplier: 5 }", "retry.factor"],
-  ["retry: { jitter: decorrelated, capAfterJitter: true }", "retry.capLast"],
-  ["retry: { retryAfter: { onExceeded: fail } }", "retry.retryAfter.beyond"],
-  ["circuitBreaker: { consecutiveFailures: 3, reached: true }", "breaker.reached"],
-  ["circuitBreaker: { window: 20, countsRefused: true }", "breaker.countsRefused"],
-  ["circuitBreaker: { consecutiveFailures: 3, keeps: all }", "breaker.keeps"],
-  ["circuitBreaker: { halfOpenFailureThreshold: 50% }", "breaker.triesFail"],
+  ["retry: { maxAttempts: 2, multiplier: 5 }", "retry.multiplier"],
+  ["retry: { jitter: decorrelated, capAfterJitter: true }", "retry.capAfterJitter"],
+  ["retry: { retryAfter: { onExceeded: fail } }", "retry.retryAfter.onExceeded"],
+  ["circuitBreaker: { consecutiveFailures: 3, compat: { inclusiveThreshold: true } }", "circuitBreaker.compat.inclusiveThreshold"],
+  ["circuitBreaker: { window: 20, compat: { countShortCircuited: true } }", "circuitBreaker.compat.countShortCircuited"],
+  ["circuitBreaker: { consecutiveFailures: 3, compat: { retainOnClose: all } }", "circuitBreaker.compat.retainOnClose"],
+  ["circuitBreaker: { halfOpenFailureThreshold: 50% }", "circuitBreaker.halfOpenFailureThreshold"],
   ["circuitBreaker: { halfOpenCalls: 2, halfOpenFailureThreshold: 50% }", undefined],
-  ["circuitBreaker: { halfOpenCalls: 0, keeps: all }", "breaker.keeps"],
+  ["circuitBreaker: { halfOpenCalls: 0, compat: { retainOnClose: all } }", "circuitBreaker.compat.retainOnClose"],
   ["retry: {}, order: [circuitBreaker, retry]", "order"],
   ["retry: {}, circuitBreaker: {}, order: [circuitBreaker, retry]", undefined],
   [
@@ -616,8 +626,8 @@ it.each([
 });
 
 it.each([
-  ["shards", `s: { program: load-balancer, calls: b, shuffleShardSize: 2 }, ${BACKEND}`],
-  ["rule", "s: { program: load-balancer, calls: b, algorithm: random }, b: {}"],
+  ["shuffleShardSize", `s: { program: load-balancer, calls: b, shuffleShardSize: 2 }, ${BACKEND}`],
+  ["algorithm", "s: { program: load-balancer, calls: b, algorithm: random }, b: {}"],
   ["calls", `s: { calls: { to: b, probability: 0 } }, ${BACKEND}`],
 ])(
   "does not say that `%s` has no effect if it still changes the order of draws or nodes",
@@ -652,7 +662,7 @@ it.each([
   ["policy.retry.initialBackoff=1min", "policy: { retry: { maxBackoff: 200ms } }", "never applies"],
   ["policy.retry.throttledBackoff=1min", "policy: { retry: { maxBackoff: 200ms } }", "never applies"],
   ["policy.retry.retryOn=[timeout]", "policy: { retry: {} }", undefined],
-  ["policy.retry.retryOn=[disconnected, breaker]", "policy: { retry: {} }", undefined],
+  ["policy.retry.retryOn=[disconnected, circuit-open]", "policy: { retry: {} }", undefined],
   ["policy.retry.retryOn=[]", "policy: { retry: {} }", undefined],
   ["policy.propagateCancellation=true", TIMEOUT, "never applies"],
   ["timeout=2s", "deadline: 1s, rate: 5/s", "never applies"],
@@ -736,7 +746,7 @@ it("does not call a timer of a single node ineffective if it takes CPU time", ()
   const source = scenarioText(
     "s: { program: raft, nodes: 1, cpuPerEvent: 1ms, options: { heartbeatInterval: 2ms } }",
   );
-  expect(warningsOf(open(source))).toEqual([expect.stringContaining("heartbeat` never applies")]);
+  expect(warningsOf(open(source))).toEqual([expect.stringContaining("heartbeatInterval` never applies")]);
 });
 
 it("warns that a change of the queue discipline disables `newestFirst`", () => {
@@ -806,7 +816,7 @@ it("warns if a stream leaves some slots unused", () => {
       ),
     );
   expect(warnings(6)).toEqual([]);
-  expect(warnings(7)).toEqual([expect.stringMatching(/^`services.b.slots` is 7, .* at most 6 /)]);
+  expect(warnings(7)).toEqual([expect.stringMatching(/^`services.b.concurrency` is 7, .* at most 6 /)]);
 });
 
 it("warns if `prefetch` leaves some slots unused", () => {
@@ -821,7 +831,7 @@ it("warns if `prefetch` leaves some slots unused", () => {
     );
   expect(warnings(5)).toEqual([]);
   expect(warnings(6)).toEqual([
-    expect.stringMatching(/^`services.b.slots` is 6, but `services.s.prefetch` .* 5 /),
+    expect.stringMatching(/^`services.b.concurrency` is 6, but `services.s.prefetch` .* 5 /),
   ]);
 });
 
@@ -836,7 +846,7 @@ it("warns about `retryAfter` only if no rate limit is behind the call", () => {
       ),
     );
   expect(warnings("")).toEqual([
-    expect.stringMatching(/^`clients.p.policy.retry.retryAfter.upTo` has no effect/),
+    expect.stringMatching(/^`clients.p.policy.retry.retryAfter.max` has no effect/),
   ]);
   expect(warnings("rateLimit: 5/s")).toEqual([]);
 });
@@ -863,9 +873,9 @@ const ADAPTIVE = scenarioText(
 const consumed = (work: string, stream = "program: stream, consumerGroups: { g: { consumer: b } }"): string =>
   scenarioText(
     `s: { ${stream} }, b: { concurrency: 9, serviceTime: ${work} }`,
-    "nodes: 1, mix: { write: 1 }, arrivals: constant",
+    "count: 1, mix: { write: 1 }, arrivals: constant",
   );
-const BLOCKING = consumed("30ms", "program: queue, calls: b, overflow: block, room: 999");
+const BLOCKING = consumed("30ms", "program: queue, consumer: b, overflow: block, maxLength: 999");
 const failing = (backend: string): string =>
   scenarioText(
     `s: { program: load-balancer, calls: b, timeout: 20ms, retries: { most: 2 } }, b: { concurrency: 99, ${backend} }`,
@@ -878,14 +888,14 @@ it.each<[setting: string, scenario: string, isReported: boolean]>([
   ["services.s.maxInFlight.maxLimit=2", ADAPTIVE, false],
   ["services.s.maxInFlight.minLimit=2", ADAPTIVE.replace("15ms", "50ms"), false],
   ["services.s.maxInFlight.latencyThreshold=1ms", ADAPTIVE, false],
-  ["services.s.blocking=false", scenarioText(`s: { room: 1, calls: b }, ${BACKEND}`), true],
-  ["services.s.blocking=false", scenarioText(`s: { room: 2, calls: b }, ${BACKEND}`), false],
+  ["services.s.blocking=false", scenarioText(`s: { maxInFlight: 1, calls: b }, ${BACKEND}`), true],
+  ["services.s.blocking=false", scenarioText(`s: { maxInFlight: 2, calls: b }, ${BACKEND}`), false],
   ["services.s.consumerGroups.g.maxPollRecords=5", consumed("1ms").replace("100/s", "20/s"), true],
   ["services.s.consumerGroups.g.maxPollRecords=5", consumed("30ms"), false],
   ["services.s.consumerGroups.g.commitInterval=1s", consumed("1ms"), true],
   ["services.s.consumerGroups.g.commitInterval=50ms", consumed("1ms"), false],
-  ["services.s.maxInFlight=500", BLOCKING, true],
-  ["services.s.maxInFlight=2", BLOCKING, false],
+  ["services.s.maxLength=500", BLOCKING, true],
+  ["services.s.maxLength=2", BLOCKING, false],
   ["services.s.retries.most=5", failing("replicas: 2, serviceTime: 1ms"), true],
   ["services.s.retries.most=5", failing("replicas: 2, serviceTime: 30ms"), false],
   ["clients.p.maxOperations=999", scenarioText("s: {}"), true],
@@ -915,7 +925,7 @@ it.each<[setting: string, scenario: string, isReported: boolean]>([
   ["services.s.options.bug=minority-quorum", scenarioText(store("abd")), false],
   ...[true, false].map((aborts): [string, string, boolean] => [
     "services.s.options.bug=send-before-sync",
-    `{ lightcone: 2, title: T, services: { ${store("two-phase", aborts ? "timeout: 5ms" : "")} }, run: { until: 1s } }`,
+    `{ lightcone: 2, title: T, services: { ${store("two-phase-commit", aborts ? "coordinatorTimeout: 5ms" : "")} }, run: { until: 1s } }`,
     aborts,
   ]),
   [

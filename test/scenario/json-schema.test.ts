@@ -77,13 +77,13 @@ describe("the JSON Schema for editors", () => {
       title: "T",
       cluster: { program: "raft", nodes: 3, options: { heartbeatInterval: "50ms", preVote: true } },
       network: { loss: 0.1, links: [{ from: "n1", to: ["n2"], latency: "5ms" }] },
-      workload: { clients: 2, think: "1s", script: [{ at: "1ms", client: "c1", write: ["x", 1] }] },
+      workload: { clients: 2, thinkTime: "1s", script: [{ at: "1ms", client: "c1", write: ["x", 1] }] },
       faults: [
         { at: "10ms", crash: "n1", for: "1ms" },
         { at: "20ms", partition: [["n1"], ["rest"]] },
       ],
       run: { until: "1s" },
-      claims: [{ say: "a", expect: "1 == 1" }],
+      claims: [{ description: "a", expect: "1 == 1" }],
     };
     const spoilt: Record<string, object> = {
       "an unknown key": { ...base, clams: [] },

@@ -39,7 +39,7 @@ it("what a node that is down cannot do is told with its line", () => {
   const down = "{ at: 1s, crash: n2 }";
   expect(missed(down, "{ at: 2s, pause: n2 }")).toEqual([[7, "pause n2", "n2 is down", 1]]);
   expect(missed(down, "{ at: 2s, admin: n2, command: transfer-leadership }")).toEqual([
-    [7, "ask n2 to transfer-leadership", "n2 is down", 1],
+    [7, "admin n2 transfer-leadership", "n2 is down", 1],
   ]);
 });
 
@@ -324,10 +324,10 @@ it.each(["packet-loss: [c1, [n1, n2, n3]], probability: 50%", "slow-link: [c1, [
 
 it.each(
   ["fifo: true", "connections: {}"].flatMap((network) =>
-    ["lossy", "duplicate", "reorder", "slow"].map((kind) => [kind, network]),
+    ["packet-loss", "duplicate", "reorder", "slow-link"].map((kind) => [kind, network]),
   ),
 )("reports that %s inside a cut has no effect with %s", (kind, network) => {
-  const fault = `${kind}: [c1, s1], ${kind === "slow" ? "add: 10s" : "probability: 50%"}`;
+  const fault = `${kind}: [c1, s1], ${kind === "slow-link" ? "add: 10s" : "probability: 50%"}`;
   const [withFault, without] = [false, true].map((muted) =>
     resultOf(
       open(`lightcone: 2

@@ -38,21 +38,21 @@ run: { until: 1200ms }`;
 }
 
 const INEFFECTIVE: readonly (readonly [program: string, settings: string, setup?: Setup])[] = [
-  ["abd", "resend=1ms bug=acknowledge-before-sync bug=minority-quorum"],
-  ["causal", "dependencies=false interval=5ms patience=1ms", { workload: TOKENS }],
+  ["abd", "retransmitInterval=1ms bug=acknowledge-before-sync bug=minority-quorum"],
+  ["causal", "dependencies=false antiEntropyInterval=5ms dependencyTimeout=1ms", { workload: TOKENS }],
   ["causal", "conflicts=arrival"],
-  ["quorum", "placement=first virtualNodes=2 antiEntropy=10ms", { options: "n: 1, r: 1, w: 1" }],
-  ["multi-leader", "replication=state maxSkew=1ms interval=5ms"],
-  ["multi-leader", "bug=merge-by-sum", { options: "data: g-counter", workload: "kind: counter" }],
-  ["multi-leader", "bug=remove-by-value", { options: "data: or-set", workload: "kind: set" }],
-  ["multi-leader", "bug=no-causal-order", { options: "data: text", workload: "kind: text" }],
-  ["multi-paxos", "heartbeat=5ms resend=1ms bug=accept-anything"],
+  ["quorum", "placement=first virtualNodes=2 antiEntropyInterval=10ms", { options: "n: 1, r: 1, w: 1" }],
+  ["multi-leader", "replication=state maxSkew=1ms gossipInterval=5ms"],
+  ["multi-leader", "bug=merge-by-sum", { options: "crdt: g-counter", workload: "kind: counter" }],
+  ["multi-leader", "bug=remove-by-value", { options: "crdt: or-set", workload: "kind: set" }],
+  ["multi-leader", "bug=no-causal-order", { options: "crdt: text", workload: "kind: text" }],
+  ["multi-paxos", "heartbeatInterval=5ms retransmitInterval=1ms bug=accept-anything"],
   ["multi-paxos", "backoff=1ms bug=ignore-accepted", { options: "proposers: any", faults: "[]" }],
-  ["primary-backup", "failover=manual heartbeat=5ms fencing=false", { workload: TOKENS }],
+  ["primary-backup", "failover=manual heartbeatInterval=5ms fencing=false", { workload: TOKENS }],
   ["primary-backup", "failoverTimeout=60ms reads=any", { faults: "[]" }],
-  ["raft", "heartbeat=5ms checkQuorum=true bug=ack-before-sync bug=skip-log-check bug=commit-most-frequent"],
-  ["raft", "heartbeat=140ms clockDriftBound=9", { options: "reads: lease" }],
-  ["spanner", "placement=hash inquiry=1ms", { workload: "kind: transactions" }],
+  ["raft", "heartbeatInterval=5ms checkQuorum=true bug=ack-before-sync bug=skip-log-check bug=commit-most-frequent"],
+  ["raft", "heartbeatInterval=140ms clockDriftBound=9", { options: "reads: lease" }],
+  ["spanner", "placement=hash retransmitInterval=1ms", { workload: "kind: transactions" }],
   ["spanner", "bug=forget-prepared", { faults: "[]" }],
   ["spanner", "bug=read-past-prepared", { workload: "mix: { write: 1 }" }],
 ];
@@ -66,7 +66,7 @@ it.each(
 });
 
 it.each<[string, string, Setup]>([
-  ["abd", "giveUp=3ms", {}],
+  ["abd", "operationTimeout=3ms", {}],
   ["causal", "conflicts=arrival", { workload: TOKENS }],
   ["primary-backup", "failoverTimeout=60ms", {}],
   ["primary-backup", "reads=any", {}],

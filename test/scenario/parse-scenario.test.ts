@@ -128,7 +128,7 @@ const malformed: readonly (readonly [
     "lightcone: 2\ntitle: T\ncluster:\n  program: raft\n  options:\n    electionTimeout: 300ms..150ms\n    heartbeatInterval: fast\n    raeds: log\nrun: { until: 1s }\n",
     [
       '6:22 the range "300ms..150ms" must not end before it starts',
-      '7:16 "fast" is not a duration',
+      '7:24 "fast" is not a duration',
       '8:5 unknown key "raeds" ~reads',
     ],
   ],
@@ -139,11 +139,11 @@ const malformed: readonly (readonly [
   ],
   [
     "options of one node",
-    "lightcone: 2\ntitle: T\ncluster: { program: raft, nodeOptions: { n9: {}, n1: { heartbeatInterval: 3, hartbeat: 1ms } } }\nrun: { until: 1s }\n",
+    "lightcone: 2\ntitle: T\ncluster: { program: raft, nodeOptions: { n9: {}, n1: { heartbeatInterval: 3, hartbeatInterval: 1ms } } }\nrun: { until: 1s }\n",
     [
       '3:42 unknown node "n9" ~n1',
-      "3:67 the duration 3 has no unit",
-      '3:70 unknown key "hartbeat" ~heartbeat',
+      "3:75 the duration 3 has no unit",
+      '3:78 unknown key "hartbeatInterval" ~heartbeatInterval',
     ],
   ],
   [
@@ -280,8 +280,8 @@ const malformed: readonly (readonly [
   ],
   [
     "a workload that cannot be read, and faults of its clients",
-    `${HEAD}workload: { thick: 10ms }\nfaults: [{ at: 1ms, operation: c1, do: { read: x } }, { at: 1ms, pause: c1 }, { at: 1ms, crash: c1 }]\n`,
-    ['5:13 unknown key "thick" ~think', '6:97 unknown node "c1" ~n1'],
+    `${HEAD}workload: { thickTime: 10ms }\nfaults: [{ at: 1ms, operation: c1, do: { read: x } }, { at: 1ms, pause: c1 }, { at: 1ms, crash: c1 }]\n`,
+    ['5:13 unknown key "thickTime" ~thinkTime', '6:97 unknown node "c1" ~n1'],
   ],
   [
     "messages that cannot be",
@@ -328,7 +328,7 @@ const malformed: readonly (readonly [
   [
     "a workload that does nothing",
     `${HEAD}workload: { clients: 2 }\n`,
-    ["5:1 the workload does nothing: it needs rate, think or script"],
+    ["5:1 the workload does nothing: it needs rate, thinkTime or script"],
   ],
   [
     "a workload of both kinds",
@@ -344,9 +344,9 @@ const malformed: readonly (readonly [
     "wrong targets",
     `${HEAD}workload: { thinkTime: 1s, target: n4, overrides: { c2: {}, c1: { target: ledger-hint } } }\n`,
     [
-      '5:32 unknown target "n4" ~n1',
-      '5:53 unknown client "c2" ~c1',
-      '5:71 unknown target "ledger-hint" ~leader-hint',
+      '5:36 unknown target "n4" ~n1',
+      '5:57 unknown client "c2" ~c1',
+      '5:75 unknown target "ledger-hint" ~leader-hint',
     ],
   ],
   [
@@ -435,8 +435,8 @@ const malformed: readonly (readonly [
     "faults that change nothing",
     `${HEAD}faults: [{ at: 1ms, slow-link: all }, { at: 1ms, slow-node: n1, add: 0 }]\n`,
     [
-      '5:21 "slow" needs a "factor" other than 1 or an "add" above 0',
-      '5:45 "slow-node" needs a "factor" other than 1 or an "add" above 0',
+      '5:21 "slow-link" needs a "factor" other than 1 or an "add" above 0',
+      '5:50 "slow-node" needs a "factor" other than 1 or an "add" above 0',
     ],
   ],
   [
@@ -447,12 +447,12 @@ const malformed: readonly (readonly [
   [
     "waits that are over at once",
     `${HEAD}workload: { thinkTime: 1ms, timeout: 0, overrides: { c1: { deadline: 0s } } }\n`,
-    ["5:34 the duration must be greater than 0", "5:66 the duration must be greater than 0"],
+    ["5:38 the duration must be greater than 0", "5:70 the duration must be greater than 0"],
   ],
   [
     "a prediction without its answer",
     `${HEAD}predict: { question: Why?, choices: [a, b], answer: 3 }\n`,
-    ["5:48 answer is 3, but there are only 2 choices"],
+    ["5:53 answer is 3, but there are only 2 choices"],
   ],
   [
     "an opening that leads to no question",
@@ -519,7 +519,7 @@ describe("a document that can be read", () => {
     });
     expect(checks).toContain("raft/election-safety");
     expect(checks).not.toContain("linearizable");
-    expect(limits).toEqual({ events: 20_000_000, memoryBytes: 1e9, underWay: 50 });
+    expect(limits).toEqual({ events: 20_000_000, memoryBytes: 1e9, pendingEventsPerOperation: 50 });
     expect(document.network.latency).toEqual({ kind: "constant", us: 1_000 });
   });
 

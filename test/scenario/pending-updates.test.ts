@@ -47,7 +47,7 @@ describe("updates that are pending at the end of a run", () => {
     ["a durable stream", "{ program: stream, durable: true, consumerGroups: { g: { consumer: w } } }", 0],
     // The first of the three is still with the worker.
     ["a queue without a disk", "{ program: queue, consumer: w, durable: false }", 2],
-  ])("in %s that is initiallyDown: %s loses %i", (_, broker, lost) => {
+  ])("in %s that is down: %s loses %i", (_, broker, lost) => {
     const { verdicts, counts } = outcome(
       `q: ${broker}, ${SLOW_WORKER}`,
       writes([1, 2, 3]),
@@ -79,7 +79,7 @@ describe("updates that are pending at the end of a run", () => {
   });
 
   it("do not hide a loss in another store", () => {
-    const groups = "slow-link: { calls: w }, careless: { calls: v, commit: before }";
+    const groups = "slow: { consumer: w }, careless: { consumer: v, commit: before }";
     const services = `q: { program: stream, consumerGroups: { ${groups} } }, ${SLOW_WORKER}, v: { serviceTime: 500ms, calls: b }, ${store("b")}`;
     expect(outcome(services, writes([1]), "{ at: 1200ms, crash: v, for: 1s }").counts[0]).toBe(1);
   });
@@ -183,7 +183,7 @@ run: { until: 8s }`),
     expect(messages).toBe(updates);
   });
 
-  it.each(["session: 2s", "maxPollInterval: 500ms"])(
+  it.each(["sessionTimeout: 2s", "maxPollInterval: 500ms"])(
     "agree if a consumer processes an expired message after it has left its group: %s",
     (limit) => {
       const stream = `q: { program: stream, partitions: 2, retention: 1s, consumerGroups: { g: { consumer: w, ${limit} } } }`;

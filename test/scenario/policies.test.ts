@@ -20,10 +20,10 @@ const FULL = `
     timeout: 1s
     deadline: 10s
     retry: { maxAttempts: 3, initialBackoff: 50ms, multiplier: 2, maxBackoff: 20s, jitter: 0%..100%, retryOn: [error, throttled, timeout] }
-    budget: { maxTokens: 500, retryCost: 14, successCredit: 1 }
+    retryBudget: { maxTokens: 500, retryCost: 14, successCredit: 1 }
     circuitBreaker: { failureRateThreshold: 50%, window: 10s, openDuration: 30s }
     rateLimit: 10/s
-    room: 10
+    bulkhead: 10
     hedging: { delay: 50ms, maxAttempts: 2 }`;
 
 function errorsOf(source: string): string {
@@ -43,30 +43,27 @@ describe("a policy in a document", () => {
     };
     const retries = "retry: { maxAttempts: 10, initialBackoff: 10ms, jitter: 100%, multiplier: 1 }";
     const storm = answered(`{ timeout: 100ms, ${retries} }`);
-    const spared = answered(`{ timeout: 100ms, ${retries}, budget: { maxTokens: 10, retryCost: 5 } }`);
+    const spared = answered(`{ timeout: 100ms, ${retries}, retryBudget: { maxTokens: 10, retryCost: 5 } }`);
     expect(storm).toBeLessThan(0.3);
     expect(spared).toBeGreaterThan(0.7);
   });
 
   it.each([
-    ["{ preset: aws-skd }", /7:19: unknown preset "aws-skd"\n {2}did you mean "aws-sdk"\?/],
+    ["{ preset: aws-skd }", /7:21: unknown preset "aws-skd"\n {2}did you mean "aws-sdk"\?/],
     ["{ preset: aws-sdk@2 }", /unknown version 2 of aws-sdk[^]*aws-sdk@3/],
     ["{ timeout: 5s, deadline: 1s }", /7:22: no attempt can time out: the deadline of 1s/],
-    ["{ retry: {}, budget: { maxTokens: 5, retryCost: 14 } }", /the retry budget never allows a retry/],
+    ["{ retry: {}, retryBudget: { maxTokens: 5, retryCost: 14 } }", /the retry budget never allows a retry/],
     ["{ order: [circuitBreaker, retri] }", /unknown order "retri"\n {2}did you mean "retry"/],
-    ["{ retry: { atempts: 3 } }", /unknown key "atempts"\n {2}did you mean "attempts"/],
+    ["{ retry: { maxAtempts: 3 } }", /unknown key "maxAtempts"\n {2}did you mean "maxAttempts"/],
     [
       "{ retry: { jitter: ful } }",
       /"ful" must be a percentage range or a jitter strategy[^]*expected: 0%..100%/,
     ],
     [
       "{ retry: { jitter: decorrelated, multiplier: linear } }",
-      /7:52: decorrelated jitter multiplies the previous backoff/,
+      /7:56: decorrelated jitter multiplies the previous backoff/,
     ],
-    [
-      "{ circuitBreaker: { failureRateThreshold: 0.5 } }",
-      /neither a number of failures nor a share[^]*expected: 5, 50%/,
-    ],
+    ["{ circuitBreaker: { consecutiveFailures: 0.5 } }", /expected a whole number of at least 1, found 0\.5/],
   ])("is refused with its place: %s", (policy, message) => {
     expect(errorsOf(scenario(policy))).toMatch(message);
   });

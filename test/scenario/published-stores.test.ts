@@ -32,13 +32,13 @@ describe("a store behind an outbox", () => {
     ["alone", WRITER],
     ["with its own reader", other("v", "read: x")],
   ])("diverges from its source when a queue loses the last write, %s", (_, clients) => {
-    expect(outcome(queued("durable: false, delay: 1s"), clients, CRASH)).toEqual(["invalid", 1]);
-    expect(outcome(queued("durable: true, delay: 1s"), clients, CRASH)).toEqual(["valid", 0]);
+    expect(outcome(queued("durable: false, deliveryDelay: 1s"), clients, CRASH)).toEqual(["invalid", 1]);
+    expect(outcome(queued("durable: true, deliveryDelay: 1s"), clients, CRASH)).toEqual(["valid", 0]);
   });
 
   it("is compared with its source in a run without a history, unless it has its own writer", () => {
     const verdict = (operation: string) =>
-      outcome(queued("durable: false, delay: 1s"), other("v", operation), CRASH, "metrics")[0];
+      outcome(queued("durable: false, deliveryDelay: 1s"), other("v", operation), CRASH, "metrics")[0];
     expect(verdict("read: x")).toBe("invalid");
     expect(verdict("write: [y, 3]")).toBe("valid");
   });
@@ -56,9 +56,9 @@ describe("a store behind an outbox", () => {
   });
 
   it.each([
-    ["unpublished", `d: ${outbox("{ to: v, every: 1min }")}, v: ${STORE}`, ""],
-    ["queued", queued("delay: 1min"), ""],
-    ["on the disk of a crashed queue", queued("delay: 1s"), "{ at: 5.5s, crash: q1 }"],
+    ["unpublished", `d: ${outbox("{ to: v, pollInterval: 1min }")}, v: ${STORE}`, ""],
+    ["queued", queued("deliveryDelay: 1min"), ""],
+    ["on the disk of a crashed queue", queued("deliveryDelay: 1s"), "{ at: 5.5s, crash: q1 }"],
     ["in service", `d: ${outbox("w")}, w: { serviceTime: 1h, calls: v }, v: ${STORE}`, ""],
   ])("has neither diverged nor lost a write that is %s", (_, services, faults) => {
     expect(outcome(services, WRITER, faults)).toEqual(["unknown", 0]);

@@ -17,8 +17,8 @@ const fault = fc.oneof(
   fc.record({ at, isolate: node, for: span }),
   fc.record({ at, partition: fc.constantFrom("bridge", "majority-ring", [["n1"], ["rest"]]), for: span }),
   fc.record({ at, cut: pair, for: span, every: fc.constant("700ms") }),
-  fc.record({ at, slow: pair, factor: fc.integer({ min: 2, max: 20 }), for: span }),
-  fc.record({ at, lossy: fc.constant("all"), probability: fc.constantFrom(0.1, 0.5), for: span }),
+  fc.record({ at, "slow-link": pair, factor: fc.integer({ min: 2, max: 20 }), for: span }),
+  fc.record({ at, "packet-loss": fc.constant("all"), probability: fc.constantFrom(0.1, 0.5), for: span }),
   fc.record({ at, duplicate: fc.constant("all"), probability: fc.constantFrom(0.1, 0.5), for: span }),
   fc.record({ at, "clock-step": node, by: fc.constantFrom("-300ms", "1s") }),
   fc.record({ at, "clock-drift": node, by: fc.constantFrom("-0.5%", "20000ppm"), for: span }),
@@ -29,13 +29,13 @@ const fault = fc.oneof(
 
 /** A document, as JSON. */
 const scenario = fc.record({
-  lightcone: fc.constant(1),
+  lightcone: fc.constant(2),
   title: fc.constant("Random"),
   seed: fc.nat(1_000_000),
   cluster: fc.record({
     program: fc.constant("raft"),
     nodes: fc.constantFrom(3, 4, 5),
-    disk: fc.record({ sync: fc.constantFrom("0", "2ms", "exponential(2ms)") }),
+    disk: fc.record({ fsyncLatency: fc.constantFrom("0", "2ms", "exponential(2ms)") }),
     options: fc.record({
       preVote: fc.boolean(),
       checkQuorum: fc.boolean(),
@@ -55,7 +55,7 @@ const scenario = fc.record({
     }),
     fc.record({
       clients: fc.constantFrom(1, 3),
-      think: fc.constantFrom("exponential(30ms)", "5ms"),
+      thinkTime: fc.constantFrom("exponential(30ms)", "5ms"),
       target: fc.constantFrom("sticky", "random", "leader-hint"),
     }),
   ),

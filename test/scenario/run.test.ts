@@ -60,7 +60,7 @@ describe("a run", () => {
     );
     expect(result.claims).toEqual([
       {
-        say: "It works",
+        description: "It works",
         expect: "check(linearizable) == valid",
         verdict: "valid",
         found: "check(linearizable) is valid",
@@ -226,7 +226,7 @@ run: { until: 1s, record: metrics }
 
   it("keeps a program that never ends from hanging: no time passes, events do", () => {
     const endless = open(
-      "lightcone: 2\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s, budget: { events: 10000 } }\n",
+      "lightcone: 2\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s, limits: { events: 10000 } }\n",
     );
     expect(createRun(endless).advance()).toBe("budget");
     expect(resultOf(endless)).toMatchObject({ virtualTimeUs: 0, verdict: "unknown", budget: "10000 events" });

@@ -41,7 +41,7 @@ describe("a document that stands alone", () => {
     const withReturns = (text: string): string => text.replaceAll("\n", "\r\n");
     expect(alone(withReturns(before), "9")).toBe(withReturns(alone(before, "9")));
     const json =
-      '{"lightcone":1,"title":"T","lesson":"./t.md","cluster":{"program":"raft"},"run":{"until":"1s"},"seed":3}';
+      '{"lightcone":2,"title":"T","lesson":"./t.md","cluster":{"program":"raft"},"run":{"until":"1s"},"seed":3}';
     expect(JSON.parse(alone(json, "4"))).toEqual({
       lightcone: 2,
       title: "T",

@@ -3,7 +3,7 @@ import type { RunResult, Verdict } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
 function expectVerdicts(text: string, expected: Record<string, Verdict>, seed?: string): RunResult {
-  const claims = JSON.stringify(Object.keys(expected).map((claim) => ({ say: claim, expect: claim })));
+  const claims = JSON.stringify(Object.keys(expected).map((claim) => ({ description: claim, expect: claim })));
   const result = resultOf(open(`lightcone: 2\ntitle: Test\n${text}\nclaims: ${claims}`), seed);
   expect(Object.fromEntries(result.claims.map(({ description, verdict }) => [description, verdict]))).toEqual(
     expected,
@@ -168,7 +168,7 @@ checks: [convergence]
 run: { until: ${until} }`;
     for (const until of ["2s", "2005ms", "2010ms", "2015ms"])
       expectVerdicts(behindQueue("", until), { "check(convergence) != invalid": "valid" });
-    expectVerdicts(behindQueue("replication: state, interval: 1h", "15s"), {
+    expectVerdicts(behindQueue("replication: state, gossipInterval: 1h", "15s"), {
       "check(convergence) == invalid": "valid",
     });
   });

@@ -10,13 +10,13 @@ run: { until: 1s }
 `;
 
 it.each([
-  ["services.shop.concurrency", "services.shop.concurrency"],
-  ["services.shop.slot", "services.shop.concurrency"],
-  ["services.shop.maxQueue", "services.shop.maxInFlight"],
+  ["services.shop.workers", "services.shop.concurrency"],
+  ["services.shop.concurency", "services.shop.concurrency"],
+  ["services.shop.maxQueue", "services.shop.queueSize"],
   ["servces.shp.threads", "services.shop.concurrency"],
   ["services.shop.retries", "services.shop.policy.retry.maxAttempts"],
   ["services.shop.circuitBreaker", "services.shop.policy.circuitBreaker"],
-  ["clients.p.policy.retry.maxAttempts", "clients.p.policy.retry.maxAttempts"],
+  ["clients.p.policy.retry.maxRetries", "clients.p.policy.retry.maxAttempts"],
   ["clients.p.rps", "clients.p.rate"],
   ["faults[0].crsh", "faults[0].crash"],
   ["services.shop.banana", undefined],
@@ -58,13 +58,13 @@ it.each([
 });
 
 it.each([
-  ["program: load-balancer, calls: shop, algorithm: random", "rule"],
-  ["program: cache, calls: shop, algorithm: lru", "evicts"],
-  ["serviceTime: 1ms, rateLimit: { rate: 1/s, algorithm: token-bucket }", "by"],
+  ["program: load-balancer, calls: shop, strategy: random", "algorithm"],
+  ["program: cache, calls: shop, algorithm: lru", "eviction"],
+  ["serviceTime: 1ms, rateLimit: { rate: 1/s, strategy: token-bucket }", "algorithm"],
   ["algorithm: raft", "program"],
 ])("suggests for the unknown key in { %s }: %s", (settings, nearest) => {
   const errors = errorsOf(SOURCE.replace("services: {", `services: { front: { ${settings} },`));
-  expect(errors.find(({ found }) => found === "algorithm")?.nearest).toBe(nearest);
+  expect(errors.find(({ found }) => found === "algorithm" || found === "strategy")?.nearest).toBe(nearest);
 });
 
 it("suggests slow-node when slow names a node", () => {
@@ -73,9 +73,9 @@ it("suggests slow-node when slow names a node", () => {
 });
 
 it.each([
-  ["program: cache, capacity: 9", "entries", "ttl", "rule"],
-  ["program: cache, backend: shop", "calls", "ttl", "lease"],
-  ["program: queue, timeout: 1s", "lease", "prefetch", "evicts"],
+  ["program: cache, maxSize: 9", "capacity", "ttl", "algorithm"],
+  ["program: cache, backend: shop", "calls", "ttl", "visibilityTimeout"],
+  ["program: queue, timeout: 1s", "visibilityTimeout", "prefetch", "eviction"],
 ])(
   "uses only the keys of the program in { %s }, which lacks a required key",
   (settings, nearest, own, other) => {
@@ -88,8 +88,8 @@ it.each([
 );
 
 it.each([
-  ["lb", ["work", "limit"]],
-  ["[lb1, c]", ["work"]],
+  ["lb", ["serviceTime", "rateLimit"]],
+  ["[lb1, c]", ["serviceTime"]],
   ["p", ["policy"]],
 ])("lists the settings that a change of %s accepts", (target, accepted) => {
   const source = SOURCE.replace("crash: shop", `reconfigure: ${target}, to: { timeout: 5ms }`).replace(
@@ -100,7 +100,7 @@ it.each([
 });
 
 it("points from a distribution in `keys` to `popularity`", () => {
-  expect(errorsOf(SOURCE.replace("1/s", "1/s, keys: zipf(1000)"))[0]!.problem).toContain('"popularity"');
+  expect(errorsOf(SOURCE.replace("1/s", "1/s, keys: zipf(1000)"))[0]!.problem).toContain('"keyDistribution"');
 });
 
 it.each(["ramp", "{ 0s: 1/s }", "[1/s]", "[{ at: 0s, rate: 1/s }]", "[[0s]]"])(

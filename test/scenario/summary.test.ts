@@ -114,9 +114,9 @@ run: { until: 10s }`;
 clients: { c: { calls: q, rate: 50/s, keys: 2, mix: { write: 1 } } }
 checks: []
 run: { until: 10s }`).summary;
-    expect(summaryOf("delay: 60s", "1ms").title).not.toContain("Backlog");
+    expect(summaryOf("flushInterval: 60s", "1ms").title).not.toContain("Backlog");
     // The first flush is sent at about 1 s and is overdue from the round at 2 s on.
-    expect(summaryOf("delay: 1s, policy: {}", "1h").detail).toMatch(
+    expect(summaryOf("flushInterval: 1s, policy: {}", "1h").detail).toMatch(
       /^a flush of "q" is (7\.9\d*|8) s overdue at 10 s/,
     );
   });
@@ -362,7 +362,7 @@ run: { until: 35s }`;
   it.each([
     ["", "10 messages dead-lettered", 'in "q"'],
     [
-      "room: 4, overflow: drop-newest,",
+      "maxLength: 4, overflow: drop-newest,",
       "10 messages dropped or dead-lettered",
       'in "q" (5 dropped, 5 dead-lettered)',
     ],
@@ -429,7 +429,7 @@ run: { until: 5s }`);
   });
 
   it.each([
-    "program: queue, calls: w",
+    "program: queue, consumer: w",
     "program: stream, partitions: 1, consumerGroups: { g: { consumer: w } }",
   ])("includes a large backlog that does not grow, with %s", (settings) => {
     const text = (until: string): string => `services: { q: { ${settings} }, w: { serviceTime: 100ms } }

@@ -57,22 +57,22 @@ describe("untriggered settings", () => {
   });
 
   it.each([
-    ["preset: bullmq", FAST, "like"],
+    ["preset: bullmq", FAST, "preset"],
     ["preset: bullmq", LIMITED, undefined],
-    ["preset: bullmq, maxDeliveries: 1, maxStalledCount: 5", LIMITED, "like"],
+    ["preset: bullmq, maxDeliveries: 1, maxStalledCount: 5", LIMITED, "preset"],
     ["preset: rabbitmq", LIMITED, undefined],
-    ["preset: rabbitmq, requeue: tail, visibilityTimeout: 1s, late: refused", LIMITED, "like"],
-    ["nodeOptions: { s1: { preset: bullmq } }", FAST, "nodeOptions.s1.like"],
+    ["preset: rabbitmq, requeue: tail, visibilityTimeout: 1s, lateAck: rejected", LIMITED, "preset"],
+    ["nodeOptions: { s1: { preset: bullmq } }", FAST, "nodeOptions.s1.preset"],
   ])("include the preset of a queue with { %s } in front of { %s }: %s", (queue, consumer, setting) => {
     const listed = run(`s: { program: queue, consumer: w, ${queue} }, w: { ${consumer} }`);
-    expect(listed.find((path) => path.endsWith(".like"))).toBe(setting && `services.s.${setting}`);
+    expect(listed.find((path) => path.endsWith(".preset"))).toBe(setting && `services.s.${setting}`);
   });
 
   it("include `requeue: head` if only the oldest message is requeued", () => {
     const queue = (back: string): string =>
       `s: { program: queue, consumer: w, requeue: ${back} }, w: { ${FAST}, rateLimit: 20/s }`;
-    expect(run(queue("front"))).toContain("services.s.requeue");
-    expect(run(queue("end"))).not.toContain("services.s.requeue");
+    expect(run(queue("head"))).toContain("services.s.requeue");
+    expect(run(queue("tail"))).not.toContain("services.s.requeue");
   });
 
   it("include a breaker's percentage only if no call succeeds", () => {
@@ -87,7 +87,7 @@ describe("untriggered settings", () => {
 
   it("include `countsRefused` only if the breaker decides the same without it", () => {
     const policy = (keeps: string): string =>
-      `{ circuitBreaker: { countsRefused: true, openDuration: 500ms, keeps: ${keeps} } }`;
+      `{ circuitBreaker: { openDuration: 500ms, compat: { countShortCircuited: true, retainOnClose: ${keeps} } } }`;
     const service = `s: { ${FAST}, rateLimit: { rate: 5/s, burst: 1 } }`;
     expect(run(service, policy("nothing"))).toContain(
       "clients.p.policy.circuitBreaker.compat.countShortCircuited",
@@ -107,9 +107,9 @@ describe("untriggered settings", () => {
   });
 
   it.each([
-    ["back", "end"],
-    ["late", "refused"],
-    ["expiries", "1"],
+    ["requeue", "tail"],
+    ["lateAck", "rejected"],
+    ["maxStalledCount", "1"],
   ])("include a queue's %s only if no lease expires", (key, value) => {
     const queue = `s: { program: queue, consumer: w, visibilityTimeout: 30ms, ${key}: ${value} }`;
     expect(run(`${queue}, w: { ${FAST} }`)).toContain(`services.s.${key}`);
@@ -119,10 +119,10 @@ describe("untriggered settings", () => {
   it.each([
     ["timeout", "timeout: 30ms"],
     ["deadline", "deadline: 30ms"],
-    ["room", "room: { maxConcurrent: 2, queueSize: 999 }"],
+    ["bulkhead", "bulkhead: { maxConcurrent: 2, queueSize: 999 }"],
     ["retry", "timeout: 30ms, retry: { maxAttempts: 2 }"],
-    ["hedge", "hedging: { delay: 30ms }"],
-    ["room", "room: { maxConcurrent: 2 }"],
+    ["hedging", "hedging: { delay: 30ms }"],
+    ["bulkhead", "bulkhead: { maxConcurrent: 2 }"],
   ])("include a policy's %s only if the service keeps up", (key, policy) => {
     expect(run(`s: { ${FAST} }`, `{ ${policy} }`)).toContain(`clients.p.policy.${key}`);
     expect(run(`s: { ${SLOW} }`, `{ ${policy} }`)).toEqual([]);
@@ -132,13 +132,14 @@ describe("untriggered settings", () => {
   });
 
   it.each([
-    ["room", "room: 3", ""],
-    ["patience", "queueTimeout: 30ms", ""],
-    ["queue", "queueDiscipline: lifo", ""],
-    ["room", "room: 3", "queue"],
+    ["maxInFlight", "maxInFlight: 3", ""],
+    ["queueSize", "queueSize: 2", ""],
+    ["queueTimeout", "queueTimeout: 30ms", ""],
+    ["queueDiscipline", "queueDiscipline: lifo", ""],
+    ["maxLength", "maxLength: 3", "queue"],
     ["ttl", "ttl: 200ms", "queue"],
-    ["lease", "visibilityTimeout: 30ms", "queue"],
-    ["perKey", "orderByKey: true", "queue"],
+    ["visibilityTimeout", "visibilityTimeout: 30ms", "queue"],
+    ["orderByKey", "orderByKey: true", "queue"],
     ["prefetch", "prefetch: 4", "queue"],
   ])("include %s only without overload (%s %s)", (key, setting, program) => {
     const services = (work: string): string =>
@@ -150,19 +151,19 @@ describe("untriggered settings", () => {
   });
 
   it.each([
-    ["limit", "balancer, calls: w, rateLimit: 500/s", "balancer, calls: w, rateLimit: 10/s"],
-    ["timeout", "balancer, calls: w, timeout: 1s", "balancer, calls: w, timeout: 500us"],
+    ["rateLimit", "load-balancer, calls: w, rateLimit: 500/s", "load-balancer, calls: w, rateLimit: 10/s"],
+    ["timeout", "load-balancer, calls: w, timeout: 1s", "load-balancer, calls: w, timeout: 500us"],
     [
       "contention",
       "service, calls: w, serviceTime: 0, contention: { halfSpeedAt: 1 }",
       "service, calls: w, contention: { halfSpeedAt: 1 }, serviceTime: 1ms",
     ],
     [
-      "groups.g.maxPoll",
+      "consumerGroups.g.maxPollInterval",
       "stream, consumerGroups: { g: { consumer: w, maxPollInterval: 1s } }",
       "stream, consumerGroups: { g: { consumer: w, maxPollInterval: 500us } }",
     ],
-    ["entries", "cache, calls: w, capacity: 5", "cache, calls: w, capacity: 4"],
+    ["capacity", "cache, calls: w, capacity: 5", "cache, calls: w, capacity: 4"],
     ["ttl", "cache, calls: w, ttl: 3s", "cache, calls: w, ttl: 1s"],
     ["ttl", "cache, calls: w, ttl: 50ms, negativeTtl: 200ms", "cache, calls: w, ttl: 50ms"],
     [
@@ -176,7 +177,7 @@ describe("untriggered settings", () => {
   });
 
   it("include a limit that acted neither before nor after a crash", () => {
-    expect(run(`s: { ${FAST}, room: 2 }`, "{}", "{ at: 1s, crash: s, for: 100ms }")).toEqual([
+    expect(run(`s: { ${FAST}, maxInFlight: 2 }`, "{}", "{ at: 1s, crash: s, for: 100ms }")).toEqual([
       "services.s.maxInFlight",
     ]);
   });
@@ -213,22 +214,22 @@ describe("untriggered settings", () => {
   const BREAKER = "timeout: 30ms, circuitBreaker: { failureRateThreshold: 50%";
   it.each([
     [
-      "breaker.slots",
-      `${BREAKER}, openFor: 100ms, concurrency: 2, of: 3s }`,
-      `${BREAKER}, openFor: 100ms, concurrency: 2, of: 1s }`,
+      "circuitBreaker.buckets",
+      `${BREAKER}, openDuration: 100ms, buckets: 2, window: 3s }`,
+      `${BREAKER}, openDuration: 100ms, buckets: 2, window: 1s }`,
     ],
-    ["breaker.of", `${BREAKER}, of: 50 }`, `${BREAKER}, of: 10 }`],
-    ["breaker.late", `${BREAKER}, late: counts }`, `${BREAKER}, late: counts, openFor: 5ms }`],
-    ["breaker.since", `${BREAKER}, since: failure }`, `${BREAKER}, since: failure, openFor: 100ms }`],
-    ["breaker.countsFull", `${BREAKER}, countsFull: true }`, `${BREAKER}, countsFull: true }, room: 1`],
+    ["circuitBreaker.window", `${BREAKER}, window: 50 }`, `${BREAKER}, window: 10 }`],
+    ["circuitBreaker.compat.lateResults", `${BREAKER}, compat: { lateResults: counts } }`, `${BREAKER}, compat: { lateResults: counts }, openDuration: 5ms }`],
+    ["circuitBreaker.compat.openTimerStart", `${BREAKER}, compat: { openTimerStart: failure } }`, `${BREAKER}, compat: { openTimerStart: failure }, openDuration: 100ms }`],
+    ["circuitBreaker.compat.countLocalRejections", `${BREAKER}, compat: { countLocalRejections: true } }`, `${BREAKER}, compat: { countLocalRejections: true } }, bulkhead: 1`],
     [
-      "budget.success",
-      "timeout: 30ms, retry: {}, budget: { successCredit: 2 }",
-      "room: 1, retry: { retryOn: [bulkhead-full] }, budget: { successCredit: 2 }",
+      "retryBudget.successCredit",
+      "timeout: 30ms, retry: {}, retryBudget: { successCredit: 2 }",
+      "bulkhead: 1, retry: { retryOn: [bulkhead-full] }, retryBudget: { successCredit: 2 }",
     ],
     [
-      "retry.factor",
-      "timeout: 30ms, retry: { multiplier: 3 }, budget: { maxTokens: 5 }",
+      "retry.multiplier",
+      "timeout: 30ms, retry: { multiplier: 3 }, retryBudget: { maxTokens: 5 }",
       "timeout: 30ms, retry: { multiplier: 3 }",
     ],
     ["retry", "retry: { retryOn: [timeout] }", "timeout: 30ms, retry: { retryOn: [timeout] }"],
@@ -246,7 +247,7 @@ describe("untriggered settings", () => {
   it("include the options of a spare, but not those of the primary", () => {
     const services =
       "s: { program: single-node, nodes: 2, nodeOptions: { s1: { replayTime: 1ms }, s2: { replayTime: 1ms } } }";
-    expect(run(services)).toEqual(["services.s.nodeOptions.s2.replay"]);
+    expect(run(services)).toEqual(["services.s.nodeOptions.s2.replayTime"]);
   });
 
   it("include session tokens only if the store does not use them", () => {
@@ -266,8 +267,8 @@ describe("untriggered settings", () => {
   });
 
   it.each([
-    ["queue", "queueDiscipline: lifo"],
-    ["shed.newestFirst", "loadShedding: { algorithm: timeout, adaptiveLifo: true }"],
+    ["queueDiscipline", "queueDiscipline: lifo"],
+    ["loadShedding.adaptiveLifo", "loadShedding: { algorithm: timeout, adaptiveLifo: true }"],
   ])("include %s if the backlog is at the CPU, where it cannot reorder requests", (setting, option) => {
     expect(run(`s: { concurrency: 1000, serviceTime: 0, cpuPerEvent: 6ms, ${option} }`)).toEqual([
       `services.s.${setting}`,
@@ -291,8 +292,8 @@ describe("untriggered settings", () => {
 
   it("leave out a limit that acted only before a crash, or only on one replica", () => {
     const slow = "{ at: 0s, slow-node: s1, factor: 100, for: 500ms }";
-    expect(run(`s: { ${FAST}, room: 2 }`, "{}", `${slow}, { at: 1s, crash: s, for: 100ms }`)).toEqual([]);
-    expect(run(`s: { ${FAST}, room: 2, replicas: 2 }`, "{}", slow)).toEqual([]);
+    expect(run(`s: { ${FAST}, maxInFlight: 2 }`, "{}", `${slow}, { at: 1s, crash: s, for: 100ms }`)).toEqual([]);
+    expect(run(`s: { ${FAST}, maxInFlight: 2, replicas: 2 }`, "{}", slow)).toEqual([]);
   });
 });
 
@@ -318,25 +319,25 @@ run: { until: 2s }`);
     ["maxBatch", store("raft", "maxBatch: 8, initialLeader: s1"), CRASH, ""],
     [
       "isolation",
-      store("transactional", "isolation: read-committed, step: 1ms"),
+      store("transactional", "isolation: read-committed, operationTime: 1ms"),
       "{ at: 1s, disk-stall: s, for: 100ms }",
       "",
     ],
     [
-      "patience",
-      store("causal", "queueTimeout: 20ms"),
+      "dependencyTimeout",
+      store("causal", "dependencyTimeout: 20ms"),
       "{ at: 500ms, isolate: s2, for: 500ms }",
       "target: random, session: token",
     ],
     ["fencing", store("primary-backup", "mode: async, fencing: false"), "{ at: 1s, crash: s1 }", ""],
-    ["reads", store("chain", "reads: any"), "", "reads: s2"],
-    ["reads", store("primary-backup", "reads: any"), "", "reads: s2"],
+    ["reads", store("chain", "reads: any"), "", "readTarget: s2"],
+    ["reads", store("primary-backup", "reads: any"), "", "readTarget: s2"],
     ["failover", store("primary-backup", "failover: manual"), "{ at: 1s, crash: s1 }", ""],
     ["failover", store("primary-backup", "failover: manual"), "{ at: 1s, pause: s1, for: 400ms }", ""],
     ["clock", store("multi-leader", "clock: lamport"), "", "target: random"],
     ["clock", store("multi-leader", "clock: lamport"), "{ at: 1s, clock-step: all, by: -1s }", ""],
     ["maxSkew", store("multi-leader", "maxSkew: 100ms"), "{ at: 1s, clock-step: s1, by: 1s }", "target: s1"],
-    ["batch", store("causal", "batch: 8"), "{ at: 500ms, isolate: s2, for: 500ms }", "target: s1"],
+    ["maxBatch", store("causal", "maxBatch: 8"), "{ at: 500ms, isolate: s2, for: 500ms }", "target: s1"],
     [
       "dependencies",
       store("causal", "dependencies: false"),
@@ -424,9 +425,9 @@ run: { until: 2s }`,
 
   it.each([
     // All calls fail, so the breaker opens at the 20th call instead of the preset's 100th.
-    ["atLeast", "cockatiel-count", "atLeast: 20"],
+    ["minCalls", "cockatiel-count", "minCalls: 20"],
     // The preset closes without trial calls.
-    ["tries", "brakes", "atLeast: 1, openFor: 50ms, tries: 3"],
+    ["halfOpenCalls", "brakes", "minCalls: 1, openDuration: 50ms, halfOpenCalls: 3"],
   ])("leave out a breaker's `%s` that replaces the value of %s", (key, like, breaker) => {
     const policy = `{ preset: ${like}, timeout: 5ms, circuitBreaker: { ${breaker} } }`;
     expect(run("s: { serviceTime: 10s }", policy)).not.toContain(`clients.p.policy.circuitBreaker.${key}`);
@@ -461,9 +462,9 @@ run: { until: 5s }`);
 
   // Each caller keeps two requests in flight per replica, which allows about 90 per second.
   it.each([
-    ["s.partitions", stream("g: { calls: w }"), 2],
+    ["s.partitions", stream("g: { consumer: w }"), 2],
     [
-      "s.groups.g.inFlight",
+      "s.consumerGroups.g.maxPollRecords",
       "s: { program: stream, partitions: 1, consumerGroups: { g: { consumer: w, maxPollRecords: 2 } } }",
       1,
     ],
@@ -479,13 +480,13 @@ run: { until: 5s }`);
       "s: { program: load-balancer, calls: w, connections: { max: 2, queueTimeout: 40ms } }",
       1,
     ],
-    ["s.policy.room", "s: { concurrency: 999, serviceTime: 0ms, calls: w, policy: { bulkhead: 2 } }", 1],
+    ["s.policy.bulkhead", "s: { concurrency: 999, serviceTime: 0ms, calls: w, policy: { bulkhead: 2 } }", 1],
     [
-      "s.policy.room",
+      "s.policy.bulkhead",
       "s: { concurrency: 999, serviceTime: 0ms, calls: w, policy: { bulkhead: { maxConcurrent: 2, queueSize: 999 } } }",
       1,
     ],
-    ["s.policy.room", "s: { program: cache, calls: w, policy: { bulkhead: 2 } }", 1],
+    ["s.policy.bulkhead", "s: { program: cache, calls: w, policy: { bulkhead: 2 } }", 1],
   ])("name %s only if it is the bottleneck (%#)", (limit, caller, replicas) => {
     const runWith = (slots: number, rate: number) =>
       runAt(
@@ -501,17 +502,17 @@ run: { until: 5s }`);
   });
 
   it("ignore the short queues of a stream at 60% utilization", () => {
-    expect(runAt(`${stream("g: { calls: w }")}, w: { replicas: 2, ${CONSUMER} }`, 110).limits).toEqual([]);
+    expect(runAt(`${stream("g: { consumer: w }")}, w: { replicas: 2, ${CONSUMER} }`, 110).limits).toEqual([]);
   });
 
   it("name the bulkhead of a client", () => {
-    expect(runAt(`s: { ${CONSUMER} }`, 150, "{ room: 2 }").limits).toEqual([
+    expect(runAt(`s: { ${CONSUMER} }`, 150, "{ bulkhead: 2 }").limits).toEqual([
       "services.s.concurrency clients.p.policy.bulkhead",
     ]);
   });
 
   it.each([
-    ["partitions", stream("a: { calls: v }, b: { calls: w }")],
+    ["partitions", stream("a: { consumer: v }, b: { consumer: w }")],
     ["policy.bulkhead", "s: { concurrency: 999, serviceTime: 0ms, calls: [v, w], policy: { bulkhead: 2 } }"],
   ])("are listed only for the callee whose calls saturate %s", (limit, caller) => {
     const services = `${caller}, v: { concurrency: 8, serviceTime: 1ms }, w: { concurrency: 8, serviceTime: 50ms }`;

@@ -24,7 +24,7 @@ it("an operation that the program always refuses is named before the run", () =>
   expect(warningsFor("abd", { rate: undefined, script: [{ at: "1ms", client: "c1", read: "x" }] })).toEqual(
     [],
   );
-  expect(warningsFor("abd", { mix: { update: 1 } })).toEqual([expect.stringContaining("asks for update,")]);
+  expect(warningsFor("abd", { mix: { update: 1 } })).toEqual([expect.stringContaining("uses update,")]);
   expect(warningsFor("raft", {})).toEqual([]);
 });
 
@@ -137,7 +137,7 @@ it("bounds the latency of a long chain of calls", () => {
   const services = Object.fromEntries(
     Array.from({ length: 1000 }, (_, index) => [
       `s${index}x`,
-      { work: "1ms", ...(index < 999 && { calls: `s${index + 1}x` }) },
+      { serviceTime: "1ms", ...(index < 999 && { calls: `s${index + 1}x` }) },
     ]),
   );
   const clients = { p: { calls: "s0x", rate: "1/s", policy: { timeout: "1s" } } };
@@ -156,13 +156,15 @@ it("bounds the latency of a long chain of calls", () => {
 });
 
 it.each([
-  ["1s", "room: 4", "services.api.maxInFlight"],
+  ["1s", "maxInFlight: 4", "services.api.maxInFlight"],
+  ["1s", "queueSize: 2", "services.api.queueSize"],
+  ["1s", "queueSize: 3", undefined],
   ["1s", "rateLimit: { rate: 100/s, burst: 4 }", "services.api.rateLimit"],
   ["1s", "policy: { bulkhead: { maxConcurrent: 4 } }", "services.api.policy.bulkhead"],
   ["1s", "policy: { bulkhead: { maxConcurrent: 2, queueSize: 3 } }", undefined],
   ["1s", "", undefined],
-  ["exponential(1s)", "room: 4", undefined],
-  ["5ms", "room: 4", undefined],
+  ["exponential(1s)", "maxInFlight: 4", undefined],
+  ["5ms", "maxInFlight: 4", undefined],
 ])(
   "warns about clients in lockstep only if a limit rejects their burst: think %s, %s",
   (think, limit, path) => {

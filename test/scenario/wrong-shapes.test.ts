@@ -10,11 +10,11 @@ run: { until: 5s }`;
 const parse = (...setting: SettingText) => parseScenario(SOURCE, "a.yaml", { set: [setting] });
 
 it.each([
-  ["clients.u.keys", "{ count: 100, zipf: 1.1 }", 'belongs in "popularity"', undefined],
+  ["clients.u.keys", "{ count: 100, zipf: 1.1 }", 'belongs in "keyDistribution"', undefined],
   ["clients.u.keyDistribution", "{ zipf: 1.1 }", "a key distribution is expected", "zipf(1.1)"],
   ["clients.u.keyDistribution", "{ alpha: 1.1 }", "a key distribution is expected", undefined],
   ["services.pay.serviceTime", "{ uniform: [1ms, 2ms] }", "a distribution is expected", "uniform(1ms, 2ms)"],
-  ["services.q.order", "lifo", 'only the "queue" of a service', undefined],
+  ["services.q.order", "lifo", 'only the "queueDiscipline" of a service', undefined],
   ["services.q.order", "fifp", "unknown order", "fifo"],
   ["faults", "[{ at: 1s, cut: pay1 }]", 'two ends; for a node, use "isolate"', undefined],
   ["faults", "[{ at: 1s, packet-loss: [pay1], probability: 1% }]", "two ends", undefined],

@@ -14,7 +14,7 @@ const STORES = [
   "program: quorum, options: { n: 3, r: 2, w: 2 }",
   "program: primary-backup, options: { mode: async, reads: any }",
   "program: chain, options: { reads: any }",
-  "program: multi-leader, options: { data: lww-register }",
+  "program: multi-leader, options: { crdt: lww-register }",
   "program: causal",
   "program: causal, options: { dependencies: false }",
 ];

@@ -63,7 +63,7 @@ it("reports the promotion of the primary", () => {
 });
 
 it("reports a leadership transfer by a node that is not the leader", () => {
-  const transfer = "to: transfer-leadership";
+  const transfer = "command: transfer-leadership";
   expect(
     reasonsOf(RAFT, "read: x", ["1ms", `admin: s1, ${transfer}`], ["2s", `admin: s.leader, ${transfer}`]),
   ).toEqual(["0.001 s: s1 is not the leader"]);

@@ -65,5 +65,5 @@ export function metricsOf(
 /** One client of `s` that begins the given operations at 1 s, 2 s, and so on: `write: [x, 1]`. */
 export function script(operations: readonly string[], settings = "policy: {}"): string {
   const steps = operations.map((operation, index) => `{ at: ${index + 1}s, client: c, ${operation} }`);
-  return `p: { calls: s, nodes: [c], ${settings}, script: [${steps.join(", ")}] }`;
+  return `p: { calls: s, count: [c], ${settings}, script: [${steps.join(", ")}] }`;
 }

@@ -8,8 +8,8 @@ import { open, resultOf } from "../scenario/open.ts";
 import { tries } from "../thorough.ts";
 
 const BROKERS = [
-  "program: queue, calls: w, delivery: at-most-once, visibilityTimeout: 1s, prefetch: 100",
-  "program: queue, calls: w, delivery: at-most-once",
+  "program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1s, prefetch: 100",
+  "program: queue, consumer: w, delivery: at-most-once",
   "program: stream, consumerGroups: { g: { consumer: w, commit: before, maxPollRecords: 100 } }",
   "program: stream, partitions: 2, retention: 1s, consumerGroups: { g: { consumer: w, commit: before, sessionTimeout: 2s } }",
 ];
@@ -165,7 +165,7 @@ run: { until: 2s }`),
   expect(metrics["updates-undelivered"]).toBe(0);
   expect(whyUnknown?.["updates-undelivered of sampled"]).toContain('can bypass "sampled"');
   expect(metricNotes).toEqual({
-    "updates-undelivered": 'not counting writes that can bypass "sampled" because of "share" or "only"',
+    "updates-undelivered": 'not counting writes that can bypass "sampled" because of "probability" or "only"',
   });
 });
 

@@ -21,7 +21,7 @@ checks: [linearizable]
   run.advance();
   const ends = valuesOf(run.cluster.history).filter(({ type }) => type !== "invoke");
   expect(ends.map(({ timeUs, f, type, error }) => [timeUs / 1000, f, type, error])).toEqual([
-    [1010, "write", "fail", "refused"],
+    [1010, "write", "fail", "rejected"],
     [1030, "write", "ok", undefined],
     [1050, "cas", "ok", undefined],
     [2030, "read", "ok", undefined],

@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import { measureNode } from "../../src/runtime/index.ts";
 import { runOf } from "./answers-of.ts";
 
-const QUEUE = "program: queue, calls: w";
+const QUEUE = "program: queue, consumer: w";
 const STREAM = "program: stream, durable: true, consumerGroups: { g: { consumer: w } }";
 /** Ten messages, one every 100 ms from 1 s on. */
-const TEN = `p: { calls: b, nodes: [c], script: [${Array.from({ length: 10 }, (_, index) => `{ at: ${1000 + 100 * index}ms, client: c, write: [k${index}, 1] }`).join(", ")}] }`;
+const TEN = `p: { calls: b, count: [c], script: [${Array.from({ length: 10 }, (_, index) => `{ at: ${1000 + 100 * index}ms, client: c, write: [k${index}, 1] }`).join(", ")}] }`;
 
 /** Runs a broker `b` for 10 s. Its consumer takes a minute for a message, so it finishes none. */
 function metricsOf(broker: string, fault: string, names: readonly string[], clients = TEN, work = "60s") {
@@ -79,7 +79,7 @@ describe("a crashed broker", () => {
   it("scores no better than one that restarts just before the end", () => {
     const brokers = fc.constantFrom(
       [QUEUE, "queue-length max of b1", "queue-age max"],
-      [`${QUEUE}, delay: 2s`, "queue-length max of b1", "queue-age max"],
+      [`${QUEUE}, deliveryDelay: 2s`, "queue-length max of b1", "queue-age max"],
       [`${QUEUE}, ttl: 5s`, "messages-dropped", "queue-age max"],
       [`${QUEUE}, durable: false`, "queue-length max of b1", "messages-lost"],
       [`${STREAM}, partitions: 3`, "consumer-lag max", "message-age max"],
@@ -101,7 +101,7 @@ describe("a crashed broker", () => {
 
 it("ages the delayed messages of a paused queue", () => {
   const names = ["queue-age max to 5s", "queue-age max"];
-  const [early, late] = metricsOf(`${QUEUE}, delay: 5s`, "at: 3s, pause: b1", names);
+  const [early, late] = metricsOf(`${QUEUE}, deliveryDelay: 5s`, "at: 3s, pause: b1", names);
   expect(early! / 1000).toBeCloseTo(4, 1);
   expect(late! / 1000).toBeCloseTo(9, 1);
 });

@@ -27,7 +27,7 @@ describe.each(["policy: {}", "retry: false"])("with %s, a duplicated write", (se
       "[s, t]",
     ],
   ])("is indeterminate if %s rejects one copy", (_, services, link) => {
-    const reader = "r: { calls: db, nodes: [d], script: [{ at: 5s, client: d, read: x }] }";
+    const reader = "r: { calls: db, count: [d], script: [{ at: 5s, client: d, read: x }] }";
     const clients = `${script(["write: [x, 1]"], settings)}\n${reader}`;
     expect(outcomesOf(`${services}\n${DB}`, clients, duplicate(link))).toEqual(["info 1", "ok 1"]);
   });

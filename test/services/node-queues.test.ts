@@ -25,18 +25,18 @@ metrics: [${metrics}]`,
 const SETTINGS: Readonly<Record<string, string>> = {
   service: "serviceTime: 1ms",
   cache: "calls: back",
-  balancer: "calls: back",
-  queue: "calls: back",
+  "load-balancer": "calls: back",
+  queue: "consumer: back",
   stream: "consumerGroups: { g: { consumer: back } }",
   quorum: "nodes: 1, options: { n: 1, r: 1, w: 1 }",
   chain: "nodes: 2",
 };
-const WITHOUT_CLIENTS = new Set(["clocks", "ping", "sentinel", "two-phase"]);
+const WITHOUT_CLIENTS = new Set(["clocks", "ping", "sentinel", "two-phase-commit"]);
 const SERVERS = Object.keys(programs).filter((program) => !WITHOUT_CLIENTS.has(program));
 
 describe.each(SERVERS)("requests that wait at a node of %s", (program) => {
   const settings = SETTINGS[program] ?? "nodes: 1";
-  const back = settings.includes("back") ? ", requeue: { serviceTime: 1ms }" : "";
+  const back = settings.includes("back") ? ", back: { serviceTime: 1ms }" : "";
   const front = (extra = ""): string => `front: { program: ${program}, ${settings}${extra} }${back}`;
   const metrics =
     "queue-length max of front, requests-queued of front to 8s, time-until queue-length >= 10 of front";

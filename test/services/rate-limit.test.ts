@@ -6,7 +6,7 @@ import { problemsOf } from "./problems-of.ts";
 function bursts(client: string, again: string, settings = "retry: false, "): string {
   const ten = (at: string): string =>
     Array.from({ length: 10 }, () => `{ at: ${at}, client: ${client}, read: x }`).join(", ");
-  return `${client}s: { calls: s, nodes: [${client}], ${settings}script: [${ten("1s")}, ${ten(again)}] }`;
+  return `${client}s: { calls: s, count: [${client}], ${settings}script: [${ten("1s")}, ${ten(again)}] }`;
 }
 
 const errorsAt = (answers: ReturnType<typeof answersOf>, ms: number): number =>
@@ -30,10 +30,10 @@ describe.each([
       "at: 9s, client: b",
     );
     const refused = (by: string): number => {
-      const answers = limited(`{ rate: 10/s, by: ${by} }`, clients);
+      const answers = limited(`{ rate: 10/s, algorithm: ${by} }`, clients);
       return errorsAt(answers, 1999) + errorsAt(answers, 2000);
     };
-    expect([refused("window"), refused("log")]).toEqual([10, 10]);
+    expect([refused("fixed-window"), refused("sliding-log")]).toEqual([10, 10]);
   });
 
   it("holds for each tenant by itself if it says so", () => {
@@ -64,12 +64,12 @@ it("counts what it turned away", () => {
 });
 
 it.each([
-  ["0/s", '4:15 "0/s" is not a rate'],
+  ["0/s", '4:19 "0/s" is not a rate'],
   ["{ burst: 3 }", '"rate" is missing'],
-  ["{ rate: 0.5/s, by: window }", "4:15 `by: window` counts whole requests"],
-  ["{ rate: 1.4/s, by: log }", "such as 7/5s"],
-  ["{ rate: 1.9/s, by: sliding }", "such as 19/10s"],
-  ["{ rate: 5/s, by: windows }", "window"],
+  ["{ rate: 0.5/s, algorithm: fixed-window }", "4:19 `algorithm: fixed-window` counts whole requests"],
+  ["{ rate: 1.4/s, algorithm: sliding-log }", "such as 7/5s"],
+  ["{ rate: 1.9/s, algorithm: sliding-window }", "such as 19/10s"],
+  ["{ rate: 5/s, algorithm: fixed-windows }", "fixed-window"],
 ])("refuses the limit %s", (limit, problem) => {
   expect(problemsOf(`s: { rateLimit: ${limit} }`)[0]).toContain(problem);
 });

@@ -9,21 +9,21 @@ const change = (who: string, to: string, at = "1500ms"): string =>
 /** Reads of the keys a, b, … at 1 s, 1.01 s, …, all by one client. */
 function burst(keys: string, policy = "{}"): string {
   const steps = Array.from(keys, (key, index) => `{ at: ${1000 + index * 10}ms, client: c, read: ${key} }`);
-  return `p: { calls: s, nodes: [c], policy: ${policy}, script: [${steps.join(", ")}] }`;
+  return `p: { calls: s, count: [c], policy: ${policy}, script: [${steps.join(", ")}] }`;
 }
 
 describe("a new queue discipline orders the requests that are already queued", () => {
   const ORDERS = { fifo: "abcde", lifo: "aedcb", priority: "adebc", fair: "abdce" };
-  const clients = `p: { calls: s, nodes: [c], priority: 7, policy: {}, script: [{ at: 1s, client: c, read: a }, { at: 1010ms, client: c, read: b }, { at: 1020ms, client: c, read: c }] }
-q: { calls: s, nodes: [d], priority: 2, policy: {}, script: [{ at: 1030ms, client: d, read: d }, { at: 1040ms, client: d, read: e }] }`;
+  const clients = `p: { calls: s, count: [c], priority: 7, policy: {}, script: [{ at: 1s, client: c, read: a }, { at: 1010ms, client: c, read: b }, { at: 1020ms, client: c, read: c }] }
+q: { calls: s, count: [d], priority: 2, policy: {}, script: [{ at: 1030ms, client: d, read: d }, { at: 1040ms, client: d, read: e }] }`;
 
   it.each(Object.keys(ORDERS).flatMap((from) => Object.entries(ORDERS).map((to) => [from, ...to])))(
     "from %s to %s",
     (from, to, order) => {
       const answers = answersOf(
-        `s: { serviceTime: 1s, queue: ${from} }`,
+        `s: { serviceTime: 1s, queueDiscipline: ${from} }`,
         clients,
-        change("s", `queue: ${to}`),
+        change("s", `queueDiscipline: ${to}`),
       );
       expect(answers).toEqual(Array.from(order, (key, index) => [key, 2000 + index * 1000]));
     },
@@ -58,7 +58,7 @@ it("a paused service applies a change when it resumes", () => {
     ["b", 3100],
   ]);
   expect(answersOf("s: { serviceTime: 1s, queueTimeout: 1s }", burst("ab"), faults)).toEqual([
-    ["b", 2100, "refused"],
+    ["b", 2100, "rejected"],
     ["a", 3000],
   ]);
 });
@@ -88,7 +88,7 @@ it.each([
   ["timeout: 1s", '"timeout" cannot be changed while a system runs'],
   // A balancer has no such option.
   ["cores: 2", 'unknown key "cores"'],
-  ["concurrency: 2", '"slots" cannot be changed in s while it runs'],
+  ["concurrency: 2", '"concurrency" cannot be changed in s while it runs'],
 ])("a change of a balancer to { %s } is rejected with the true reason", (to, problem) => {
   const parsed = parseScenario(
     `lightcone: 2
@@ -104,7 +104,7 @@ run: { until: 2s }`,
 
 describe("a new policy", () => {
   const bulkhead = (calls: number, order = ""): string =>
-    `{ room: { maxConcurrent: ${calls}, queueSize: 9 }${order} }`;
+    `{ bulkhead: { maxConcurrent: ${calls}, queueSize: 9 }${order} }`;
   const OUTSIDE = ", order: [bulkhead, retry]";
 
   describe.each([bulkhead(1), bulkhead(1, OUTSIDE)])("after %s", (before) => {
@@ -141,11 +141,11 @@ describe("a new policy", () => {
   });
 
   const POLICIES = [
-    "timeout: 150ms, retry: { maxAttempts: 3 }, budget: {}",
-    "hedging: { delay: 20ms, maxAttempts: 3 }, room: { maxConcurrent: 4, queueSize: 50, queueTimeout: 300ms }",
-    "room: { maxConcurrent: 2, queueSize: 50 }, timeout: 90ms, retry: { maxAttempts: 2 }, order: [bulkhead, retry]",
-    "timeout: 60ms, circuitBreaker: { consecutiveFailures: 2, openDuration: 100ms }, room: { maxConcurrent: 3, queueSize: 9 }, order: [circuitBreaker, retry]",
-    "rateLimit: 40/s, adaptiveThrottling: {}, deadline: 200ms, cancels: true",
+    "timeout: 150ms, retry: { maxAttempts: 3 }, retryBudget: {}",
+    "hedging: { delay: 20ms, maxAttempts: 3 }, bulkhead: { maxConcurrent: 4, queueSize: 50, queueTimeout: 300ms }",
+    "bulkhead: { maxConcurrent: 2, queueSize: 50 }, timeout: 90ms, retry: { maxAttempts: 2 }, order: [bulkhead, retry]",
+    "timeout: 60ms, circuitBreaker: { consecutiveFailures: 2, openDuration: 100ms }, bulkhead: { maxConcurrent: 3, queueSize: 9 }, order: [circuitBreaker, retry]",
+    "rateLimit: 40/s, adaptiveThrottling: {}, deadline: 200ms, propagateCancellation: true",
   ];
 
   it.each(POLICIES)("under load ends every call and frees the bulkhead, after { %s }", (before) => {
@@ -153,7 +153,7 @@ describe("a new policy", () => {
       const clients = `p: { calls: s, count: 1, rate: 100/s, until: 1s, mix: { read: 1 }, policy: { ${before} } }`;
       const faults = change("p", `policy: { ${after} }`, "600ms");
       const { cluster } = runOf(
-        "s: { replicas: 2, serviceTime: exponential(30ms), cancels: true }",
+        "s: { replicas: 2, serviceTime: exponential(30ms), cancellable: true }",
         clients,
         faults,
         "20s",
@@ -171,7 +171,7 @@ it.each(["cores: 2", "warmUp: { duration: 1s }", "pauses: { interval: 1h, durati
     const historyOf = (options: string) => {
       const clients =
         "p: { calls: s, rate: 250/s, arrivals: constant, policy: { timeout: 25ms, propagateCancellation: true } }";
-      const services = `s: { concurrency: 2, maxInFlight: 6, serviceTime: 12ms, cancels: true, ${options} }`;
+      const services = `s: { concurrency: 2, maxInFlight: 6, serviceTime: 12ms, cancellable: true, ${options} }`;
       return valuesOf(runOf(services, clients, "", "2s").cluster.history);
     };
     expect(historyOf(option)).toEqual(historyOf(""));

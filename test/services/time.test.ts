@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { answersOf, metricsOf, runOf } from "./answers-of.ts";
 
-const ONE_READ = "p: { calls: s, nodes: [c], policy: {}, script: [{ at: 1s, client: c, read: x }] }";
+const ONE_READ = "p: { calls: s, count: [c], policy: {}, script: [{ at: 1s, client: c, read: x }] }";
 
 /** Systems whose entry `s` has a service time of 1 s. */
 const WITH_SERVICE_TIME = [
@@ -120,11 +120,11 @@ describe("latency parts at a node with CPU time", () => {
   const PARTS = ["queue-time", "service-time", "network-time", "store-time"];
   const readsAt = (...times: string[]): string => {
     const steps = times.map((at, index) => `{ at: ${at}, client: p${index + 1}, read: k${index} }`);
-    return `p: { calls: s, nodes: ${times.length}, policy: {}, script: [${steps.join(", ")}] }`;
+    return `p: { calls: s, count: ${times.length}, policy: {}, script: [${steps.join(", ")}] }`;
   };
 
   it.each([
-    ["balancer", "db: { concurrency: 2, serviceTime: 300ms }", [50, 500, 0, 0]],
+    ["load-balancer", "db: { concurrency: 2, serviceTime: 300ms }", [50, 500, 0, 0]],
     ["cache", "db: { concurrency: 2, serviceTime: 300ms }", [50, 500, 0, 0]],
     ["cache", "db: { program: single-node, nodes: 1 }", [150, 200, 0, 0]],
   ])("count the wait of requests and responses at a %s before %s", (program, db, expected) => {
@@ -155,7 +155,7 @@ describe("latency parts at a node with CPU time", () => {
 /** Reads of the keys `a`, `b`, … from separate clients at the given times, ms. */
 function readsAtMs(...times: number[]): string {
   const steps = times.map((at, index) => `{ at: ${at}ms, client: p${index + 1}, read: ${"abcd"[index]} }`);
-  return `p: { calls: s, nodes: ${times.length}, policy: {}, script: [${steps.join(", ")}] }`;
+  return `p: { calls: s, count: ${times.length}, policy: {}, script: [${steps.join(", ")}] }`;
 }
 
 function doneMsOf(services: string, clients: string, faults: string): number[] {
@@ -212,7 +212,7 @@ describe("a CPU backlog", () => {
 describe.each([
   // Two requests share one core: 2 s without a fault.
   ["processor sharing", "s: { serviceTime: 1s, concurrency: 2, cores: 1 }", [1000, 1000], 3000],
-  ["a cold start", "s: { serviceTime: 1s, start: 1s }", [1000], 3000],
+  ["a cold start", "s: { serviceTime: 1s, coldStart: 1s }", [1000], 3000],
   // The request works until 1400 ms, and from 1900 ms until 2500 ms.
   ["`pauses`", "s: { serviceTime: 1s, pauses: { interval: 1400ms, duration: 500ms } }", [1000], 2500],
 ])("%s", (_name, services, times, healthyMs) => {
@@ -238,7 +238,7 @@ it.each([
   // The response arrives at 1300 ms. When the client resumes at 2050 ms, it first handles the timer of 1200 ms and sends again.
   const parts = ["store-time", "queue-time", "retry-time"];
   const store = "s: { program: single-node, nodes: 1, cpuPerEvent: 300ms }";
-  const client = `p: { calls: s, nodes: [c], ${repeats}, script: [{ at: 1s, client: c, read: x }] }`;
+  const client = `p: { calls: s, count: [c], ${repeats}, script: [{ at: 1s, client: c, read: x }] }`;
   expect(metricsOf(parts, store, client, "faults: [{ at: 1050ms, pause: c, for: 1s }]")).toEqual([
     300, 750, 0,
   ]);

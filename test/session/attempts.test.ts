@@ -35,6 +35,6 @@ test("an operation's attempts are told with the node behind the balancer, and an
   expect(await Promise.all(told)).toEqual([
     ["1 shop1 ok after 104 ms"],
     ["1 shop1 ok after 203 ms", "2 shop1 ok after 140 ms"],
-    ["1 shop1 refused after 4 ms", "2 shop1 refused after 4 ms"],
+    ["1 shop1 rejected after 4 ms", "2 shop1 rejected after 4 ms"],
   ]);
 });

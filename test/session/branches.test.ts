@@ -65,7 +65,7 @@ describe("branches", () => {
     expect((await finish(session)).last.fingerprint).toBe(fingerprintOf(smallText, "8"));
     await session.show(0);
     const muted = await edited(session, { do: "fault-mute", fault: 0, muted: true });
-    expect(muted.faults).toMatchObject([{ muted: true, entry: 0 }]);
+    expect(muted.faults).toMatchObject([{ disabled: true, entry: 0 }]);
     const withoutFault = (await finish(session)).last.fingerprint;
     await session.show(0);
     const deleted = await edited(session, { do: "fault-delete", fault: 0 });

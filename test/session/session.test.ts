@@ -27,7 +27,7 @@ describe("session", () => {
         atUs: 1_000_000,
         text: "crash n1 for 300ms",
         byHand: false,
-        muted: false,
+        disabled: false,
         entry: 0,
         yaml: "{ crash: n1, for: 300ms }",
       },
@@ -114,7 +114,7 @@ describe("an injected fault", () => {
       atUs: 2_500_000,
       text: "pause leader for 500ms",
       byHand: true,
-      muted: false,
+      disabled: false,
       entry: faults.length - 1,
       yaml: "{ pause: leader, for: 500ms }",
     });

@@ -12,8 +12,8 @@ const raft = (options: string): string =>
 it.runIf(isThorough)(
   "Raft is safe with 3 nodes, 2 terms and 2 entries, in every order of 3 time-outs",
   () => {
-    const bounds = "terms: 2, capacity: 2, timeouts: 3, operations: [{ write: [x, 1] }]";
-    const exploration = new ModelChecker(openText(`${raft("bug: none")}\nexplore: { ${bounds} }`));
+    const bounds = "maxTerms: 2, maxEntries: 2, maxTimeouts: 3, operations: [{ write: [x, 1] }]";
+    const exploration = new ModelChecker(openText(`${raft("bug: none")}\nmodelCheck: { ${bounds} }`));
     exploration.advance(Infinity);
     const { ended, properties, lucky } = exploration.finish("complete");
     expect({ ended, lucky }).toEqual({ ended: "complete", lucky: [] });
@@ -25,7 +25,7 @@ it.runIf(isThorough)(
   "Figure 8 of the Raft paper is found: an entry of an earlier term is committed and lost",
   () => {
     const options = "bug: commit-old-term, initialLeader: n1, maxBatch: 1";
-    const bounds = "terms: 4, capacity: 2, timeouts: 3";
-    expect(refute(`${raft(options)}\nexplore: { ${bounds} }`)).toEqual(["raft/leader-completeness"]);
+    const bounds = "maxTerms: 4, maxEntries: 2, maxTimeouts: 3";
+    expect(refute(`${raft(options)}\nmodelCheck: { ${bounds} }`)).toEqual(["raft/leader-completeness"]);
   },
 );

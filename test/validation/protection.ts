@@ -11,8 +11,8 @@ const rows: readonly Row[] = [
     runs: 60,
     figures: [share("requests-throttled", "requests", 3.53, 0.1)],
   },
-  aroundTheEnd("window", 20),
-  aroundTheEnd("log", 11),
+  aroundTheEnd("fixed-window", 20),
+  aroundTheEnd("sliding-log", 11),
   {
     what: "CoDel, waits above the target for good",
     source: "RFC 8289, interval / √n",
@@ -68,7 +68,7 @@ const rows: readonly Row[] = [
   {
     what: "two tenants share a processor 2 : 1",
     source: "Fayolle et al. 1980",
-    services: "s: { concurrency: 100000, cores: 1, weights: { gold: 2 }, serviceTime: exponential(1s) }",
+    services: "s: { concurrency: 100000, cores: 1, tenantWeights: { gold: 2 }, serviceTime: exponential(1s) }",
     clients: ["gold", "free"]
       .map((tenant) => people("0.4/s", `policy: {}, tenant: ${tenant}`).replace("people", tenant))
       .join(", "),
@@ -101,7 +101,7 @@ function aroundTheEnd(by: string, expected: number): Row {
     what: `limit of 10 a second by ${by}, around a window's end`,
     source: "2 · 10; 10 in any second",
     services: `s: { serviceTime: 0, rateLimit: { rate: 10/s, algorithm: ${by} } }`,
-    clients: `people: { calls: s, nodes: [c], policy: {}, script: [${script}] }`,
+    clients: `people: { calls: s, count: [c], policy: {}, script: [${script}] }`,
     runs: 2,
     until: "3s",
     figures: [{ metric: "requests-served", expected, within: "0.1" }],

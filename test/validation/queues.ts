@@ -231,7 +231,7 @@ const rows: readonly Row[] = [
   {
     what: "two copies at once, the other cancelled",
     source: "Gardner et al. 2017",
-    services: "s: { replicas: 10, serviceTime: exponential(1s), cancels: true }",
+    services: "s: { replicas: 10, serviceTime: exponential(1s), cancellable: true }",
     clients: people(
       "7/s",
       "target: random, policy: { hedging: { delay: 0, maxAttempts: 2 }, propagateCancellation: true }",
@@ -291,7 +291,7 @@ const rows: readonly Row[] = [
   {
     what: "off when idle, start takes 10",
     source: "Welch 1964",
-    services: "s: { serviceTime: exponential(1s), start: 10s }",
+    services: "s: { serviceTime: exponential(1s), coldStart: 10s }",
     clients: people("0.5/s"),
     runs: 20,
     figures: [inside(7.8333, 2)],

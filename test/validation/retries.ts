@@ -43,7 +43,7 @@ const rows: readonly Row[] = [
     services: "s: { concurrency: 1000, serviceTime: 0 }",
     clients: people(
       "100/s",
-      "nodes: [c], policy: { timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 1ms }, retryBudget: { maxTokens: 100, retryCost: 10, successCredit: 1 } }",
+      "count: [c], policy: { timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 1ms }, retryBudget: { maxTokens: 100, retryCost: 10, successCredit: 1 } }",
     ),
     network: "latency: 1ms, loss: 30%",
     runs: 16,
@@ -56,11 +56,11 @@ export const retries: readonly Published[] = [
   ...rows.map(toPublished),
   afterOutage("100/s", { name: "recovery-time", unit: "ms", ...within(20_000, 2_000, "10%") }),
   afterOutage("155/s", { name: "recovered", unit: "", ...within(0, 0, "none") }),
-  backoff("full jitter", "wait: 10ms, jitter: 0%..100%", [796, 4955]),
-  backoff("no jitter", "wait: 10ms, jitter: 100%", [1857, 63_616]),
-  backoff("no backoff", "wait: 0ms, jitter: 100%", [2423, 2027]),
-  backoff("equal jitter", "wait: 10ms, jitter: 50%..100%", [811, 6531]),
-  backoff("decorrelated jitter", "wait: 5ms, jitter: decorrelated", [1003, 4617]),
+  backoff("full jitter", "initialBackoff: 10ms, jitter: 0%..100%", [796, 4955]),
+  backoff("no jitter", "initialBackoff: 10ms, jitter: 100%", [1857, 63_616]),
+  backoff("no backoff", "initialBackoff: 0ms, jitter: 100%", [2423, 2027]),
+  backoff("equal jitter", "initialBackoff: 10ms, jitter: 50%..100%", [811, 6531]),
+  backoff("decorrelated jitter", "initialBackoff: 5ms, jitter: decorrelated", [1003, 4617]),
 ];
 
 /**
@@ -105,7 +105,7 @@ function backoff(
     sweep: {
       file: "scenarios/validation/backoff-and-jitter.yaml",
       set: [
-        ["clients.people.policy.retry", `{ attempts: 1000000, upTo: 2s, ${schedule} }`],
+        ["clients.people.policy.retry", `{ maxAttempts: 1000000, maxBackoff: 2s, ${schedule} }`],
         ["claims", "[]"],
         ["run.until", "300s"],
       ],

@@ -56,7 +56,7 @@ function hittingTime(
           "services",
           "{ s: { concurrency: 40, maxInFlight: 40, serviceTime: exponential(1s), contention: { halfSpeedAt: 10, exponent: 2 } } }",
         ],
-        ["clients", `{ ${people("4/s", `nodes: [c], policy: {}, script: [${first.join(", ")}]`)} }`],
+        ["clients", `{ ${people("4/s", `count: [c], policy: {}, script: [${first.join(", ")}]`)} }`],
         ["metrics", JSON.stringify([name])],
         ["claims", "[]"],
         ["run.record", "metrics"],

@@ -108,7 +108,7 @@ describe("the rate of an open loop", () => {
     ["rate: 50/s", "{ at: 1s, load: p, to: 0/s, for: 1s }"],
   ])("keeps the constant arrivals of a group evenly spaced: %s %s", (rate, faults) => {
     // The gaps are at least 10 ms, so no request waits.
-    expect(measure("latency max", `nodes: 10, arrivals: constant, ${rate}`, faults)).toBe(5);
+    expect(measure("latency max", `count: 10, arrivals: constant, ${rate}`, faults)).toBe(5);
   });
 
   it("keeps the progress toward the next constant arrival when the load changes", () => {
@@ -134,7 +134,7 @@ describe("the rate of an open loop", () => {
     "rate: [[0s, 90/s], [6s, 110/s]]",
   ])("resumes 1,000 paused clients without a burst: %s", (load) => {
     const faults = "{ at: 1003ms, pause: p, for: 2s }";
-    const count = (span: string) => measure(`operations ${span}`, `nodes: 1000, ${load}`, faults);
+    const count = (span: string) => measure(`operations ${span}`, `count: 1000, ${load}`, faults);
     expect(count("from 1003ms to 3003001us")).toBe(0);
     // Three standard deviations of a Poisson count.
     expect(Math.abs(count("from 3003ms to 4003ms") - 100)).toBeLessThan(30);

@@ -65,7 +65,7 @@ const workload = fc.oneof(
   }),
   fc.record({
     clients: fc.constantFrom(1, 4),
-    think: fc.constantFrom("exponential(20ms)", "0"),
+    thinkTime: fc.constantFrom("exponential(20ms)", "0"),
     target: fc.constantFrom("leader-hint", "random", "sticky", "n2"),
     timeout: fc.constantFrom("50ms", "300ms"),
     deadline: fc.constantFrom("100ms", "600ms"),
@@ -97,7 +97,7 @@ const trouble = fc.record({
   nemesis: fc.record({
     kinds: fc.constant(["crash", "partition", "pause", "cut"]),
     every: fc.constant("exponential(300ms)"),
-    quiet: fc.constant("500ms"),
+    quietPeriod: fc.constant("500ms"),
   }),
   workload,
   faults: fc.array(byHand, { maxLength: 4 }),

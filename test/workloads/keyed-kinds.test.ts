@@ -8,7 +8,7 @@ function historyOf(data: string, workload: object, more: object = {}): RecordedE
   const document = {
     lightcone: 2,
     title: "T",
-    cluster: { program: "multi-leader", nodes: 1, options: { data } },
+    cluster: { program: "multi-leader", nodes: 1, options: { crdt: data } },
     workload,
     run: { until: "2s" },
     ...more,
@@ -31,7 +31,7 @@ function told(history: readonly RecordedEntry[]): string[] {
     .map(({ type, f, value, error }) => `${type === "ok" ? f : type} ${JSON.stringify(error ?? value)}`);
 }
 
-const closed = { clients: 3, think: "5ms", keys: 2 };
+const closed = { clients: 3, thinkTime: "5ms", keys: 2 };
 
 describe("set", () => {
   it("adds fresh elements, never one twice nor one of the script, and removes what it saw", () => {
@@ -72,7 +72,7 @@ describe("counter", () => {
     const ones = historyOf("pn-counter", { kind: "counter", ...closed });
     expect(new Set(invoked(ones, "add"))).toEqual(new Set([1]));
     const mix = { add: 50, subtract: 50 };
-    const both = historyOf("pn-counter", { kind: "counter", most: 2, mix, ...closed });
+    const both = historyOf("pn-counter", { kind: "counter", maxAmount: 2, mix, ...closed });
     expect(new Set(invoked(both, "add"))).toEqual(new Set([-2, -1, 1, 2]));
     expect(invoked(both, "read")).toEqual([]);
   });
@@ -129,7 +129,7 @@ describe("a fault plan", () => {
   });
 
   it("cannot have one issue what its workload does not know", () => {
-    const workload = { kind: "counter", think: "5ms" };
+    const workload = { kind: "counter", thinkTime: "5ms" };
     const faults = [{ at: "500ms", operation: "c1", do: { remove: ["x", 1] } }];
     expect(() => historyOf("pn-counter", workload, { faults })).toThrow(/remove/);
   });

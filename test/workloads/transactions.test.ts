@@ -29,7 +29,7 @@ function invokedIn(history: readonly RecordedEntry[]): (readonly MicroOperation[
 }
 
 describe("transactions that clients draw", () => {
-  const drawn = { clients: 3, think: "5ms", length: [2, 5], keys: 4, mix: { read: 30, write: 70 } };
+  const drawn = { clients: 3, thinkTime: "5ms", length: [2, 5], keys: 4, mix: { read: 30, write: 70 } };
 
   it("have no key, and as many micro-operations as the length allows, of each number some", () => {
     const history = historyOf(drawn);

@@ -31,7 +31,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   name: "load-balancer",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "timeout", "check", "return"],
-  workTimers: ["serviceTime"],
+  workTimers: ["work"],
   ignoresWallClock: true,
   init: (options, ctx) => createBalancer(options, ctx),
   onRestart: (_durable, ctx, options) => createBalancer(options, ctx),
@@ -42,7 +42,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     if (state.waiting > 0) admit(state, ctx);
   },
   onTimer(state, name, ctx, key) {
-    if (name === "serviceTime") onWorkDone(state, key, ctx);
+    if (name === "work") onWorkDone(state, key, ctx);
     else if (name === "timeout") onTimeout(state, key, ctx);
     else if (name === "return") onEjectionEnd(state, key, ctx);
     else runHealthChecks(state, ctx, sendHealthCheck);

@@ -252,7 +252,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     warmUp:
       (!usage.restarts &&
         coldStart === undefined &&
-        "no node of this service restarts or has a cold `coldStart`") ||
+        "no node of this service restarts or has a `coldStart`") ||
       (warmUp?.initialSpeed === 1 && "with `initialSpeed: 100%`, the service starts at full speed"),
     pauses:
       pauses?.duration.kind === "constant" && pauses.duration.us === 0 && `${NEVER_APPLIES}\`duration\` is 0`,

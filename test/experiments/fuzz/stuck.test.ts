@@ -17,13 +17,13 @@ const trial = (cluster: object, outage: object = { for: "500ms" }) => ({
   workload: { clients: 1, script: [{ at: "2s", client: "c1", write: ["x", 1] }] },
   faults: [{ at: "1s", crash: "n1", ...outage }],
   run: { until: "3s" },
-  claims: [{ say: PROGRESS_CLAIM, expect: progressBy("c1") }],
+  claims: [{ description: PROGRESS_CLAIM, expect: progressBy("c1") }],
 });
 
 it.each([
-  ["raft", { electionTimeout: "60s..120s", heartbeat: "5s" }],
-  ["multi-paxos", { timeout: "2min..4min", heartbeat: "5s" }],
-  ["primary-backup", { failoverTimeout: "90s", heartbeat: "5s" }],
+  ["raft", { electionTimeout: "60s..120s", heartbeatInterval: "5s" }],
+  ["multi-paxos", { electionTimeout: "2min..4min", heartbeatInterval: "5s" }],
+  ["primary-backup", { failoverTimeout: "90s", heartbeatInterval: "5s" }],
 ])("waits for the long timeouts of %s", (program, options) => {
   expect(confirmStuck(trial({ program, options }), new TrialRunner())).toBeUndefined();
 });

@@ -6,9 +6,9 @@ it.each([
   [
     "a decision that is told before it is durable",
     "options: { bug: send-before-sync }, disk: { fsyncLatency: 1ms }",
-    "crashes: 1",
+    "maxCrashes: 1",
   ],
 ])("%s breaks the same invariant in an ordinary run", (_, options, bounds) => {
-  const text = `cluster: { nodes: 3, program: two-phase-commit, ${options} }\nexplore: { ${bounds} }`;
+  const text = `cluster: { nodes: 3, program: two-phase-commit, ${options} }\nmodelCheck: { ${bounds} }`;
   expect(refute(text)).toEqual(["two-phase-commit/consistency"]);
 });

@@ -15,12 +15,12 @@ const primaryBackup = (bug: string): string =>
 const chain = (bug: string): string => `cluster: { nodes: 3, program: chain, options: { bug: ${bug} } }`;
 
 const twoWrites = "operations: [{ write: [x, 1] }, { write: [x, 2] }]";
-const twoTerms = "terms: 2, capacity: 2, timeouts: 3, operations: [{ write: [x, 1] }]";
-const withCrash = "timeouts: 3, crashes: 1, operations: [{ write: [x, 1] }]";
+const twoTerms = "maxTerms: 2, maxEntries: 2, maxTimeouts: 3, operations: [{ write: [x, 1] }]";
+const withCrash = "maxTimeouts: 3, maxCrashes: 1, operations: [{ write: [x, 1] }]";
 
 it.each([
-  [raft("bug: forget-vote-on-restart"), "terms: 1, crashes: 1", "raft/vote-durability"],
-  [raft("bug: skip-log-check"), "terms: 2, timeouts: 2", "raft/leader-completeness"],
+  [raft("bug: forget-vote-on-restart"), "maxTerms: 1, maxCrashes: 1", "raft/vote-durability"],
+  [raft("bug: skip-log-check"), "maxTerms: 2, maxTimeouts: 2", "raft/leader-completeness"],
   ...(isThorough
     ? ["commit-most-frequent", "cut-by-late-append"].map((bug) => [
         raft(`bug: ${bug}`),
@@ -28,9 +28,9 @@ it.each([
         "raft/leader-completeness",
       ])
     : []),
-  [paxos("accept-anything"), `timeouts: 3, ${twoWrites}`, "multi-paxos/chosen-value-stability"],
-  [paxos("forget-promise"), `timeouts: 3, crashes: 1, ${twoWrites}`, "multi-paxos/promise-durability"],
-  [paxos("ignore-accepted"), `timeouts: 3, ${twoWrites}`, "multi-paxos/chosen-value-stability"],
+  [paxos("accept-anything"), `maxTimeouts: 3, ${twoWrites}`, "multi-paxos/chosen-value-stability"],
+  [paxos("forget-promise"), `maxTimeouts: 3, maxCrashes: 1, ${twoWrites}`, "multi-paxos/promise-durability"],
+  [paxos("ignore-accepted"), `maxTimeouts: 3, ${twoWrites}`, "multi-paxos/chosen-value-stability"],
   [primaryBackup("ack-before-backup"), withCrash, "primary-backup/durability"],
   [primaryBackup("ignore-epoch"), withCrash, "primary-backup/durability"],
   [primaryBackup("shorter-log-takes-over"), withCrash, "primary-backup/durability"],
@@ -38,18 +38,18 @@ it.each([
   [chain("join-without-history"), withCrash, "chain/durability"],
   [
     "cluster: { nodes: 3, program: quorum, options: { n: 3, r: 1, w: 3, readRepair: false, bug: newest-by-arrival } }",
-    `timeouts: 0, ${twoWrites}`,
+    `maxTimeouts: 0, ${twoWrites}`,
     "quorum/monotonic-versions",
   ],
 ])(
   "the shortest schedule for %s within { %s } breaks %s in an ordinary run",
   (cluster, bounds, invariant) => {
-    expect(refute(`${cluster}\nexplore: { ${bounds} }`)).toEqual([invariant]);
+    expect(refute(`${cluster}\nmodelCheck: { ${bounds} }`)).toEqual([invariant]);
   },
 );
 
 it("finds no violation in Raft's first term, whatever the order", () => {
-  const exploration = new ModelChecker(openText(`${raft("bug: none")}\nexplore: { terms: 1 }`));
+  const exploration = new ModelChecker(openText(`${raft("bug: none")}\nmodelCheck: { maxTerms: 1 }`));
   exploration.advance(Infinity);
   const { ended, properties, lucky } = exploration.finish("complete");
   expect({ ended, lucky }).toEqual({ ended: "complete", lucky: [] });

@@ -4,7 +4,7 @@ import { openText } from "./open-text.ts";
 
 /** What is found of one property of two-phase commit with two resource managers, and in how many steps. */
 function judge(explore: string): string {
-  const sections = `cluster: { nodes: 3, program: two-phase-commit }\nexplore: { ${explore} }`;
+  const sections = `cluster: { nodes: 3, program: two-phase-commit }\nmodelCheck: { ${explore} }`;
   const exploration = new ModelChecker(openText(sections));
   exploration.advance(Infinity);
   const { finding, steps } = exploration.finish("complete").properties.at(-1)!;
@@ -24,9 +24,9 @@ it("sometimes: there is a state, or there is none", () => {
 
 it("eventually: everyone decides, unless the coordinator may crash and stay away", () => {
   expect(judge("eventually: [committed + aborted == 2]")).toBe("holds");
-  expect(judge("crashes: 1, eventually: [committed + aborted >= 1]")).toBe("violated 3");
+  expect(judge("maxCrashes: 1, eventually: [committed + aborted >= 1]")).toBe("violated 3");
 });
 
 it("eventually: bounds that stop a node leave the answer open", () => {
-  expect(judge("timeouts: 1, eventually: [committed + aborted == 2]")).toBe("unknown");
+  expect(judge("maxTimeouts: 1, eventually: [committed + aborted == 2]")).toBe("unknown");
 });

@@ -7,7 +7,7 @@ import { openText } from "./open-text.ts";
 function explore(managers: number, messages: "set" | "once" | "lossy", symmetry = false) {
   const exploration = new ModelChecker(
     openText(
-      `cluster: { nodes: ${managers + 1}, program: two-phase-commit }\nexplore: { messages: ${messages}, symmetry: ${symmetry} }`,
+      `cluster: { nodes: ${managers + 1}, program: two-phase-commit }\nmodelCheck: { messages: ${messages}, symmetry: ${symmetry} }`,
     ),
   );
   exploration.advance(Infinity);

@@ -127,7 +127,7 @@ describe("when the assumptions of splitting fail", () => {
   });
 
   it("gives up on a level beyond the queue's limit", () => {
-    const result = search(lightQueue("room: 3"), { ...question, splits: 5 });
+    const result = search(lightQueue("maxInFlight: 3"), { ...question, splits: 5 });
     expect([result.everyS, result.estimates]).toEqual([undefined, 50]);
     expect(result.inconclusive).toContain("no branch exceeded 3");
   });

@@ -37,7 +37,7 @@ describe("dependencies", () => {
     const run = runStore("causal", overtaken);
     expect(seen(run)).toEqual(["question", null, null, "reply", "question"]);
     expect(notesOf(run, "held").map(({ node, text }) => [run.nameOf(node), text])).toEqual([
-      ["n3", 'holds y "reply" requeue: write 1 of n1 is missing'],
+      ["n3", 'holds y "reply" back: write 1 of n1 is missing'],
     ]);
     expect(run.violations).toEqual([]);
     expect(judge(run)).toBeUndefined();
@@ -245,12 +245,12 @@ describe("the invariants", () => {
 describe("a session's token", () => {
   const moving = (session: string, patience = "100ms"): StoreSetup => ({
     latency: "5ms",
-    options: { patience, antiEntropyInterval: "50ms" },
+    options: { dependencyTimeout: patience, antiEntropyInterval: "50ms" },
     faults: [[0, { do: "slow-link", from: ["n1"], to: ["n2"], factor: 1, addUs: 80 * MS }]],
     workload: {
       clients: 1,
       target: "n1",
-      reads: "n2",
+      readTarget: "n2",
       session,
       script: [
         { at: "100ms", client: "c1", write: ["x", 1] },

@@ -6,7 +6,7 @@ import { contentsOf, MS, runStore, SECOND, type StoreSetup } from "../store-clus
 import { homes, judge, workload } from "./judge.ts";
 import { isThorough, tries } from "../../thorough.ts";
 
-const options = fc.record({ interval: fc.constantFrom("20ms", "150ms"), batch: fc.constantFrom(1, 64) });
+const options = fc.record({ antiEntropyInterval: fc.constantFrom("20ms", "150ms"), maxBatch: fc.constantFrom(1, 64) });
 const links = fc.record({ loss: fc.constantFrom(0, 0.2), duplicate: fc.constantFrom(0, 0.3) });
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
 const seeds = fc.nat(1_000_000);
@@ -90,7 +90,7 @@ describe("random schedules", () => {
       until: "1s",
     };
     const sticky = { ...workload, ...readers, target: "sticky", session: "token" };
-    const slowly = { interval: "1s" };
+    const slowly = { antiEntropyInterval: "1s" };
     expect(patternsOf({ ...common, options: slowly, workload: sticky })).toEqual(new Set([undefined]));
     const forgetful = { ...slowly, dependencies: false };
     const isFound = (seed: number): boolean =>

@@ -45,7 +45,7 @@ describe("§2: the protocol", () => {
         workload: {
           ...client,
           target: write,
-          reads: read,
+          readTarget: read,
           script: [
             { at: "300ms", client: "c1", write: ["x", 1] },
             { at: "500ms", client: "c1", read: "x" },

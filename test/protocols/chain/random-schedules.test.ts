@@ -28,7 +28,7 @@ describe("random schedules", () => {
   });
 
   it("reads anywhere are not linearizable, without any fault", () => {
-    const anywhere = { ...workload, clients: 6, reads: "random", thinkTime: "exponential(10ms)", keys: 1 };
+    const anywhere = { ...workload, clients: 6, readTarget: "random", thinkTime: "exponential(10ms)", keys: 1 };
     for (const luck of [1, 2, 3]) {
       const cluster = runStore("chain", { ...quiet, workload: anywhere, options: { reads: "any" } }, luck);
       expect(checkHistory(cluster).verdict).toBe("invalid");

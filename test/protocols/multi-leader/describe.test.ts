@@ -29,22 +29,22 @@ describe("a replica shows", () => {
   });
 
   it("a set's elements, and a text in quotes", () => {
-    const set = rowsOf({ data: "or-set" }, "set", { add: ["x", "b"] }, { add: ["x", "a"] });
+    const set = rowsOf({ crdt: "or-set" }, "set", { add: ["x", "b"] }, { add: ["x", "a"] });
     expect(set).toMatchObject({ x: "a, b", "waiting for earlier updates": "0" });
-    expect(rowsOf({ data: "or-set" }, "set", { remove: ["x", "b"] })).toMatchObject({ x: "no elements" });
-    expect(rowsOf({ data: "text" }, "text", { insert: ["x", 0, "hi"] })).toMatchObject({ x: '"hi"' });
+    expect(rowsOf({ crdt: "or-set" }, "set", { remove: ["x", "b"] })).toMatchObject({ x: "no elements" });
+    expect(rowsOf({ crdt: "text" }, "text", { insert: ["x", 0, "hi"] })).toMatchObject({ x: '"hi"' });
   });
 
   it("a text beside it on the stage, as far as there is room", () => {
     const briefOf = (text: string): string | undefined =>
-      shownOf({ data: "text" }, "text", { insert: ["x", 0, text] }).brief;
+      shownOf({ crdt: "text" }, "text", { insert: ["x", 0, text] }).brief;
     expect(briefOf("hi")).toBe('"hi"');
     expect(briefOf("a".repeat(99))).toBe(`"${"a".repeat(28)}…`);
-    expect(shownOf({ data: "or-set" }, "set", { add: ["x", "b"] }).brief).toBeUndefined();
+    expect(shownOf({ crdt: "or-set" }, "set", { add: ["x", "b"] }).brief).toBeUndefined();
   });
 
   it("how far contents have come when they are merged", () => {
-    const options = { data: "g-counter", replication: "state" };
+    const options = { crdt: "g-counter", replication: "state" };
     const rows = rowsOf(options, "counter", { add: ["x", 2] });
     expect(rows).toMatchObject({ x: "2", "own updates": "0", version: "1" });
     expect(rows["acknowledged"]).toMatch(/n3 1/);

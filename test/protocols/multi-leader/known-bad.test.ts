@@ -70,11 +70,11 @@ describe("known-bad variants", () => {
   );
 
   it("are refused for data types that cannot make them", () => {
-    const options = multiLeaderOptions.parse({ data: "text", bug: "merge-by-sum" });
+    const options = multiLeaderOptions.parse({ crdt: "text", bug: "merge-by-sum" });
     expect(multiLeaderProblems(options)).toMatchObject([
       { option: "bug", accepted: ["none", "no-causal-order"] },
     ]);
-    expect(multiLeaderProblems(multiLeaderOptions.parse({ data: "or-set", bug: "remove-by-value" }))).toEqual(
+    expect(multiLeaderProblems(multiLeaderOptions.parse({ crdt: "or-set", bug: "remove-by-value" }))).toEqual(
       [],
     );
   });

@@ -62,7 +62,7 @@ describe.each(both)("replication by %s", (replication) => {
       [800 * MS, { do: "crash", nodes: ["n1"] }],
     ];
     const workload = { kind: "counter", script };
-    expect(held({ data: "g-counter", replication }, workload, { faults })).toEqual([{ x: 1 }, { x: 1 }]);
+    expect(held({ crdt: "g-counter", replication }, workload, { faults })).toEqual([{ x: 1 }, { x: 1 }]);
   });
 
   it("has after a crash what it had acknowledged, and goes on counting from there", () => {
@@ -74,7 +74,7 @@ describe.each(both)("replication by %s", (replication) => {
       [50 * MS, { do: "cut", from: ["n1"], to: ["n2", "n3"], forUs: 1_200 * MS }],
       [300 * MS, { do: "crash", nodes: ["n1"], forUs: 100 * MS }],
     ];
-    const options = { data: "pn-counter", replication };
+    const options = { crdt: "pn-counter", replication };
     expect(held(options, { kind: "counter", script }, { faults })).toEqual([{ x: 3 }, { x: 3 }, { x: 3 }]);
   });
 
@@ -83,7 +83,7 @@ describe.each(both)("replication by %s", (replication) => {
     const lost = [[100 * MS, { do: "cut", from: ["n1"], to: ["c1"], forUs: 900 * MS }]];
     const crash = [[500 * MS, { do: "crash", nodes: ["n1"], forUs: 100 * MS }]];
     const workload = { kind: "counter", script, timeout: "200ms", deadline: "2s" };
-    const options = { data: "g-counter", replication };
+    const options = { crdt: "g-counter", replication };
     for (const faults of [lost, [...lost, ...crash]]) {
       expect(held(options, workload, { faults })).toEqual([{ x: 1 }, { x: 1 }, { x: 1 }]);
     }
@@ -96,7 +96,7 @@ describe.each(both)("replication by %s", (replication) => {
     ];
     const faults = [[150 * MS, { do: "crash", nodes: ["n1"], forUs: 100 * MS }]];
     const setup = { retry: false, deadline: "200ms", script, kind: "counter" };
-    const options = { data: "g-counter", replication };
+    const options = { crdt: "g-counter", replication };
     expect(held(options, setup, { faults, sync: "80ms" })).toEqual([{ x: 2 }, { x: 2 }, { x: 2 }]);
   });
 });
@@ -138,7 +138,7 @@ describe("operations", () => {
     const faults = [[100 * MS, { do: "cut", from: ["n1"], to: ["c1"] }]];
     const overrides = { c1: { target: "sticky", timeout: "200ms" } };
     const workload = { kind: "counter", clients: 1, overrides, script };
-    expect(held({ data: "g-counter" }, workload, { faults })).toEqual([{ x: 1 }, { x: 1 }, { x: 1 }]);
+    expect(held({ crdt: "g-counter" }, workload, { faults })).toEqual([{ x: 1 }, { x: 1 }, { x: 1 }]);
   });
 });
 
@@ -189,7 +189,7 @@ describe("contents after a crash", () => {
       { at: "100ms", client: "c1", add: ["x", 1] },
       { at: "1s", client: "c1", add: ["x", 2] },
     ];
-    const options = { data: "or-set", replication: "state" };
+    const options = { crdt: "or-set", replication: "state" };
     const all = { x: [1, 2] };
     expect(held(options, { kind: "set", script }, { faults: restart })).toEqual([all, all, all]);
   });
@@ -280,7 +280,7 @@ describe("maxSkew", () => {
         problem: expect.stringContaining("a lamport clock does not use wall-clock time") as string,
       },
     ]);
-    expect(problems({ data: "or-set" })).toHaveLength(1);
+    expect(problems({ crdt: "or-set" })).toHaveLength(1);
   });
 });
 

@@ -11,14 +11,14 @@ const clients = { clients: 3, rate: "150/s", keys: 2, until: "3.5s", timeout: "2
 const stores: readonly (readonly [data: string, workload: Record<string, unknown>])[] = [
   ["lww-register", { kind: "key-value", mix: { read: 20, write: 80 } }],
   ["g-counter", { kind: "counter" }],
-  ["pn-counter", { kind: "counter", most: 5, mix: { add: 50, subtract: 50 } }],
+  ["pn-counter", { kind: "counter", maxAmount: 5, mix: { add: 50, subtract: 50 } }],
   ["or-set", { kind: "set", elements: 6, mix: { add: 60, remove: 40 } }],
   ["text", { kind: "text", mix: { read: 20, insert: 60, delete: 20 } }],
 ];
 const choices = fc.record({
   replication: fc.constantFrom("state", "operation"),
   clock: fc.constantFrom("physical", "lamport", "hybrid"),
-  interval: fc.constantFrom("20ms", "100ms"),
+  gossipInterval: fc.constantFrom("20ms", "100ms"),
 });
 
 /** A register holds one value; and what takes away, repeated at another replica, may do so twice. */
@@ -39,7 +39,7 @@ describe.each(stores)("%s", (data, workload) => {
   it("converges under any schedule, once it is quiet, and nothing that was acknowledged is lost", () => {
     fc.assert(
       fc.property(plans, choices, fc.nat(1_000_000), (faults, chosen, seed) => {
-        const options = { data, ...chosen };
+        const options = { crdt: data, ...chosen };
         const setup = {
           nodes: 5,
           options,

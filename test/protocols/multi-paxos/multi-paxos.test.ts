@@ -42,7 +42,7 @@ network: { latency: "lognormal(5ms, 0.6)", loss: 0.02, duplicate: 0.02 }
 workload: { clients: 4, thinkTime: "exponential(20ms)", keys: 2, timeout: 150ms, until: 4s }
 nemesis: { from: 200ms, until: 4s, every: "exponential(200ms)", for: 50ms..400ms, kinds: [${kinds}] }
 run: { until: 7s }`;
-const anything = nemesis("crash, pause, partition, isolate, cut, slow");
+const anything = nemesis("crash, pause, partition, isolate, cut, slow-link");
 
 const seeds = Array.from({ length: isThorough ? 30 : 5 }, (_, index) => String(index + 1));
 

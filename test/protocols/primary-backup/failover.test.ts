@@ -231,7 +231,7 @@ describe("fencing", () => {
         clients: 1,
         session: "token",
         target: "n2",
-        reads: "n1",
+        readTarget: "n1",
         timeout: "100ms",
         deadline: "200ms",
         script: [
@@ -249,7 +249,7 @@ describe("fencing", () => {
 });
 
 describe("modes that promise less", () => {
-  const overrides = { c1: { target: "n1", retry: false }, c3: { reads: "n3" } };
+  const overrides = { c1: { target: "n1", retry: false }, c3: { readTarget: "n3" } };
   const busy = { clients: 3, thinkTime: "exponential(20ms)", keys: 1, timeout: "100ms", overrides };
   const cutOff: [number, Fault] = [500 * MS, { do: "isolate", nodes: ["leader"], forUs: 800 * MS }];
   const invalid = (options: object): number => {

@@ -107,11 +107,11 @@ describe("reads", () => {
   });
 
   it("at a backup are what it has: old, when it missed a write", () => {
-    expect(read({ reads: "any" }, { reads: "n3" })).toBe(null);
-    expect(read({ reads: "primary" }, { reads: "n3" })).toBe(1);
+    expect(read({ reads: "any" }, { readTarget: "n3" })).toBe(null);
+    expect(read({ reads: "primary" }, { readTarget: "n3" })).toBe(1);
   });
 
   it("at a backup that lacks what the session's token has seen are sent on to the primary", () => {
-    expect(read({ reads: "any" }, { reads: "n3", session: "token" })).toBe(1);
+    expect(read({ reads: "any" }, { readTarget: "n3", session: "token" })).toBe(1);
   });
 });

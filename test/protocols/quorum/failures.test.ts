@@ -242,7 +242,7 @@ describe("a session's token", () => {
     ...patient,
     clients: 1,
     target: "n1",
-    reads: "n3",
+    readTarget: "n3",
     script: [
       { at: "100ms", client: "c1", write: ["x", 1] },
       { at: "200ms", client: "c1", read: "x" },
@@ -266,7 +266,7 @@ describe("a session's token", () => {
   it("orders a session's writes whatever the coordinators' clocks show", () => {
     const swap = {
       ...workload,
-      reads: "n1",
+      readTarget: "n1",
       script: [
         { at: "100ms", client: "c1", write: ["x", 1] },
         { at: "300ms", client: "c1", write: ["x", 2] },

@@ -119,8 +119,8 @@ it("only physical timestamps say when a deletion is old", () => {
   const problemsOf = (options: object): unknown[] =>
     quorumProblems(quorumOptions.parse(options), ["n1", "n2", "n3"]).map(({ option }) => option);
   expect(problemsOf({ tombstoneTtl: "1s" })).toEqual([]);
-  expect(problemsOf({ tombstoneTtl: "1s", versions: "lamport" })).toEqual(["tombstones"]);
-  expect(problemsOf({ tombstoneTtl: "1s", versions: "vector" })).toEqual(["tombstones"]);
+  expect(problemsOf({ tombstoneTtl: "1s", versions: "lamport" })).toEqual(["tombstoneTtl"]);
+  expect(problemsOf({ tombstoneTtl: "1s", versions: "vector" })).toEqual(["tombstoneTtl"]);
 });
 
 describe("under faults that a quorum tolerates", () => {

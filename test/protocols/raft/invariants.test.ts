@@ -64,7 +64,7 @@ describe("invariants catch", () => {
   it("log-matching: the same entry behind other entries", () => {
     const looks = [stateWith([1, 1, 3]), stateWith([1, 2]), stateWith([1, 2, 3])] as const;
     expect(watch("log-matching", [0, looks[0]], [1, looks[1]], [2, looks[2]])).toContain(
-      "entry at 3 of term 3",
+      "entry 3 of term 3",
     );
   });
 
@@ -74,7 +74,7 @@ describe("invariants catch", () => {
     truncateFrom(node.log, 2);
     for (const entry of entries(2, 2)) appendTo(node.log, entry);
     expect(watch("log-matching", [0, before], [1, stateWith([1, 1, 2])], [0, node])).toContain(
-      "entry at 3 of term 2",
+      "entry 3 of term 2",
     );
   });
 

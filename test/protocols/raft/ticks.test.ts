@@ -45,7 +45,7 @@ describe("with the option tick, as etcd's Raft counts", () => {
     leader.localUs = 1_420 * MS;
     leader.lead();
     expect(Object.fromEntries(leader.timers)).toEqual({
-      heartbeatInterval: 30 * MS,
+      heartbeat: 30 * MS,
       "check-quorum": 930 * MS,
     });
     leader.localUs = 1_450 * MS;

@@ -22,7 +22,7 @@ function logOf({ cluster }: Run): SingleNodeState["log"] {
   return (cluster.nodes[0]!.state as SingleNodeState).log;
 }
 
-it.each(["{ sync: 1ms }", "{ sync: 1ms, flush: 700ms }"])(
+it.each(["{ fsyncLatency: 1ms }", "{ fsyncLatency: 1ms, flushInterval: 700ms }"])(
   "a run that only counts folds its log, and comes back from a crash with the same state: %s",
   (disk) => {
     const full = run(disk, "full");

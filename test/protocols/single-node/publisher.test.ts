@@ -11,7 +11,7 @@ function writes(count: number): string {
     { length: count },
     (_, at) => `{ at: ${1000 + at * 10}ms, client: c, write: [k, ${at + 1}] }`,
   );
-  return `people: { calls: db, nodes: [c], timeout: 50s, deadline: 50s, script: [${steps.join(", ")}] }`;
+  return `people: { calls: db, count: [c], timeout: 50s, deadline: 50s, script: [${steps.join(", ")}] }`;
 }
 
 function carriedOut(run: Run, system: string): string {
@@ -47,7 +47,7 @@ describe("a store that hands its changes on", () => {
 
 describe("idempotency keys", () => {
   const client =
-    "people: { calls: api, nodes: [c], timeout: 4s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
+    "people: { calls: api, count: [c], timeout: 4s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
   const services = (options: string): string => `api: { serviceTime: 1ms, calls: db }\n${db(options)}`;
   // The client sends its write at 1 s, 5 s and 9 s.
   const cut = "{ at: 500ms, cut: [api, c], for: 8s }";
@@ -70,7 +70,7 @@ describe("idempotency keys", () => {
 
 it("a restart takes as long as the log is to carry out, from the newest snapshot on", () => {
   const read =
-    "late: { calls: db, nodes: [r], timeout: 100ms, deadline: 50s, script: [{ at: 10s, client: r, read: k }] }";
+    "late: { calls: db, count: [r], timeout: 100ms, deadline: 50s, script: [{ at: 10s, client: r, read: k }] }";
   const answeredAt = (options: string, more = ""): number => {
     const crash = `faults: [{ at: 9s, crash: db, for: 1s }${more}]`;
     return answersOf(db(options), `${writes(50)}\n${read}`, crash).at(-1)![1];
@@ -84,6 +84,6 @@ it("a restart takes as long as the log is to carry out, from the newest snapshot
 
 it("snapshots that no restart needs are refused", () => {
   expect(problemsOf("s: { program: single-node, nodes: 1, options: { snapshotEvery: 9 } }")[0]).toContain(
-    "no effect without `replay`",
+    "no effect without `replayTime`",
   );
 });

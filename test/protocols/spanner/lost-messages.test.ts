@@ -59,7 +59,7 @@ describe("two-phase commit over a bad network", () => {
             nodes: 3,
             program: "spanner",
             options: { retransmitInterval: "3ms" },
-            disk: { sync: "20ms" },
+            disk: { fsyncLatency: "20ms" },
           },
           run: { until: "2s" },
         },

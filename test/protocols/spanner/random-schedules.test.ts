@@ -7,7 +7,7 @@ import { tries } from "../../thorough.ts";
 const workload = fc.record({
   style: fc.constantFrom("list-append", "rw-register"),
   clients: fc.constantFrom(2, 5),
-  think: fc.constant("exponential(3ms)"),
+  thinkTime: fc.constant("exponential(3ms)"),
   keys: fc.constantFrom(2, 3, 6),
   length: fc.constantFrom([1, 3], [2, 5]),
   target: fc.constantFrom("leader-hint", "random", "sticky"),
@@ -26,14 +26,14 @@ const network = fc.record({
 const nemesis = fc.record({
   kinds: fc.constant(["crash", "pause", "partition", "cut", "disk-stall"]),
   every: fc.constantFrom("exponential(200ms)", "exponential(1s)"),
-  quiet: fc.constant("300ms"),
+  quietPeriod: fc.constant("300ms"),
 });
 
 /** Clocks as far off as the uncertainty of 10 ms allows. */
 const offset = fc.integer({ min: -10, max: 10 }).map((ms) => ({ offset: `${ms}ms` }));
 const clocks = fc.record({ n1: offset, n2: offset, n3: offset });
 
-const options = { uncertainty: "10ms", timeout: "300ms", inquiry: "50ms" };
+const options = { clockUncertainty: "10ms", timeout: "300ms", retransmitInterval: "50ms" };
 
 /** The verdict without a violation: a history without answers is not judged. */
 function unbroken(run: Run): string {
@@ -77,8 +77,8 @@ describe("strict serializability, and with it the order of a client's own transa
   const far = { n1: { offset: "10ms" }, n2: { offset: "-10ms" } };
 
   it.each([
-    ["without commit wait, though clocks keep their bound", far, { uncertainty: "10ms", commitWait: false }],
-    ["by clocks that do not keep their bound", far, { uncertainty: "0" }],
+    ["without commit wait, though clocks keep their bound", far, { clockUncertainty: "10ms", commitWait: false }],
+    ["by clocks that do not keep their bound", far, { clockUncertainty: "0" }],
   ])("%s", (_why, off, chosen) => {
     const more = { checks: ["repeatable-read", "causal", "strict-serializable"] };
     const run = runOf({ options: chosen, clocks: off, workload: clients, more });

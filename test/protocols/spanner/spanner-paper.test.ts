@@ -27,7 +27,7 @@ describe("§4.1.2 commit wait", () => {
   const write: Scripted = [100, "c1", ["append", "x", 1]];
 
   it("lets whoever begins after an answer see the commit (external consistency)", () => {
-    const options = { uncertainty: "20ms" };
+    const options = { clockUncertainty: "20ms" };
     for (let wait = 0; wait <= 60; wait += 5) {
       const [, read] = outcomesOf([write, [145 + wait, "c2", ["r", "x"]]], { clocks, options });
       expect(read, `after ${wait} ms`).toEqual([[1]]);
@@ -35,12 +35,12 @@ describe("§4.1.2 commit wait", () => {
   });
 
   it("left out, lets a read that begins after the answer miss it", () => {
-    const options = { uncertainty: "20ms", commitWait: false };
+    const options = { clockUncertainty: "20ms", commitWait: false };
     expect(outcomesOf([write, [110, "c2", ["r", "x"]]], { clocks, options })).toEqual([[], [null]]);
   });
 
   it("does not help when a clock is further off than the uncertainty says", () => {
-    const options = { uncertainty: "2ms" };
+    const options = { clockUncertainty: "2ms" };
     expect(outcomesOf([write, [120, "c2", ["r", "x"]]], { clocks, options })).toEqual([[], [null]]);
   });
 });

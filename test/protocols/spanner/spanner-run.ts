@@ -17,7 +17,7 @@ export function runOf(setup: Setup, seed = "1"): Run {
   const document = {
     lightcone: 2,
     title: "T",
-    cluster: { nodes: 3, program: "spanner", options, clocks, disk: { sync: "1ms" } },
+    cluster: { nodes: 3, program: "spanner", options, clocks, disk: { fsyncLatency: "1ms" } },
     network: { latency: "1ms" },
     workload: { kind: "transactions", clients: 3, ...workload },
     faults,

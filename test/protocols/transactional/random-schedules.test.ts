@@ -15,7 +15,7 @@ const stylesUnder = (isolation: string): readonly string[] =>
 
 const workload = {
   clients: fc.constantFrom(2, 5),
-  think: fc.constant("exponential(3ms)"),
+  thinkTime: fc.constant("exponential(3ms)"),
   keys: fc.constantFrom(2, 4),
   length: fc.constantFrom([1, 3], [2, 5]),
   target: fc.constantFrom("leader-hint", "random"),
@@ -33,7 +33,7 @@ const more = fc.record({
   nemesis: fc.record({
     kinds: fc.constant(["crash", "pause", "disk-stall"]),
     every: fc.constantFrom("exponential(150ms)", "exponential(1s)"),
-    quiet: fc.constant("300ms"),
+    quietPeriod: fc.constant("300ms"),
   }),
 });
 
@@ -54,7 +54,7 @@ describe.each(levels)("%s", (isolation) => {
     fc.assert(
       fc.property(fc.record({ ...workload, style }), more, fc.nat(1000), (clients, trouble, seed) => {
         const checks = [level, "transactional/*"];
-        const options = { isolation, step: "exponential(2ms)" };
+        const options = { isolation, operationTime: "exponential(2ms)" };
         const run = runOf({ options, workload: clients, more: { ...trouble, checks } }, String(seed));
         expect(verdictOf(run, level)).toBe(unbroken(run));
         expect(run.cluster.violations).toEqual([]);
@@ -79,7 +79,7 @@ describe("a stronger level than the chosen one", () => {
       keys: 3,
       length: [2, 4],
     };
-    const options = { isolation, step: "exponential(2ms)" };
+    const options = { isolation, operationTime: "exponential(2ms)" };
     const run = runOf({ options, workload: clients, more: { checks: [stronger] } });
     expect(verdictOf(run, stronger)).toBe("invalid");
   });

@@ -18,7 +18,7 @@ export function runOf({ options = {}, workload = {}, more = {} }: Setup, seed = 
       nodes: 2,
       program: "transactional",
       options: { operationTime: "10ms", ...options },
-      disk: { sync: "1ms" },
+      disk: { fsyncLatency: "1ms" },
     },
     network: { latency: "1ms" },
     workload: { kind: "transactions", style: "rw-register", clients: 3, ...workload },

@@ -5,14 +5,14 @@ import { runCluster } from "../cluster-of.ts";
 // Gray & Lamport, "Consensus on Transaction Commit", 2006, §3.
 
 const phasesOf = (options: object): unknown[] =>
-  runCluster("two-phase", options, 4, 5_000_000).nodes.map(({ state }) => (state as { phase: string }).phase);
+  runCluster("two-phase-commit", options, 4, 5_000_000).nodes.map(({ state }) => (state as { phase: string }).phase);
 
 it("commits at every node when all resource managers are prepared", () => {
   expect(phasesOf({})).toEqual(["committed", "committed", "committed", "committed"]);
 });
 
 it("aborts at every node when one resource manager gives up before it is prepared", () => {
-  expect(phasesOf({ work: "uniform(10ms, 2s)", patience: "50ms" })).toEqual([
+  expect(phasesOf({ prepareTime: "uniform(10ms, 2s)", participantTimeout: "50ms" })).toEqual([
     "aborted",
     "aborted",
     "aborted",
@@ -21,8 +21,8 @@ it("aborts at every node when one resource manager gives up before it is prepare
 });
 
 it("aborts when the transaction manager has waited too long for a vote", () => {
-  expect(phasesOf({ work: "1s", patience: "3s", timeout: "100ms" })).toContain("aborted");
-  expect(phasesOf({ work: "1s", patience: "3s", timeout: "100ms" })).not.toContain("committed");
+  expect(phasesOf({ prepareTime: "1s", participantTimeout: "3s", coordinatorTimeout: "100ms" })).toContain("aborted");
+  expect(phasesOf({ prepareTime: "1s", participantTimeout: "3s", coordinatorTimeout: "100ms" })).not.toContain("committed");
 });
 
 it("does not postpone the decision when a restarted resource manager repeats its vote", () => {

@@ -104,7 +104,7 @@ describe.each(RATE_LIMIT_ALGORITHMS)("under overload, by: %s", (by) => {
 });
 
 it.each(["Infinity/s", "1/0s", "1/1.5us", "1/e3s", "1/"])("%s is not a rate", (limit) => {
-  expect(callPolicy.safeParse({ limit }).success).toBe(false);
+  expect(callPolicy.safeParse({ rateLimit: limit }).success).toBe(false);
 });
 
 describe("a log", () => {
@@ -155,12 +155,12 @@ describe("a sliding window", () => {
 describe("the time after which to ask again", () => {
   const knobs = RATE_LIMIT_ALGORITHMS.flatMap((by) =>
     ["1/s", "7/s", "100/min"].flatMap((rate) =>
-      ["0", "50ms"].map((block) => callPolicy.parse({ rateLimit: { rate, by, block } }).rateLimit!),
+      ["0", "50ms"].map((block) => callPolicy.parse({ rateLimit: { rate, algorithm: by, blockDuration: block } }).rateLimit!),
     ),
   );
 
   it.each([...knobs, callPolicy.parse({ rateLimit: { rate: "3/s", blockDuration: "5s" } }).rateLimit!])(
-    "is exact: $by, $calls in $perUs µs, blocks for $blockUs µs",
+    "is exact: $algorithm, $calls in $perUs µs, blocks for $blockDurationUs µs",
     (policy) => {
       const drawn = new Drawn(`${policy.algorithm} ${policy.calls}`);
       for (let run = 0, timeUs = 0; run < 60; run++) {

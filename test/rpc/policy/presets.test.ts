@@ -8,7 +8,7 @@ describe("presets", () => {
     "%s is a policy, by its name and by each version",
     (name, { versions }) => {
       const own = name === "rate-limiter-flexible" ? { rateLimit: "1/s" } : {};
-      const plain = callPolicy.parse({ like: name, ...own });
+      const plain = callPolicy.parse({ preset: name, ...own });
       for (const version of versions)
         expect(callPolicy.parse({ preset: `${name}@${version}`, ...own })).toEqual(plain);
     },
@@ -29,8 +29,8 @@ describe("presets", () => {
       retry: { maxAttempts: 5 },
       timeout: "1s",
     });
-    expect(retry).toMatchObject({ attempts: 5, waitUs: 50_000, throttledWaitUs: 1_000_000 });
-    expect(circuitBreaker).toMatchObject({ opens: 0.5, countsRefused: true });
+    expect(retry).toMatchObject({ maxAttempts: 5, initialBackoffUs: 50_000, throttledBackoffUs: 1_000_000 });
+    expect(circuitBreaker).toMatchObject({ threshold: 0.5, countShortCircuited: true });
     expect(timeoutUs).toBe(1_000_000);
   });
 });

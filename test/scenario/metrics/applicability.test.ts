@@ -16,8 +16,8 @@ const READS = ["stale-reads", "fresh-reads", "staleness max", "resurrected-keys"
 it.each<[name: string, scenario: string, metrics: string[]]>([
   ["Spanner's transactions", store("spanner", "transactions"), ["lost-updates", "max-term", ...READS]],
   ["local transactions", store("transactional", "transactions"), ["lost-updates", ...READS]],
-  ["counters", store("multi-leader", "counter", "data: g-counter"), ["discarded-writes", ...READS]],
-  ["sets", store("multi-leader", "set", "data: or-set"), ["discarded-writes", ...READS]],
+  ["counters", store("multi-leader", "counter", "crdt: g-counter"), ["discarded-writes", ...READS]],
+  ["sets", store("multi-leader", "set", "crdt: or-set"), ["discarded-writes", ...READS]],
   ["last arrival wins", store("causal", "key-value", "conflicts: arrival"), ["discarded-writes", "max-term"]],
   ["siblings", store("quorum", "key-value", "versions: vector, conflicts: siblings"), ["discarded-writes"]],
   [

@@ -56,7 +56,7 @@ it("does not count the time that a request waits for a call", () => {
 
 it("stops counting a canceled request", () => {
   const { metrics } = runOf(
-    "s: { concurrency: 100, cores: 2, serviceTime: 1s, cancels: true }",
+    "s: { concurrency: 100, cores: 2, serviceTime: 1s, cancellable: true }",
     "p: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: { timeout: 4ms, propagateCancellation: true } }",
     "metrics: [cpu-utilization]",
     "10s",
@@ -67,7 +67,7 @@ it("stops counting a canceled request", () => {
 it("is unknown for a node that spends CPU time on each event", () => {
   const { metrics, whyUnknown } = resultOf(`${SERVICE}, cpuPerEvent: 1ms`, "metrics: [cpu-utilization]");
   expect(metrics["cpu-utilization"]).toBeNull();
-  expect(whyUnknown?.["cpu-utilization"]).toContain("`cpu`");
+  expect(whyUnknown?.["cpu-utilization"]).toContain("`cpuPerEvent`");
 });
 
 it.each([
@@ -89,9 +89,9 @@ run: { until: 1s }`);
 it.each([
   ["cores", "cpu-utilization", false],
   ["cores", "utilization", true],
-  ["slots", "utilization", false],
-  ["slots", "cpu-utilization", false],
-  ["slots", "availability", true],
+  ["concurrency", "utilization", false],
+  ["concurrency", "cpu-utilization", false],
+  ["concurrency", "availability", true],
 ])("says whether unused `%s` have no effect on a claim about %s", (option, metric, isWarned) => {
   const scenario = open(`lightcone: 2
 title: T

@@ -205,7 +205,7 @@ metrics: [discarded-writes, stale-reads]
 });
 
 it.each([
-  ["share: 50%", null],
+  ["probability: 50%", null],
   ["only: reads", null],
   ["only: writes", 0],
 ])("does not count the writes that a call with %s skips", (condition, expected) => {

@@ -106,7 +106,7 @@ describe("the parts of the mean latency are exact where every time is given:", (
 describe("the parts of the mean latency add up", () => {
   it("where requests wait in queues and for room at their callers", () => {
     const services = `front: { concurrency: 4, serviceTime: exponential(15ms), policy: { bulkhead: { maxConcurrent: 1, queueSize: 99 } }, calls: back },
-      requeue: { serviceTime: exponential(10ms) }`;
+      back: { serviceTime: exponential(10ms) }`;
     const found = partsOf(services, BUSY);
     expect(Object.keys(found)).toEqual(["queue", "service", "network", "pool-wait"]);
     expect(found["network"]).toBeCloseTo(20, 6);
@@ -114,7 +114,7 @@ describe("the parts of the mean latency add up", () => {
 
   it("where a balancer waits for connections and asks a second node", () => {
     const services = `front: { program: load-balancer, calls: back, connections: { max: 1 }, timeout: 60ms, retries: 2 },
-      requeue: { replicas: 3, serviceTime: exponential(20ms) }`;
+      back: { replicas: 3, serviceTime: exponential(20ms) }`;
     expect(Object.keys(partsOf(services, BUSY))).toEqual([
       "queue",
       "service",

@@ -34,7 +34,7 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
       "metric(availability) > 0.99",
       "metric(availability, to=4s) > 0.99",
     ];
-    const rest = `faults: [{ at: ${at}, pause: s }]\nclaims: ${JSON.stringify(claims.map((claim) => ({ say: "S", expect: claim })))}`;
+    const rest = `faults: [{ at: ${at}, pause: s }]\nclaims: ${JSON.stringify(claims.map((claim) => ({ description: "S", expect: claim })))}`;
     const result = run("serviceTime: 5ms", `${load}, policy: {}`, "error-budget", rest);
     expect(result.metrics["error-budget"]).toBeNull();
     expect(result.claims.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown", "valid"]);

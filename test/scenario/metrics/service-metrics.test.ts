@@ -69,7 +69,7 @@ function countsOf(services: readonly string[], client: string, names: string, mo
 }
 
 const READS = "mix: { read: 100 }, policy: { timeout: 900ms }";
-const SLOW = "requeue: { concurrency: 10, serviceTime: 50ms }";
+const SLOW = "back: { concurrency: 10, serviceTime: 50ms }";
 const THREE_ATTEMPTS = "policy: { timeout: 20ms, retry: { maxAttempts: 3, initialBackoff: 1ms } }";
 
 it.each(["", "faults: [{ at: 0s, pause: back, for: 15s }]"])(
@@ -77,7 +77,7 @@ it.each(["", "faults: [{ at: 0s, pause: back, for: 15s }]"])(
   (faults) => {
     const front =
       "front: { program: load-balancer, calls: back, timeout: 20ms, retries: { most: 2, to: another, on: [timeout] } }";
-    const back = "requeue: { replicas: 3, serviceTime: 50ms }";
+    const back = "back: { replicas: 3, serviceTime: 50ms }";
     const names =
       "requests of back, requests-retried of back, requests-retried of front, late-responses, wasted-work";
     expect(countsOf([front, back], READS, names, faults)).toEqual([30, 20, 0, 30, 1]);
@@ -86,7 +86,7 @@ it.each(["", "faults: [{ at: 0s, pause: back, for: 15s }]"])(
 
 it.each([
   "program: load-balancer, calls: back",
-  "program: queue, calls: back",
+  "program: queue, consumer: back",
   "program: stream, consumerGroups: { g: { consumer: back } }",
 ])("counts retries at { %s }", (front) => {
   // The response to every attempt is lost.
@@ -100,7 +100,7 @@ it("does not count the heartbeats that a balancer forwards", () => {
   const services = [
     "front: { program: queue, consumer: b, prefetch: 10 }",
     "b: { program: load-balancer, calls: back }",
-    "requeue: { concurrency: 10, serviceTime: 5s }",
+    "back: { concurrency: 10, serviceTime: 5s }",
   ];
   expect(countsOf(services, "mix: { write: 100 }", "requests of b, requests of back")).toEqual([10, 10]);
 });
@@ -160,11 +160,11 @@ it("gives the longest queue of a run that ends before the first sample", () => {
 
 it.each([
   [
-    "healthCheck: { every: 100ms, timeout: 50ms }",
+    "healthCheck: { interval: 100ms, timeout: 50ms }",
     "{ at: 2s, crash: back1, for: 2s }, { at: 6s, crash: back, for: 2s }",
     [3, 2],
   ],
-  ["healthCheck: { every: 100ms }", "{ at: 2s, admin: front1, command: drain, target: back1 }", [0, 0]],
+  ["healthCheck: { interval: 100ms }", "{ at: 2s, admin: front1, command: drain, target: back1 }", [0, 0]],
   // The ejection ends before 6 s, and the next request for that backend causes another one.
   [
     "timeout: 50ms, passiveHealthCheck: { maxFailures: 1, ejectionDuration: 4s }",
@@ -174,7 +174,7 @@ it.each([
 ])("counts ejections with { %s } after %s", (options, faults, expected) => {
   const services = [
     `front: { program: load-balancer, calls: back, ${options} }`,
-    "requeue: { replicas: 2, serviceTime: 1ms }",
+    "back: { replicas: 2, serviceTime: 1ms }",
   ];
   expect(countsOf(services, READS, "ejections, ejections from 5s", `faults: [${faults}]`)).toEqual(expected);
 });

@@ -38,7 +38,7 @@ clients: { c: { calls: d, rate: 5/s } }
 faults: [{ at: 7s, crash: d1 }, { at: 7s, crash: [d2, d3] }]
 run: { until: 10s, limits: { events: ${events} } }
 metrics: ${JSON.stringify(names)}
-claims: ${JSON.stringify(claims.map((claim) => ({ say: claim, expect: claim })))}`;
+claims: ${JSON.stringify(claims.map((claim) => ({ description: claim, expect: claim })))}`;
   return createRun(open(text), options);
 }
 

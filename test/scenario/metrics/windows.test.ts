@@ -28,7 +28,7 @@ metrics: [${names.join(", ")}]`),
   return run.result().metrics;
 }
 
-const BACK = "requeue: { serviceTime: exponential(20ms) }";
+const BACK = "back: { serviceTime: exponential(20ms) }";
 const tenths = fc.integer({ min: 1, max: 39 }).map((count) => count * 100);
 const setups: fc.Arbitrary<Setup> = fc.record({
   services: fc.constantFrom(

@@ -17,7 +17,7 @@ describe("a client group that stops beside a healthy one", () => {
   it.each([
     ["soon after a lasting cut", "until: 12s", cut],
     ["long after it", "until: 20s", cut],
-    ["with one of two clients cut off", "until: 20s, nodes: 2", cut],
+    ["with one of two clients cut off", "until: 20s, count: 2", cut],
     ["before a later fault", "until: 15s", `${cut}, { at: 20s, pause: s1, for: 1s }`],
   ])("is inconclusive if it stops %s", (_, group, faults) => {
     expect(verdict(group, faults)).toMatch(

@@ -11,7 +11,7 @@ describe("a fault on clients", () => {
       ["pause: [p1, p2, p3], for: 2s", /^Recover(s|ed)/],
       ["slow-node: p, add: 200ms", /^Recovery inconclusive/],
     ])("is not blamed on a healthy service: %s", (fault, verdict) => {
-      const clients = `p: { calls: s, nodes: 5, ${load}, policy: { timeout: 1s } }`;
+      const clients = `p: { calls: s, count: 5, ${load}, policy: { timeout: 1s } }`;
       expect(verdictOf(SERVICE, clients, `{ at: 3s, ${fault} }`, 12)).toMatch(verdict);
     });
   });

@@ -21,7 +21,7 @@ run: { until: ${atS + 240}s }`),
   );
 }
 
-const QUEUE = "program: queue, calls: w";
+const QUEUE = "program: queue, consumer: w";
 const STREAM = "program: stream, partitions: 1, consumerGroups: { g: { consumer: w } }";
 
 // prettier-ignore

@@ -76,7 +76,7 @@ it("does not excuse a higher latency if the load falls and then partly rises", (
   // Each request that finds the service idle for long enough waits for a cold start.
   expect(
     verdictOf(
-      "s: { concurrency: 10, serviceTime: 10ms, start: 3s }",
+      "s: { concurrency: 10, serviceTime: 10ms, coldStart: 3s }",
       group("c", "rate: 200/s"),
       "{ at: 40s, load: c, to: 0.5/s }, { at: 42s, load: c, to: 1/s }",
       100,
@@ -186,7 +186,7 @@ it.each([
     );
     expect(verdict).toContain("counted from 15 s");
     // The backlog of 200 requests, or 150 after the change, falls by 10 per second until the drop.
-    expectSeconds(verdict, 5 + (faults.includes("change") ? 100 : 150) / (50 - rate));
+    expectSeconds(verdict, 5 + (faults.includes("reconfigure") ? 100 : 150) / (50 - rate));
   }
 });
 

@@ -35,7 +35,7 @@ it.each([
     ),
     PAUSE,
   ],
-  ["retry budget limit", STORM, clients("w", 12, `${RETRY}, budget: { maxTokens: 60000 }`), PAUSE],
+  ["retry budget limit", STORM, clients("w", 12, `${RETRY}, retryBudget: { maxTokens: 60000 }`), PAUSE],
   [
     "ejection threshold",
     balanced("timeout: 500ms, passiveHealthCheck: { maxFailures: 1000, window: 1h, ejectionDuration: 1h }"),
@@ -44,25 +44,25 @@ it.each([
   ],
   [
     "health check threshold",
-    balanced("healthCheck: { timeout: 15ms, initiallyDown: 200 }"),
+    balanced("healthCheck: { timeout: 15ms, unhealthyThreshold: 200 }"),
     clients("b", 5),
     SLOWER,
   ],
   [
     "health check threshold",
-    balanced("healthCheck: { initiallyDown: 200 }"),
+    balanced("healthCheck: { unhealthyThreshold: 200 }"),
     clients("b", 5),
     "{ at: 5s, crash: w1 }",
   ],
   [
     "health check threshold",
-    balanced("healthCheck: { every: 1s, initiallyDown: 1, up: 400 }"),
+    balanced("healthCheck: { interval: 1s, unhealthyThreshold: 1, healthyThreshold: 400 }"),
     clients("b", 5),
     "{ at: 5s, crash: w, for: 4s }",
   ],
   [
     "end of the slow start",
-    balanced("slowStart: 24h, healthCheck: { every: 1s, initiallyDown: 1, up: 1 }"),
+    balanced("slowStart: 24h, healthCheck: { interval: 1s, unhealthyThreshold: 1, healthyThreshold: 1 }"),
     clients("b", 5),
     "{ at: 5s, crash: w1, for: 3s }, { at: 9s, slow-node: w1, factor: 8 }",
   ],

@@ -16,7 +16,7 @@ const limited = (by: string, faults: string, seconds: number): string =>
   );
 
 // The burst takes 450 of the 600 requests, so 5 per second use up the rest by 33 s.
-it.each(["window", "log", "sliding"])(
+it.each(["fixed-window", "sliding-log", "sliding-window"])(
   "is inconclusive after a burst has used most of a quota by %s",
   (by) => {
     expect(limited(by, BURST, 15)).toMatch(/^Recovery inconclusive: the partly used rate limit window of w1/);
@@ -25,8 +25,8 @@ it.each(["window", "log", "sliding"])(
 );
 
 it("recovers if a bucket refills, or if the rest of the quota covers the rest of the window", () => {
-  expect(limited("bucket", BURST, 15)).toMatch(/^Recovered/);
-  expect(limited("window", "{ at: 5s, load: p, to: 15/s, for: 3s }", 15)).toMatch(/^Recovered/);
+  expect(limited("token-bucket", BURST, 15)).toMatch(/^Recovered/);
+  expect(limited("fixed-window", "{ at: 5s, load: p, to: 15/s, for: 3s }", 15)).toMatch(/^Recovered/);
 });
 
 it.each([SLOWER, BURST, "{ at: 5s, cut: [q, w] }", "{ at: 5s, load: p, to: 200/s }"])(
@@ -64,7 +64,7 @@ it("does not let a lookahead confirm a recovery before a wave of retries has arr
 
 // About 60 of the first 500 calls fail, so the breaker opens at 25 s.
 it.each(["1h", "500"])("is inconclusive while a breaker of %s only lacks its minimum of calls", (of) => {
-  const policy = `circuitBreaker: { failureRateThreshold: 5%, window: ${of}, minCalls: 500, atSuccess: true, openDuration: 1h }`;
+  const policy = `circuitBreaker: { failureRateThreshold: 5%, window: ${of}, minCalls: 500, compat: { evaluateOnSuccess: true }, openDuration: 1h }`;
   const verdict = (seconds: number): string =>
     verdictOf("w: { serviceTime: 1ms }", clients("w", 20, policy), CRASH, seconds);
   expect(verdict(15)).toMatch(/^Recovery inconclusive: the circuit breaker window of p1/);
@@ -77,7 +77,7 @@ it("is inconclusive while a cache hides a load change", () => {
   expect(
     verdictOf(cached("ttl: 5min"), clients("k", 40, "", "read"), "{ at: 6s, load: p, to: 100/s }", 20),
   ).toMatch(/^Recovery inconclusive: k1 still serves data/);
-  expect(verdictOf(cached("writePolicy: write-behind, delay: 5min"), clients("k", 5), BURST, 20)).toMatch(
+  expect(verdictOf(cached("writePolicy: write-behind, flushInterval: 5min"), clients("k", 5), BURST, 20)).toMatch(
     /^Recovery inconclusive: the write-behind timer of k1/,
   );
 });

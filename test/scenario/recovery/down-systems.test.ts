@@ -50,7 +50,7 @@ describe("a down system that is not the cause", () => {
     expect(verdict).toMatch(/^Recovery inconclusive/);
   });
 
-  it.each(["share: 0.1%", "only: writes"])(
+  it.each(["probability: 0.1%", "only: writes"])(
     "does not hide an open circuit breaker if its call has %s",
     (setting) => {
       const verdict = verdictOf(
@@ -134,7 +134,7 @@ describe("the reason", () => {
     const clients = reads("p", "s", "rate: 2/s, arrivals: constant, policy: { timeout: 2s }");
     expect(
       verdictOf(
-        "s: { serviceTime: 1s, concurrency: 100, start: 40s }",
+        "s: { serviceTime: 1s, concurrency: 100, coldStart: 40s }",
         clients,
         "{ at: 100s, crash: s1, for: 1s }",
         115,

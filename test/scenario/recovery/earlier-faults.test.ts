@@ -16,13 +16,13 @@ function simulate(scenario: object): Recovery {
 }
 
 function recoveryOf(faults: readonly object[], clients: object = { p: USERS }): Recovery {
-  const services = { s: { work: "10ms", slots: 50 } };
+  const services = { s: { serviceTime: "10ms", concurrency: 50 } };
   return simulate({ lightcone: 2, title: "t", services, clients, faults, run: { until: "80s" } });
 }
 
-const change = (at: string, to: object): object => ({ at, change: "s", to });
+const change = (at: string, to: object): object => ({ at, reconfigure: "s", to });
 
-it.each([SLOW, change("20s", { work: "200ms" })])(
+it.each([SLOW, change("20s", { serviceTime: "200ms" })])(
   "takes the baseline after an early fault for %j",
   (fault) => {
     expect(recoveryOf([BLIP, fault])).toMatchObject({
@@ -33,7 +33,7 @@ it.each([SLOW, change("20s", { work: "200ms" })])(
 );
 
 it("is inconclusive if an early change leaves no baseline", () => {
-  expect(recoveryOf([change("1ms", { slots: 60 }), SLOW])).toMatchObject({
+  expect(recoveryOf([change("1ms", { concurrency: 60 }), SLOW])).toMatchObject({
     kind: "inconclusive",
     reason: expect.stringContaining("no baseline") as string,
   });
@@ -42,11 +42,11 @@ it("is inconclusive if an early change leaves no baseline", () => {
 it.each(["200ms", "2s"])(
   "counts from the rollback of a release with %s of work, whatever harmless fault precedes it",
   (work) => {
-    const release = [change("30s", { work }), change("40s", { work: "10ms" })];
+    const release = [change("30s", { serviceTime: work }), change("40s", { serviceTime: "10ms" })];
     const alone = recoveryOf(release);
     if (alone.kind !== "recovered") throw new Error(alone.reason);
     expect(alone.faultEndUs).toBe(40e6);
-    for (const earlier of [BLIP, change("5s", { room: 9000 }), change("28s", { room: 9000 })])
+    for (const earlier of [BLIP, change("5s", { maxInFlight: 9000 }), change("28s", { maxInFlight: 9000 })])
       expect(recoveryOf([earlier, ...release])).toEqual({
         ...alone,
         faults: 2,
@@ -56,7 +56,7 @@ it.each(["200ms", "2s"])(
 );
 
 it("does not wait for the remaining operations of blocked clients", () => {
-  const p = { calls: "s", nodes: 5, think: "50ms", operations: 100, policy: {} };
+  const p = { calls: "s", count: 5, thinkTime: "50ms", maxOperations: 100, policy: {} };
   const faults = [
     { at: "3s", pause: "s1", for: "500ms" },
     { at: "3400ms", crash: "s1", for: "1s" },
@@ -71,7 +71,7 @@ it("never improves a verdict because of a harmless earlier fault", { timeout: 60
   const improved = Array.from({ length: tries(100) }, (_, index) => generateGraph(`graph-${index}`)).flatMap(
     (graph) => {
       const { services, faults, title } = graph as {
-        services: { a: { slots: number } };
+        services: { a: { concurrency: number } };
         faults: object[];
         title: string;
       };
@@ -79,7 +79,7 @@ it("never improves a verdict because of a harmless earlier fault", { timeout: 60
       if (alone.kind === "inconclusive") return [];
       return [
         { at: "1us", pause: "a1", for: "1us" },
-        { at: "3s", change: "a", to: { slots: services.a.slots } },
+        { at: "3s", reconfigure: "a", to: { concurrency: services.a.concurrency } },
       ].flatMap((earlier) => {
         const both = simulate({ ...graph, faults: [earlier, ...faults] });
         const isImproved =

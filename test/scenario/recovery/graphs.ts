@@ -49,7 +49,7 @@ export function generateGraph(seed: string, isHealthy = false): Settings {
   const clients = {
     calls: entry,
     ...(isClosedLoop
-      ? { nodes: 10, think: `exponential(${Math.round(10_000 / rate)}ms)` }
+      ? { count: 10, thinkTime: `exponential(${Math.round(10_000 / rate)}ms)` }
       : { rate: perSecond(rate) }),
     keys: dice.pick(50, 2000),
     mix: isAsync ? { write: 1 } : dice.pick<Settings>({ read: 1 }, { read: 9, write: 1 }),
@@ -103,12 +103,12 @@ function generateServices(
       holds && next !== undefined ? Math.ceil((rate * latencyMs) / (1000 * load * replicas)) : 0;
     services[name] = {
       replicas,
-      slots: slots + blocked,
-      work: serviceTime(dice, workMs),
+      concurrency: slots + blocked,
+      serviceTime: serviceTime(dice, workMs),
       ...dice.maybe(0.1, { warmUp: { duration: dice.pick("5s", "60s") } }),
-      ...dice.maybe(0.3, { room: slots + blocked + dice.pick(20, 100, 500) }),
-      ...dice.pick<Settings>({}, {}, {}, {}, { queue: "lifo" }, { patience: `${Math.ceil(30 * workMs)}ms` }),
-      ...(next === undefined ? {} : { calls: next, holds, policy: policy(dice, latencyMs, isHealthy) }),
+      ...dice.maybe(0.3, { maxInFlight: slots + blocked + dice.pick(20, 100, 500) }),
+      ...dice.pick<Settings>({}, {}, {}, {}, { queueDiscipline: "lifo" }, { queueTimeout: `${Math.ceil(30 * workMs)}ms` }),
+      ...(next === undefined ? {} : { calls: next, blocking: holds, policy: policy(dice, latencyMs, isHealthy) }),
     };
     latencyMs += workMs / (1 - load);
     const front = dice.pick<Settings | undefined>(
@@ -124,8 +124,8 @@ function generateServices(
           ? {}
           : dice.pick<Settings>(
               {},
-              { checks: { interval: "1s" } },
-              { ejects: { ejectionDuration: dice.pick("3s", "45s") } },
+              { healthCheck: { interval: "1s" } },
+              { passiveHealthCheck: { ejectionDuration: dice.pick("3s", "45s") } },
             )),
       },
       isHealthy ? undefined : { program: "cache", calls: name, ttl: dice.pick("2s", "20s") },
@@ -134,7 +134,7 @@ function generateServices(
         {
           program: "stream",
           partitions: Math.min(256, 4 * (slots + blocked) * replicas),
-          consumerGroups: { g: { calls: name } },
+          consumerGroups: { g: { consumer: name } },
         },
       ),
     );
@@ -160,8 +160,8 @@ function policy(dice: Dice, latencyMs: number, isHealthy: boolean): Settings {
     ...dice.maybe(0.55, {
       retry: { maxAttempts: dice.pick(2, 3, 5), initialBackoff: dice.pick("1ms", "100ms", "1s") },
     }),
-    ...dice.maybe(0.15, { breaker: { consecutiveFailures: 5, openDuration: dice.pick("1s", "5s", "60s") } }),
-    ...dice.maybe(0.1, { propagates: true }),
+    ...dice.maybe(0.15, { circuitBreaker: { consecutiveFailures: 5, openDuration: dice.pick("1s", "5s", "60s") } }),
+    ...dice.maybe(0.1, { propagateDeadline: true }),
   };
 }
 
@@ -180,7 +180,7 @@ function fault(dice: Dice, target: string, rate: number | undefined): Settings {
     { crash: target, for: duration },
     { crash: `${target}1` },
     { "slow-node": target, factor: 10, for: duration },
-    { change: target, to: { work: `${Math.round(dice.logBetween(5, 2000))}ms` } },
+    { reconfigure: target, to: { serviceTime: `${Math.round(dice.logBetween(5, 2000))}ms` } },
     ...loads,
   );
 }
@@ -217,7 +217,7 @@ export function generateAdversarialGraph(seed: string): AdversarialGraph {
   });
   const time = (from: number, to: number): string =>
     `${Math.ceil(1000 * seconds * dice.between(from, to))}ms`;
-  const pauses = { every: time(0.1, 1.5), for: time(0.002, 0.06) };
+  const pauses = { interval: time(0.1, 1.5), duration: time(0.002, 0.06) };
   Object.assign(services[dice.pick(...tiers)]!, dice.maybe(0.12, { pauses }));
   for (const service of Object.values(services))
     if (service["program"] === "cache") service["singleFlight"] = dice.pick(true, false);
@@ -233,9 +233,9 @@ export function generateAdversarialGraph(seed: string): AdversarialGraph {
     name,
     {
       calls,
-      nodes,
+      count: nodes,
       ...(group.isClosedLoop
-        ? { think: serviceTime(dice, (1000 * nodes) / group.rate) }
+        ? { thinkTime: serviceTime(dice, (1000 * nodes) / group.rate) }
         : { rate: perSecond(group.rate), ...dice.maybe(0.3, { arrivals: "constant" }) }),
       ...dice.maybe(
         index === 0 ? 0.08 : 0.35,
@@ -250,11 +250,11 @@ export function generateAdversarialGraph(seed: string): AdversarialGraph {
         ...dice.maybe(
           0.1,
           dice.pick<Settings>(
-            { retry: { maxAttempts: 3 }, budget: { maxTokens: 100 } },
-            { hedge: { delay: `${Math.ceil(3 * latencyMs)}ms` } },
+            { retry: { maxAttempts: 3 }, retryBudget: { maxTokens: 100 } },
+            { hedging: { delay: `${Math.ceil(3 * latencyMs)}ms` } },
           ),
         ),
-        ...dice.maybe(0.12, { room: dice.pick(3, 10, 50) }),
+        ...dice.maybe(0.12, { bulkhead: dice.pick(3, 10, 50) }),
       },
     },
   ]);
@@ -269,33 +269,33 @@ export function generateAdversarialGraph(seed: string): AdversarialGraph {
       dice.pick(...Object.keys(services)),
       dice.pick(...groups),
     ];
-    const callee = services[system]!["calls"] as string | undefined;
+    const callee = (services[system]!["calls"] ?? services[system]!["consumer"]) as string | undefined;
     const link = dice.pick(
       [`${group.name}1`, `${group.calls}1`],
       callee === undefined ? [group.name, group.calls] : [`${system}1`, `${callee}1`],
     );
     const change = dice.pick<Settings>(
-      { work: serviceTime(dice, dice.logBetween(1, 2000)) },
-      { slots: dice.pick(1, 64) },
+      { serviceTime: serviceTime(dice, dice.logBetween(1, 2000)) },
+      { concurrency: dice.pick(1, 64) },
     );
-    const { work, slots } = services[target]!;
-    const revert = { at: time(start + 0.1, start + 0.25), change: target, to: { work, slots } };
+    const { serviceTime: work, concurrency: slots } = services[target]!;
+    const revert = { at: time(start + 0.1, start + 0.25), reconfigure: target, to: { serviceTime: work, concurrency: slots } };
     const load = { load: group.name, to: perSecond(group.rate * dice.logBetween(0.3, 5)) };
     const chosen = dice.pick<Settings[]>(
       [{ ...span, pause: dice.pick(system, `${system}1`) }],
       [{ ...span, crash: dice.pick(system, `${system}1`) }],
       [{ ...span, "slow-node": dice.pick(target, `${target}1`), factor: dice.pick(2, 5, 10, 100) }],
       [{ ...span, cut: link }],
-      [{ ...span, lossy: link, probability: dice.pick("1%", "10%", "50%") }],
-      [{ ...span, slow: link, add: `${Math.ceil(dice.logBetween(1, 3000))}ms` }],
-      [{ at, change: target, to: change }, ...(isLasting ? [] : [revert])],
+      [{ ...span, "packet-loss": link, probability: dice.pick("1%", "10%", "50%") }],
+      [{ ...span, "slow-link": link, add: `${Math.ceil(dice.logBetween(1, 3000))}ms` }],
+      [{ at, reconfigure: target, to: change }, ...(isLasting ? [] : [revert])],
       [{ ...span, ...(group.isClosedLoop ? { pause: `${group.name}1` } : load) }],
       [
         isLasting && !group.isClosedLoop
-          ? { at, ...load, over: time(0.1, 0.5) }
+          ? { at, ...load, ramp: time(0.1, 0.5) }
           : { ...span, isolate: `${system}1` },
       ],
-      [{ at, change: group.name, to: { policy: policy(dice, latencyMs / dice.pick(1, 10), false) } }],
+      [{ at, reconfigure: group.name, to: { policy: policy(dice, latencyMs / dice.pick(1, 10), false) } }],
       [dice.pick<Settings>({ at, "clock-step": system, by: "-1h" }, { ...span, pause: `${group.name}1` })],
     );
     kinds["load" in chosen[0]! ? "hasLastingLoad" : "hasLastingFault"] ||=

@@ -10,7 +10,7 @@ const USERS = group("p", "rate: 50/s");
 // A stateless service answers every request from the moment at which it restarts.
 describe("lowering the load of a stateless service does not lengthen its recovery", () => {
   const changes = ["14s", "15s", "15500ms", "17s"].flatMap((at) =>
-    ["to: 0.2/s", "to: 0/s, for: 20s", "to: 1/s, over: 10s", "to: 25/s"].map((to) => [at, to]),
+    ["to: 0.2/s", "to: 0/s, for: 20s", "to: 1/s, ramp: 10s", "to: 25/s"].map((to) => [at, to]),
   );
 
   it.each(changes)("with a load change at %s %s", (at, to) => {

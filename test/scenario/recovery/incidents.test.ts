@@ -197,7 +197,7 @@ it("counts from the rollback of a harmful change that is made during an outage",
   // The backlog of 90 requests grows by 10 per second until 15 s, and then drains at 20 per second.
   const faults = `${PAUSE}, { at: 6s, reconfigure: s, to: { serviceTime: 50ms } }, { at: 15s, ${ROLLBACK} }`;
   expect(verdictOf(SERVICE, CLIENTS, faults, 40)).toMatch(
-    /^Recovered after (7\.[89]|8) s: counted from 15 s \(the end of "change s1"\)/,
+    /^Recovered after (7\.[89]|8) s: counted from 15 s \(the end of "reconfigure s1"\)/,
   );
 });
 

@@ -46,7 +46,7 @@ it("waits for an earlier backlog that only the latency shows", () => {
 });
 
 it("waits for the backlog of a cold start after the load drops", () => {
-  const service = "s: { concurrency: 2, serviceTime: 10ms, start: 3s }";
+  const service = "s: { concurrency: 2, serviceTime: 10ms, coldStart: 3s }";
   // The 1,200 requests of the first 3 s are served from then on.
   expectDrainTime(
     verdictOf(service, group("c", "rate: 400/s"), "{ at: 3s, load: c, to: 1/s }", 30),
@@ -57,7 +57,7 @@ it("waits for the backlog of a cold start after the load drops", () => {
 
 it.each([
   ["a growing backlog", "", 2, 200],
-  ["a full queue", ", room: 300", 8, 300],
+  ["a full queue", ", maxInFlight: 300", 8, 300],
 ])("waits for %s to drain after a capacity increase", (_, room, at, backlog) => {
   const change = `{ at: ${at}s, reconfigure: s, to: { concurrency: 3 } }`;
   expectDrainTime(
@@ -70,7 +70,7 @@ it.each([
 it("does not report a recovery while cold starts keep rebuilding a large backlog", () => {
   expect(
     verdictOf(
-      "s: { concurrency: 1, serviceTime: 10ms, start: 10s }",
+      "s: { concurrency: 1, serviceTime: 10ms, coldStart: 10s }",
       group("c", "rate: 80/s"),
       "{ at: 12s, pause: s1, for: 2s }",
       120,

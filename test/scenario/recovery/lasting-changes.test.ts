@@ -55,7 +55,7 @@ describe("a lasting load change", () => {
         "{ at: 60s, load: c, to: 1/s }",
         120,
       );
-    expect(verdict(", start: 3s")).toMatch(/^No recovery .*the mean latency .* up from 12 ms/);
+    expect(verdict(", coldStart: 3s")).toMatch(/^No recovery .*the mean latency .* up from 12 ms/);
     expect(verdict("")).toBe("Recovered immediately: ");
   });
 

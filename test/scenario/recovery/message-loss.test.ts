@@ -59,8 +59,8 @@ it("counts a message that is processed twice as one success", () => {
 });
 
 it.each([
-  ["inFlight: 1", "crash: w1, for: 1s"],
-  ["inFlight: 8", "crash: w1, for: 1s"],
+  ["maxPollRecords: 1", "crash: w1, for: 1s"],
+  ["maxPollRecords: 8", "crash: w1, for: 1s"],
   ["commit: before", "admin: q, command: replay"],
 ])("counts each message of a stream once with %s and %s", (option, fault) => {
   const run = createRun(

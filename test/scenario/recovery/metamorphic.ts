@@ -17,7 +17,7 @@ const HEALTHY_CLIENTS = [
   { rate: "60/s" },
   { rate: "2/s" },
   { rate: "0.05/s" },
-  { nodes: 3, think: "300ms" },
+  { count: 3, thinkTime: "300ms" },
   { rate: "10/s", from: "2s", until: "9s" },
 ];
 
@@ -61,7 +61,7 @@ export function checkHealthyNeighbor(index: number): string | undefined {
   const after = verdictOf(
     {
       ...graph,
-      services: { ...graph.services, other: { slots: 4, work: "exponential(5ms)" } },
+      services: { ...graph.services, other: { concurrency: 4, serviceTime: "exponential(5ms)" } },
       clients: {
         ...graph.clients,
         z: { calls: "other", ...HEALTHY_CLIENTS[index % HEALTHY_CLIENTS.length] },
@@ -100,7 +100,7 @@ export function checkTwoSystems(index: number): string | undefined {
   const timing = { at: fault!["at"], ...("for" in fault! && { for: fault["for"] }) };
   const second: Graph = {
     ...graph,
-    services: { other: { slots: 1, work: "20ms" } },
+    services: { other: { concurrency: 1, serviceTime: "20ms" } },
     clients: { z: { calls: "other", rate: "25/s", policy: { timeout: "1s", retry: { maxAttempts: 3 } } } },
     faults: [
       {

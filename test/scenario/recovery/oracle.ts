@@ -38,7 +38,7 @@ export function runOf(
   seconds: number,
   { metrics = [] as readonly string[], analyzesRecovery = true } = {},
 ) {
-  const run = { until: `${seconds}s`, budget: { events: 1e9, memory: "8GB" } };
+  const run = { until: `${seconds}s`, limits: { events: 1e9, memory: "8GB" } };
   return createRun(open(JSON.stringify({ ...graph, run, metrics })), {
     record: "least",
     analyzesRecovery,

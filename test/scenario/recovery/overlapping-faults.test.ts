@@ -113,7 +113,7 @@ it.each([
 it.each([
   ["cut: [b1, a1]", "cut b1 to a1"],
   ["cut: [a1, b1]", "cut a1 to b1"],
-  ["packet-loss: all, probability: 0.5", "lossy all to all"],
+  ["packet-loss: all, probability: 0.5", "packet-loss all to all"],
   ["partition: [[a1], [b1]]", "partition a1 | b1"],
 ])("names the links of %s", (fault, label) => {
   const services =

@@ -39,7 +39,7 @@ it("does not say that requests failed or stopped while they are queued", () => {
 
 it("does not take chance for a decline of a constant failure rate", () => {
   // Half of the requests are rejected. With this seed, the failure rate of the writes is lower toward the end.
-  const { title } = runOf(50, "{ at: 10s, load: people, to: 200/s }", "room: 10").result().summary;
+  const { title } = runOf(50, "{ at: 10s, load: people, to: 200/s }", "maxInFlight: 10").result().summary;
   expect(title).toBe("No recovery within 30 s");
 });
 

@@ -7,11 +7,11 @@ const balanced = (checks: string, service = "concurrency: 4, serviceTime: expone
   `lb: { program: load-balancer, calls: s, algorithm: round-robin${checks} }, s: { replicas: 2, ${service} }`;
 
 describe("health checks and recovery", () => {
-  it.each(["{}", "{ every: 1s, timeout: 200ms }"])(
+  it.each(["{}", "{ interval: 1s, timeout: 200ms }"])(
     "recovers from a permanent pause as from a crash, with checks: %s",
     (checks) => {
       const [paused, crashed] = ["pause", "crash"].map((fault) =>
-        verdictOf(balanced(`, checks: ${checks}`), CLIENT, `{ at: 8s, ${fault}: s1 }`, 30),
+        verdictOf(balanced(`, healthCheck: ${checks}`), CLIENT, `{ at: 8s, ${fault}: s1 }`, 30),
       );
       expect(crashed).toMatch(/^Recovered after/);
       expect(paused!.split(":")[0]).toBe(crashed!.split(":")[0]);

@@ -41,7 +41,7 @@ it("counts the requests that wait for the CPU in a quoted backlog", () => {
   const graph = {
     lightcone: 2,
     title: "T",
-    services: { db: { slots: 100, work: "0ms", cpu: "10ms" } },
+    services: { db: { concurrency: 100, serviceTime: "0ms", cpuPerEvent: "10ms" } },
     clients: { p: { calls: "db", rate: "40/s", policy: { timeout: "300ms", retry: { maxAttempts: 4 } } } },
     faults: [{ at: "15s", pause: "db", for: "2s" }],
   };
@@ -82,7 +82,7 @@ it("finds no recovery if a permanent overload fails requests in bursts", () => {
     seed: 6,
     services: {
       lb: { program: "load-balancer", calls: "app", healthCheck: {} },
-      app: { replicas: 3, slots: 2, work: "exponential(80ms)", room: 10 },
+      app: { replicas: 3, concurrency: 2, serviceTime: "exponential(80ms)", maxInFlight: 10 },
     },
     clients: { p: { calls: "lb", rate: "51/s", mix: { read: 100 }, policy: { timeout: "2s" } } },
     faults: [{ at: "20s", crash: "app3" }],

@@ -119,16 +119,16 @@ describe("a warm-up that follows a small baseline", () => {
   const CRASH = "{ at: 20s, crash: s1, for: 1s }";
 
   it("is no recovery while it lasts", () => {
-    expect(verdictOf(service("1s", "for: 1h, from: 10%"), clients(0.3), CRASH, 100)).toMatch(
+    expect(verdictOf(service("1s", "duration: 1h, initialSpeed: 10%"), clients(0.3), CRASH, 100)).toMatch(
       /^Recovery inconclusive: .* against 1 s without the faults/,
     );
   });
 
   it.each([
-    ["count: 1, thinkTime: 2s", "for: 1h, from: 2%", 20],
-    ["count: 1, thinkTime: 2s", "for: 1000s, from: 2%", 20],
-    ["count: 1, thinkTime: 2s", "for: 120s, from: 2%", 20],
-    ["rate: 0.3/s", "for: 600s, from: 10%", 20],
+    ["count: 1, thinkTime: 2s", "duration: 1h, initialSpeed: 2%", 20],
+    ["count: 1, thinkTime: 2s", "duration: 1000s, initialSpeed: 2%", 20],
+    ["count: 1, thinkTime: 2s", "duration: 120s, initialSpeed: 2%", 20],
+    ["rate: 0.3/s", "duration: 600s, initialSpeed: 10%", 20],
   ])("is no recovery if only a few requests show it: %s, %s", (load, warmUp, seconds) => {
     const crash = "{ at: 9s, crash: s1, for: 100ms }";
     expect(verdictOf(service("20ms", warmUp), `c: { calls: s, ${load} }`, crash, seconds)).toMatch(
@@ -141,7 +141,7 @@ describe("a warm-up that follows a small baseline", () => {
     ["20ms", 300, 0.3, 400],
     ["100ms", 100, 1, 200],
   ])("lasts until requests of %s take less than 3 times as long", (work, warmUpS, rate, seconds) => {
-    const verdict = verdictOf(service(work, `for: ${warmUpS}s, from: 2%`), clients(rate), CRASH, seconds);
+    const verdict = verdictOf(service(work, `duration: ${warmUpS}s, initialSpeed: 2%`), clients(rate), CRASH, seconds);
     const recoveryS = Number(/^Recovered after ([\d.]+) s/.exec(verdict)?.[1]);
     const expectedS = (warmUpS * (1 / 3 - 0.02)) / 0.98;
     expect(recoveryS / expectedS, verdict).toBeGreaterThan(0.8);

@@ -16,8 +16,8 @@ it("states the measured backlog if it has no established trend", () => {
 });
 
 it.each([
-  ["behind", /^Keeping up: the fault or change persists$/],
-  ["around", /^Keeping up: the fault or change persists/],
+  ["write-behind", /^Keeping up: the fault or change persists$/],
+  ["write-around", /^Keeping up: the fault or change persists/],
 ])("reports a cache with writes: %s under a lasting change", (writes, verdict) => {
   expect(
     verdictOf(
@@ -354,7 +354,7 @@ it("compares each client group with its own baseline in the impact", () => {
   const run = createRun(
     open(`lightcone: 2
 title: T
-services: { fast: { concurrency: 4, serviceTime: 1ms }, slow-link: { concurrency: 100, serviceTime: 2s } }
+services: { fast: { concurrency: 4, serviceTime: 1ms }, slow: { concurrency: 100, serviceTime: 2s } }
 clients:
   a: { calls: fast, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} }
   b: { calls: slow, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} }

@@ -408,7 +408,7 @@ describe("inconclusive until the run is longer", () => {
   });
 });
 
-it.each(["bucket, burst: 2000", "window", "sliding", "log"])(
+it.each(["token-bucket, burst: 2000", "fixed-window", "sliding-window", "sliding-log"])(
   "does not trust the allowance of a rate limit by %s",
   (rule) => {
     const service = `s: { serviceTime: 1ms, rateLimit: { rate: 3600/h, algorithm: ${rule} } }`;
@@ -419,7 +419,7 @@ it.each(["bucket, burst: 2000", "window", "sliding", "log"])(
     });
     // The run does not show what happens when a window of one hour resets.
     expect(recoveryOf(...parts, "run: { until: 400s }")).toMatchObject({
-      kind: rule.startsWith("bucket") ? "not-recovered" : "inconclusive",
+      kind: rule.startsWith("token-bucket") ? "not-recovered" : "inconclusive",
       reason: expect.stringContaining("failed") as string,
     });
   },
@@ -654,7 +654,7 @@ describe("state that outlasts the run", () => {
     "program: queue, prefetch: 10, visibilityTimeout: 1h",
   ])("does not call a system recovered while lost calls use up its capacity: %s", (settings) => {
     const parts = [
-      `s: { calls: d, ${settings} }, d: { serviceTime: 1ms }`,
+      `s: { ${settings.includes("program: queue") ? "consumer" : "calls"}: d, ${settings} }, d: { serviceTime: 1ms }`,
       "p: { calls: s, rate: 20/s, keys: 100, mix: { write: 1 } }",
       "{ at: 10s, packet-loss: [s1, d1], probability: 1% }",
     ] as const;

@@ -73,7 +73,7 @@ it.each([
   [5, 0.5],
   [8, 1],
 ])("counts the warm-up of one of %i balanced replicas at %f/s", (replicas, rate) => {
-  const services = `b: { program: load-balancer, calls: s }, ${service(300).replace("slots", `replicas: ${replicas}, slots`)}`;
+  const services = `b: { program: load-balancer, calls: s }, ${service(300).replace("concurrency", `replicas: ${replicas}, concurrency`)}`;
   const client = `c: { calls: b, rate: ${rate}/s, arrivals: constant, policy: { timeout: 2s } }`;
   // The balancer takes turns, and its extra hop raises the limit, which the replica therefore meets 5 s sooner.
   expectRecovery(verdictOf(services, client, crash(302), 700), 300, replicas / rate + 6);

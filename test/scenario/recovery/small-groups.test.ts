@@ -104,7 +104,7 @@ it("pools the infrequent operations of one group", () => {
 });
 
 it.each(["9s", "12s"])("does not mistake a slow group that starts at %s for a slowdown", (from) => {
-  const services = "s: { serviceTime: 1ms }, slow-link: { concurrency: 100, serviceTime: 300ms, calls: s }";
+  const services = "s: { serviceTime: 1ms }, slow: { concurrency: 100, serviceTime: 300ms, calls: s }";
   const clients = `${groups(20)}, z: { calls: slow, rate: 10/s, from: ${from}, arrivals: constant, mix: { read: 1 } }`;
   expect(verdictOf(services, clients, CRASH, 40)).toMatch(/^Recovered immediately/);
 });

@@ -348,5 +348,5 @@ it("names the request and the nodes of the fault from which it counts", () => {
       faults,
       40,
     ),
-  ).toContain('counted from 10 s (the end of "ask lb1 to drain (s1 s2)")');
+  ).toContain('counted from 10 s (the end of "admin lb1 to drain (s1 s2)")');
 });

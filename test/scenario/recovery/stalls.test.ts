@@ -5,7 +5,7 @@ import { open } from "../open.ts";
 const READS = "arrivals: constant, mix: { read: 1 }";
 /** Blocks the link from 10 s to 70 s. */
 const DELAY = "{ at: 9950ms, slow-link: [c1, s1], add: 60s, for: 100ms }";
-const DELAY_END = 'the end of "slow c1 to s1"';
+const DELAY_END = 'the end of "slow-link c1 to s1"';
 
 function resultOf(client: string, faults: string, network = "fifo: true", until = 300) {
   const run = createRun(

@@ -38,7 +38,7 @@ it("names the fault that preceded the degradation, not a harmless one before or 
   expect(
     verdictOf("s: { concurrency: 50, serviceTime: 10ms }", "c: { calls: s, rate: 20/s }", faults, 30),
   ).toMatch(
-    /^No recovery.*; the system was already degraded before 20 s, after "change s1" at 10 s; observed from 20/,
+    /^No recovery.*; the system was already degraded before 20 s, after "reconfigure s1" at 10 s; observed from 20/,
   );
 });
 

@@ -8,7 +8,7 @@ const retry = (factor: number): string =>
   `{ retry: { maxAttempts: 20, initialBackoff: 1s, multiplier: ${factor}, jitter: 100% } }`;
 
 function group(name: string, load: string, policy: string): string {
-  return `${name}: { calls: s, nodes: 20, arrivals: constant, mix: { write: 1 }, ${load}, policy: ${policy} }`;
+  return `${name}: { calls: s, count: 20, arrivals: constant, mix: { write: 1 }, ${load}, policy: ${policy} }`;
 }
 
 function curve(seconds: number, base: number): string {

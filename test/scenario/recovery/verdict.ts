@@ -10,7 +10,7 @@ export function verdictOf(
   seconds: number,
   events = 20_000_000,
 ): string {
-  const text = `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\nrun: { until: ${seconds}s, budget: { events: ${events} } }`;
+  const text = `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\nrun: { until: ${seconds}s, limits: { events: ${events} } }`;
   const run = createRun(open(text), { record: "least", analyzesRecovery: true });
   run.advance();
   const { title, reason } = formatRecovery(run.result().recovery!);

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
-const QUEUE = "program: queue, calls: s, prefetch: 100";
+const QUEUE = "program: queue, consumer: s, prefetch: 100";
 const STREAM = "program: stream, partitions: 4, consumerGroups: { g: { consumer: s, maxPollRecords: 50 } }";
-const CACHE = "program: cache, calls: s, writePolicy: write-behind, delay: 100ms";
+const CACHE = "program: cache, calls: s, writePolicy: write-behind, flushInterval: 100ms";
 const SLOWER = "{ at: 5s, reconfigure: s, to: { serviceTime: 500ms } }";
 
 function verdict(holder: string, faults: string, slots = 100, seconds = 25): string {
@@ -20,7 +20,7 @@ it.each([QUEUE, STREAM, CACHE])("keeps up with more messages in progress: %s", (
   expect(verdict(holder, SLOWER)).toMatch(/^Keeping up/);
 });
 
-it.each([QUEUE, CACHE])("keeps up over a link that stays slow-link: %s", (holder) => {
+it.each([QUEUE, CACHE])("keeps up over a link that stays slow: %s", (holder) => {
   expect(verdict(holder, "{ at: 5s, slow-link: [q, s], add: 300ms }")).toMatch(/^Keeping up/);
 });
 
@@ -57,7 +57,7 @@ it("waits for the lease of a single message", () => {
 it.each([
   ["stay at a paused consumer", QUEUE, `${SLOWER}, { at: 5s, pause: s1 }`, 100],
   ["never finish", QUEUE, "{ at: 5s, reconfigure: s, to: { serviceTime: 1h } }", 100],
-  ["pile up in the queue of a consumer", "program: queue, calls: s, prefetch: 1000", SLOWER, 10],
+  ["pile up in the queue of a consumer", "program: queue, consumer: s, prefetch: 1000", SLOWER, 10],
 ])("does not recover if messages %s", (_, holder, faults, slots) => {
   expect(verdict(holder, faults, slots)).toMatch(/^(No recovery|Recovery inconclusive)/);
 });
@@ -90,7 +90,7 @@ it("does not recover if the consumers stay down after the load has ended", () =>
 it.each(["visibilityTimeout: 10s, prefetch: 1000", "visibilityTimeout: 20s, prefetch: 5"])(
   "waits for the leases of a crashed consumer with either kind of acknowledgment: %s",
   (settings) => {
-    const [before, after] = ["before", "after"].map((when) =>
+    const [before, after] = ["at-most-once", "at-least-once"].map((when) =>
       verdictOf(
         `q: { program: queue, consumer: w, delivery: ${when}, ${settings} }, w: { serviceTime: 5ms, replicas: 2 }`,
         "p: { calls: q, rate: 20/s, mix: { write: 1 } }",

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { metricsOf, outcomesOf, script } from "../answers-of.ts";
 
-it.each(["delete", "update", "behind"])(
+it.each(["invalidate", "write-through", "write-behind"])(
   "answers health checks without its backend, writePolicy: %s",
   (writes) => {
     const metrics = metricsOf(

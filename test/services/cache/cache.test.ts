@@ -10,7 +10,7 @@ import { tries } from "../../thorough.ts";
 /** Reads and writes at so many ms, each an array such as `[1000, "read: a"]`. */
 function people(...steps: readonly (readonly [atMs: number, what: string])[]): string {
   const script = steps.map(([at, what]) => `{ at: ${at}ms, client: c, ${what} }`).join(", ");
-  return `people: { calls: s, nodes: [c], timeout: 50s, deadline: 50s, script: [${script}] }`;
+  return `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, script: [${script}] }`;
 }
 
 const before = (settings: string): string =>
@@ -108,8 +108,8 @@ describe("a cache before a store", () => {
 
   it("keeps the store's promises, with leases or by writing behind, whatever the network does", () => {
     const seeds = fc.assert(
-      fc.property(fc.nat(1_000_000), fc.constantFrom("delete", "update", "behind"), (seed, writes) => {
-        const leases = writes === "behind" ? "flushInterval: 1ms" : "leases: true";
+      fc.property(fc.nat(1_000_000), fc.constantFrom("invalidate", "write-through", "write-behind"), (seed, writes) => {
+        const leases = writes === "write-behind" ? "flushInterval: 1ms" : "leases: true";
         const scenario = open(`lightcone: 2
 title: Leases
 seed: ${seed}
@@ -147,17 +147,17 @@ checks: [at-least-once, at-most-once]
       run.advance();
       return run.result().checks.map(({ verdict }) => verdict);
     };
-    expect(lostWith("behind, flushInterval: 1s")).toEqual(["invalid", "valid"]);
-    expect(lostWith("update")).toEqual(["valid", "valid"]);
+    expect(lostWith("write-behind, flushInterval: 1s")).toEqual(["invalid", "valid"]);
+    expect(lostWith("write-through")).toEqual(["valid", "valid"]);
   });
 });
 
 it("settings without effect are refused, with what they need", () => {
   expect(problemsOf("s: { program: cache, calls: t, ttlJitter: 10% }\nt: {}")).toContain(
-    "4:42 jitter has no effect without `ttl`: no value ever expires",
+    "4:45 ttlJitter has no effect without `ttl`: no value ever expires",
   );
   expect(problemsOf("s: { program: cache, calls: t, slidingTtl: true }\nt: {}")).toContain(
-    "4:42 renews has no effect without `ttl`: no value ever expires",
+    "4:46 slidingTtl has no effect without `ttl`: no value ever expires",
   );
   expect(problemsOf("s: { program: cache, calls: u }\nt: {}")).toContain('4:31 unknown system "u" (s?)');
 });

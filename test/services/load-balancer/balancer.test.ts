@@ -123,7 +123,7 @@ describe("a retry that waits for a connection", () => {
     const script = atMs.map((at, index) => `{ at: ${at}ms, client: c, read: ${"abcd"[index]} }`);
     return answersOf(
       `front: { program: load-balancer, calls: s, connections: 1, ${settings} }\ns: { replicas: 2, nodeOptions: { ${nodes} } }`,
-      `people: { calls: front, nodes: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script.join(", ")}] }`,
+      `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script.join(", ")}] }`,
       `faults: [${faults}]\n${WITH_CONNECTIONS}`,
     );
   }
@@ -198,7 +198,7 @@ describe("a node that does not answer", () => {
 it("tells the node when a caller no longer waits, so that its slot is free for the next", () => {
   const served = (cancels: boolean): number => {
     const services = `front: { program: load-balancer, calls: s }
-s: { concurrency: 1, serviceTime: 100ms, cancels: true }`;
+s: { concurrency: 1, serviceTime: 100ms, cancellable: true }`;
     const clients = `people: { calls: front, rate: 20/s, mix: { read: 100 }, policy: { timeout: 1s, propagateCancellation: ${cancels} } }`;
     const { cluster } = runOf(services, clients);
     return valuesOf(cluster.history).filter(({ type }) => type === "ok").length;
@@ -211,8 +211,8 @@ it("does not call certain what a node that was asked before may have done", () =
   // The first node takes the write and never answers; the second one has no room.
   const run = runOf(
     "front: { program: load-balancer, calls: s, timeout: 1s, retries: 1 }\ns: { replicas: 2, serviceTime: 5s, maxInFlight: 1 }",
-    `writer: { calls: front, nodes: [w], policy: {}, script: [{ at: 2s, client: w, write: [x, 1] }] }
-reader: { calls: s, nodes: [r], policy: {}, target: s2, script: [{ at: 1s, client: r, read: x }] }`,
+    `writer: { calls: front, count: [w], policy: {}, script: [{ at: 2s, client: w, write: [x, 1] }] }
+reader: { calls: s, count: [r], policy: {}, target: s2, script: [{ at: 1s, client: r, read: x }] }`,
   );
   expect(run.result().operations).toMatchObject({ ok: 1, fail: 0, info: 1, inFlight: 0 });
 });

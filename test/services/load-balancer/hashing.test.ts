@@ -6,7 +6,7 @@ import { shardOf } from "../../../src/services/load-balancer/shards.ts";
 import { runOf } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 
-const options = resolveBalancerOptions(balancerOptions.parse({ calls: "s", rule: "consistent-hash" }));
+const options = resolveBalancerOptions(balancerOptions.parse({ calls: "s", algorithm: "consistent-hash" }));
 
 function ringOf(nodes: number, name: string): Servers {
   const all = Array.from({ length: nodes }, (_, place) => place);

@@ -12,8 +12,8 @@ import { problemsOf } from "../problems-of.ts";
  * Expected times and shares are those of HAProxy 2.6.12 and nginx 1.22.1 on one machine, whose servers were killed, or answered slowly.
  */
 
-const complete = (like: string): unknown =>
-  resolveBalancerOptions(balancerOptions.parse({ calls: "s", like }));
+const complete = (preset: string): unknown =>
+  resolveBalancerOptions(balancerOptions.parse({ calls: "s", preset }));
 
 describe("presets of balancers", () => {
   it.each(Object.entries(BALANCER_PRESETS))(
@@ -37,7 +37,7 @@ function waits(front: string, servers: string, atMs: readonly number[], faults: 
   const script = atMs.map((at) => `{ at: ${at}ms, client: c, read: k${at} }`).join(", ");
   const answers = answersOf(
     `front: { program: load-balancer, calls: s, ${front} }\ns: { ${servers}, concurrency: 100, serviceTime: 0 }`,
-    `people: { calls: front, nodes: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script}] }`,
+    `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script}] }`,
     `faults: [${faults}]\n${WITH_CONNECTIONS}`,
   );
   return answers.map(([key, ms, error]) => {
@@ -51,13 +51,13 @@ describe("haproxy", () => {
 
   it("asks a dead server four times in 3 s; with redispatch it asks another one at once", () => {
     const at = [5_000, 5_010];
-    expect(waits("preset: haproxy", "replicas: 2", at, dead)).toEqual([0, "refused after 3000"]);
+    expect(waits("preset: haproxy", "replicas: 2", at, dead)).toEqual([0, "rejected after 3000"]);
     expect(waits("preset: haproxy, retries: { to: algorithm }", "replicas: 2", at, dead)).toEqual([0, 0]);
   });
 
   it("with redispatch and a hash asks the same server for 2 s", () => {
     const front = "preset: haproxy, algorithm: hash, retries: { to: same-then-algorithm }";
-    expect(waits(front, "replicas: 1", [5_000], dead)).toEqual(["refused after 2000"]);
+    expect(waits(front, "replicas: 1", [5_000], dead)).toEqual(["rejected after 2000"]);
   });
 
   it("takes a server out after 4 to 6 s and has it back after 2 to 4", () => {
@@ -92,12 +92,12 @@ describe("haproxy", () => {
     const script = Array.from("abcd", (key, index) => `{ at: ${1000 + index}ms, client: c, read: ${key} }`);
     const answers = answersOf(
       "front: { program: load-balancer, calls: s, preset: haproxy, connections: 1 }\ns: { concurrency: 9, serviceTime: 2s }",
-      `people: { calls: front, nodes: [c], timeout: 50s, deadline: 50s, script: [${script.join(", ")}] }`,
+      `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, script: [${script.join(", ")}] }`,
     );
     expect(answers).toEqual([
       ["a", 3000],
       ["b", 5000],
-      ["d", 6003, "refused"],
+      ["d", 6003, "rejected"],
       ["c", 7000],
     ]);
   });
@@ -217,7 +217,7 @@ describe("nginx", () => {
     const outcome = (operation: string): string => {
       const run = runOf(
         "front: { program: load-balancer, calls: s, preset: nginx }\ns: { replicas: 2, serviceTime: 1s }",
-        `people: { calls: front, nodes: [c], timeout: 50s, retry: false, script: [{ at: 1s, client: c, ${operation} }] }`,
+        `people: { calls: front, count: [c], timeout: 50s, retry: false, script: [{ at: 1s, client: c, ${operation} }] }`,
         `faults: [{ at: 1500ms, crash: s1 }]\n${WITH_CONNECTIONS}`,
       );
       const { ok, info, inFlight } = run.result().operations;
@@ -233,7 +233,7 @@ describe("nginx", () => {
 });
 
 it.each([
-  ["preset: haproxi", '4:43 unknown preset "haproxi" (haproxy?)'],
+  ["preset: haproxi", '4:50 unknown preset "haproxi" (haproxy?)'],
   ["preset: nginx@1.23", "unknown version 1.23 of nginx (nginx@1.22.1?)"],
   ["weights: { t1: 0, t2: 0 }", "at least one node must have a weight greater than 0"],
   ["weights: { t1: 1, t3: 2 }", 'unknown node "t3" (t1?)'],

@@ -13,6 +13,7 @@ const QUEUE = "{ program: queue, consumer: w }";
 /** Returns the system `w`, and the backend that it needs. */
 function systemOf(program: string): string {
   if (program === "stream") return "w: { program: stream }";
+  if (program === "queue") return `w: { program: queue, consumer: b }, ${BACKEND}`;
   if (program in services) return `w: { program: ${program}, calls: b }, ${BACKEND}`;
   return `w: { program: ${program}, nodes: ${program === "single-node" ? 1 : 4} }`;
 }
@@ -60,7 +61,7 @@ it("covers every program that can be a consumer", () => {
     "clocks",
     "ping",
     "sentinel",
-    "two-phase",
+    "two-phase-commit",
   ]);
   // The restart of a stream's consumer is tested in outages.test.ts.
   expect(consumersOf("{ program: stream, consumerGroups: { g: { consumer: w } } }")).toEqual(["service"]);
@@ -181,8 +182,8 @@ describe("a queue moves on to a live node", () => {
 
 it.each([
   ["redis", "crash: w1"],
-  ["raft", "redeliveryDelay: w, for: 10s"],
-  ["single-node", "redeliveryDelay: w, for: 10s"],
+  ["raft", "pause: w, for: 10s"],
+  ["single-node", "pause: w, for: 10s"],
 ])("keeps to its prefetch limit while %s is unavailable after %s", (program, fault) => {
   const source = scenarioOf(
     systemOf(program),

@@ -12,7 +12,7 @@ it("forgets a leader hint once a heartbeat has confirmed the leader", () => {
 title: Failover
 services: { q: { program: queue, consumer: w }, w: { program: chain, nodes: 4 } }
 clients: { p: { calls: q, rate: 10/s, arrivals: constant, mix: { write: 1 } } }
-faults: [{ at: 0s, redeliveryDelay: w }]
+faults: [{ at: 0s, pause: w }]
 run: { until: 1s }`),
   );
   run.advance();

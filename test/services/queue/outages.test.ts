@@ -50,7 +50,7 @@ run: { until: 10s }`,
   it("back off while the store has no leader", () => {
     const [attempts] = metricsOf(
       `services:
-  q: ${broker.replace("queue, calls: w", "queue, calls: db")}
+  q: ${broker.replace("queue, consumer: w", "queue, consumer: db")}
   ${broker.includes("stream") ? "w: { serviceTime: 0, calls: db }" : ""}
   db: { program: raft, options: { electionTimeout: 6s..7s } }
 clients: { p: { calls: q, rate: 5/s, arrivals: constant, mix: { write: 1 } } }
@@ -110,7 +110,7 @@ run: { until: 120s }`,
 
   it("is ignored with lateAck: rejected", () => {
     // One delivery per lease from 1 s on; those that start by 105 s finish.
-    expect(deliveries("refused", 15)).toEqual([12, 11, 11]);
+    expect(deliveries("rejected", 15)).toEqual([12, 11, 11]);
   });
 });
 
@@ -196,7 +196,7 @@ it("oldest message covers unacknowledged messages, whether or not they are prefe
     metricsOf(
       `services: { q: { program: queue, consumer: w, prefetch: ${prefetch} }, w: { serviceTime: 1ms } }
 clients: { p: { calls: q, script: [{ at: 1s, client: p1, write: [x, 1] }, { at: 2s, client: p1, write: [y, 1] }] } }
-faults: [{ at: 500ms, redeliveryDelay: w, for: 4500ms }]
+faults: [{ at: 500ms, pause: w, for: 4500ms }]
 run: { until: 10s }`,
       ["queue-age max"],
     )[0];
@@ -234,20 +234,20 @@ run: { until: 60s }`,
     );
 
   it.each([
-    "program: queue, calls: w, delivery: at-most-once",
+    "program: queue, consumer: w, delivery: at-most-once",
     "program: stream, partitions: 1, durable: true, consumerGroups: { g: { consumer: w, commit: before } }",
   ])("do not repeat an at-most-once delivery: %s", (broker) => {
     expect(run(broker, ["updates-duplicated", "messages-redelivered"])).toEqual([0, 0]);
   });
 
-  it.each(["after", "before"])("do not count a message as dropped again: acknowledges %s", (mode) => {
+  it.each(["at-least-once", "at-most-once"])("do not count a message as dropped again: acknowledges %s", (mode) => {
     const [dropped, delivered, redelivered] = run(
-      `program: queue, calls: w, ttl: 1500ms, delivery: ${mode}`,
+      `program: queue, consumer: w, ttl: 1500ms, delivery: ${mode}`,
       ["messages-dropped", "requests of w", "messages-redelivered"],
     );
     // The delivery in flight at a crash has no outcome, so its message can also expire.
     const excess = dropped! + delivered! - redelivered! - 100;
-    expect(mode === "before" ? [0] : [0, 1]).toContain(excess);
+    expect(mode === "at-most-once" ? [0] : [0, 1]).toContain(excess);
   });
 });
 
@@ -325,7 +325,7 @@ run: { until: ${until} }`;
 });
 
 it.each([
-  "program: queue, calls: w, delivery: at-most-once",
+  "program: queue, consumer: w, delivery: at-most-once",
   "program: stream, consumerGroups: { g: { consumer: w, commit: before } }",
 ])("does not take a dropped response for a certain loss when its consumer restarts: %s", (broker) => {
   const { summary, metrics } = resultOf(
@@ -392,7 +392,7 @@ run: { until: 20s }`),
 });
 
 it("does not take another queue's delivery for one that was dropped", () => {
-  const queue = "program: queue, calls: w, delivery: at-most-once, visibilityTimeout: 1min";
+  const queue = "program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1min";
   const scenario = `services: { q: { ${queue} }, r: { ${queue} }, w: { serviceTime: 1h } }
 clients:
   p: { calls: q, count: [c], script: [{ at: 1s, client: c, write: [k, 1] }] }

@@ -17,12 +17,12 @@ function messages(count: number, bad = 0, more = ""): string {
     const what = index + 1 === bad ? "cas: [k, 777, 1]" : `write: [k${index % 2}, ${index + 1}]`;
     return `{ at: ${1000 + index * 10}ms, client: c, ${what} }`;
   });
-  return `people: { calls: s, nodes: [c], timeout: 50s, deadline: 50s, ${more} script: [${steps.join(", ")}] }`;
+  return `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, ${more} script: [${steps.join(", ")}] }`;
 }
 
 /** With {@link LOST_RESPONSE}, sends one message at 1 s and again at 6 s. */
 const RETRYING_CLIENT =
-  "people: { calls: s, nodes: [c], timeout: 5s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
+  "people: { calls: s, count: [c], timeout: 5s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
 const LOST_RESPONSE = "{ at: 500ms, cut: [s, c], for: 1s }";
 
 /** What the bank has carried out, in order; a message that it refused is `x`. */
@@ -63,7 +63,7 @@ describe("a queue before one worker", () => {
 
   it("takes urgent messages first, or those that are old enough", () => {
     const urgent = messages(3).replace("people", "usual");
-    const late = `${urgent}\nvip: { calls: s, nodes: [v], priority: 0, script: [{ at: 1030ms, client: v, write: [v, 9] }] }`;
+    const late = `${urgent}\nvip: { calls: s, count: [v], priority: 0, script: [{ at: 1030ms, client: v, write: [v, 9] }] }`;
     expect(orderWith("order: priority", late)).toBe("1923");
     expect(orderWith("", late)).toBe("1239");
   });
@@ -85,7 +85,7 @@ describe("a queue before one worker", () => {
 
   it("keeps the order of each key with several workers, if it is to", () => {
     const workers = "w: { replicas: 2, serviceTime: 100ms, calls: bank }";
-    const pause = "faults: [{ at: 1050ms, redeliveryDelay: w1, for: 300ms }]";
+    const pause = "faults: [{ at: 1050ms, pause: w1, for: 300ms }]";
     const isInOrder = (done: string): boolean => [/1.*3.*5/, /2.*4.*6/].every((order) => order.test(done));
     expect(isInOrder(orderWith("orderByKey: true, visibilityTimeout: 5s", messages(6), pause, workers))).toBe(
       true,
@@ -142,7 +142,7 @@ it("a slow consumer's answer still counts, or does not", () => {
     return (run.cluster.nodes[0]!.state as { counts: { acknowledged: number } }).counts.acknowledged;
   };
   expect(acknowledged("accepted")).toBe(1);
-  expect(acknowledged("refused")).toBe(0);
+  expect(acknowledged("rejected")).toBe(0);
 });
 
 it("what was acknowledged survives a crash of the queue, if it is durable", () => {
@@ -230,7 +230,7 @@ checks: [at-least-once, at-most-once]
   it("no acknowledged message is lost that is acknowledged after its consumer", () => {
     fc.assert(
       fc.property(fc.nat(1_000_000), (seed) => {
-        expect(play(seed, "after")[0]).toMatch(/^valid/);
+        expect(play(seed, "at-least-once")[0]).toMatch(/^valid/);
       }),
       { numRuns: tries(20) },
     );
@@ -240,14 +240,14 @@ checks: [at-least-once, at-most-once]
 it("settings that contradict each other are refused, with what they need", () => {
   const problems = (settings: string): string[] =>
     problemsOf(`s: { program: queue, consumer: t, ${settings} }\nt: {}`);
-  expect(problems("overflow: block")[0]).toContain("a queue without `room` never overflows");
+  expect(problems("overflow: block")[0]).toContain("a queue without `maxLength` never overflows");
   expect(problems("orderByKey: true, order: priority")[0]).toContain("`orderByKey` requires `order: fifo`");
   expect(problems("ttl: 1s, deliveryDelay: 2s")[0]).toContain(
-    "none can be delivered before its `delay` of 2s",
+    "none can be delivered before its `deliveryDelay` of 2s",
   );
   expect(problems("ttl: 2s, deliveryDelay: 2s").join()).not.toContain("dropped");
   const forgotten = problems("delivery: at-most-once, requeue: tail, maxDeliveries: 2").join();
-  expect(forgotten).toMatch(/back has no effect.*deliveries has no effect/);
+  expect(forgotten).toMatch(/requeue has no effect.*maxDeliveries has no effect/);
   expect(problems("preset: rabbitmq, delivery: at-most-once").join()).not.toContain("no effect");
   expect(problems("preset: rabbit")[0]).toContain('unknown preset "rabbit" (rabbitmq?)');
 });

@@ -8,7 +8,7 @@ function metricsWith(fault: string) {
 title: T
 services: { q: { program: queue, consumer: w, visibilityTimeout: 1s, maxDeliveries: 1, deliveryDelay: 2s }, w: { serviceTime: 10ms } }
 clients: { p: { calls: q, rate: 1/s, arrivals: constant, maxOperations: 1, mix: { write: 100 } } }
-faults: [{ at: 0s, redeliveryDelay: w, for: 7s }, { at: 10s, admin: q, command: redrive }, ${fault}]
+faults: [{ at: 0s, pause: w, for: 7s }, { at: 10s, admin: q, command: redrive }, ${fault}]
 metrics: [messages-redelivered, requests-retried of w, dead-letters from 15s, messages-lost]
 run: { until: 20s }`),
   ).metrics;

@@ -77,7 +77,7 @@ it("measures the same backlog as a scan of all messages, for any combination of 
   const faults = fc.constantFrom(
     "",
     "{ at: 1s, crash: q, for: 100ms }",
-    "{ at: 1s, redeliveryDelay: w, for: 500ms }",
+    "{ at: 1s, pause: w, for: 500ms }",
   );
   fc.assert(
     fc.property(options, faults, fc.integer({ min: 1200, max: 2500 }), (chosen, fault, untilMs) => {
@@ -204,7 +204,7 @@ run: { until: 5s }`,
       metricsOf(
         `${outbox("w")}
 ${writes([1000, "x"], [1100, "x"], [6000, "x"])}
-faults: [{ at: 900ms, redeliveryDelay: q, for: 1500ms }${crash}]
+faults: [{ at: 900ms, pause: q, for: 1500ms }${crash}]
 run: { until: 8s }`,
         ["requests of w", "updates-duplicated", "updates-undelivered"],
       ),

@@ -35,7 +35,7 @@ it("makes no further calls after a failed cas", () => {
 
 it("returns the value of the last parallel call in the list, not of the slowest one", () => {
   const services = `s: { serviceTime: 0, calls: [[slow, db]] }\nslow: { serviceTime: 100ms, calls: other }\n${DB}\nother: { program: single-node, nodes: 1 }`;
-  const writer = "w: { calls: db, nodes: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
+  const writer = "w: { calls: db, count: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
   expect(outcomesOf(services, `${script(["read: x"])}\n${writer}`)).toEqual(["ok 1", "ok 1"]);
 });
 
@@ -55,7 +55,7 @@ describe("a write is indeterminate", () => {
 
   it("if one store applies a cas and another one does not", () => {
     const services = `s: { serviceTime: 0, calls: [db, other] }\n${DB}\nother: { program: single-node, nodes: 1 }`;
-    const writer = "w: { calls: db, nodes: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
+    const writer = "w: { calls: db, count: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
     expect(outcomesOf(services, `${script(["cas: [x, 1, 2]"])}\n${writer}`)).toEqual(["ok 1", "info [1,2]"]);
   });
 
@@ -71,7 +71,7 @@ describe("a write is indeterminate", () => {
     // The first attempt of the cas reaches the store at once, and then spends 2 s in `mail`.
     const app = `${front === "" ? "s" : "app"}: { serviceTime: 0, concurrency: 9, calls: [db, mail], policy: {} }`;
     const services = `${front}\n${app}\n${DB}\nmail: { serviceTime: 2s }`;
-    const writer = "w: { calls: db, nodes: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
+    const writer = "w: { calls: db, count: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
     expect(outcomesOf(services, `${script(["cas: [x, 1, 2]"], settings)}\n${writer}`)).toEqual([
       "ok 1",
       "info [1,2]",
@@ -137,8 +137,8 @@ describe.each([
 ])("cancellation with { %s }", (options) => {
   it("removes requests that are queued or in service", () => {
     const steps = [1000, 1010, 1020].map((ms) => `{ at: ${ms}ms, client: c, read: a }`).join(", ");
-    const clients = `p: { calls: s, nodes: [c], policy: { timeout: 100ms, propagateCancellation: true }, script: [${steps}] }
-q: { calls: s, nodes: [d], policy: {}, script: [{ at: 1200ms, client: d, read: b }] }`;
+    const clients = `p: { calls: s, count: [c], policy: { timeout: 100ms, propagateCancellation: true }, script: [${steps}] }
+q: { calls: s, count: [d], policy: {}, script: [{ at: 1200ms, client: d, read: b }] }`;
     expect(answersOf(`s: { ${options} serviceTime: 1s, cancellable: true }`, clients).at(-1)).toEqual([
       "b",
       2200,
@@ -148,7 +148,7 @@ q: { calls: s, nodes: [d], policy: {}, script: [{ at: 1200ms, client: d, read: b
 
 it("gives the CPU time of a canceled request to the others", () => {
   const clients = `${script(["read: a"], "policy: { timeout: 400ms, propagateCancellation: true }")}
-q: { calls: s, nodes: [d], policy: {}, script: [{ at: 1s, client: d, read: b }] }`;
+q: { calls: s, count: [d], policy: {}, script: [{ at: 1s, client: d, read: b }] }`;
   // 400 ms at half speed, and the remaining 800 ms at full speed.
   expect(
     answersOf("s: { concurrency: 2, cores: 1, serviceTime: 1s, cancellable: true }", clients).at(-1),
@@ -162,7 +162,7 @@ it.each([
   "attributes a drop to the shorter of a patience of %s and a shedding interval of 100ms",
   (patience, expected) => {
     const clients =
-      "p: { calls: s, nodes: 2, policy: {}, script: [{ at: 1s, client: p1, read: a }, { at: 1s, client: p2, read: b }] }";
+      "p: { calls: s, count: 2, policy: {}, script: [{ at: 1s, client: p1, read: a }, { at: 1s, client: p2, read: b }] }";
     const service = `s: { serviceTime: 1s, loadShedding: timeout, queueTimeout: ${patience} }`;
     expect(metricsOf(["requests-expired", "requests-shed"], service, clients)).toEqual(expected);
   },

@@ -4,7 +4,7 @@ import { answersOf, runOf } from "../answers-of.ts";
 /** Clients who ask at 1 s, 1.01 s, … for the keys a, b, …: all before the first is answered. */
 function burst(keys: string, settings = "timeout: 50s, deadline: 50s"): string {
   const steps = Array.from(keys, (key, index) => `{ at: ${1000 + index * 10}ms, client: c, read: ${key} }`);
-  return `people: { calls: s, nodes: [c], ${settings}, script: [${steps.join(", ")}] }`;
+  return `people: { calls: s, count: [c], ${settings}, script: [${steps.join(", ")}] }`;
 }
 
 const order = (answers: readonly (readonly [string, number, string?])[]): string =>
@@ -23,15 +23,15 @@ describe("a service with one slot and constant work", () => {
 
   it("refuses whom it has no room for, and whom it lets wait too long", () => {
     expect(answersOf("s: { serviceTime: 1s, maxInFlight: 2 }", burst("abcd"))).toEqual([
-      ["c", 1020, "refused"],
-      ["d", 1030, "refused"],
+      ["c", 1020, "rejected"],
+      ["d", 1030, "rejected"],
       ["a", 2000],
       ["b", 3000],
     ]);
     expect(answersOf("s: { serviceTime: 1s, queueTimeout: 1500ms }", burst("abcd"))).toEqual([
       ["a", 2000],
-      ["c", 2520, "refused"],
-      ["d", 2530, "refused"],
+      ["c", 2520, "rejected"],
+      ["d", 2530, "rejected"],
       ["b", 3000],
     ]);
   });
@@ -50,10 +50,10 @@ describe("a service with one slot and constant work", () => {
   });
 
   it("goes round the tenants, or by priority", () => {
-    const clients = ["many: { calls: s, nodes: [m], CLASS, timeout: 50s, deadline: 50s, script: [STEPS] }"];
+    const clients = ["many: { calls: s, count: [m], CLASS, timeout: 50s, deadline: 50s, script: [STEPS] }"];
     const many = Array.from("abcd", (key) => `{ at: 1s, client: m, read: ${key} }`).join(", ");
     const few =
-      "few: { calls: s, nodes: [f], timeout: 50s, deadline: 50s, script: [{ at: 1500ms, client: f, read: x }] }";
+      "few: { calls: s, count: [f], timeout: 50s, deadline: 50s, script: [{ at: 1500ms, client: f, read: x }] }";
     const text = `${clients[0]!.replace("STEPS", many)}\n${few}`;
     expect(
       order(
@@ -76,7 +76,7 @@ describe("calls of a service", () => {
     expect(
       answersOf(
         "s: { serviceTime: 10ms, calls: bank }\nbank: { nodes: 1, program: single-node }",
-        `people: { calls: s, nodes: [c], script: ${steps} }`,
+        `people: { calls: s, count: [c], script: ${steps} }`,
         faults,
       ),
     ).toEqual([
@@ -110,10 +110,10 @@ describe("calls of a service", () => {
 
   it("fail it at once when one of them fails", () => {
     const full = `s: { serviceTime: 1s, concurrency: 2, calls: [[slow, one]], policy: { timeout: 50s, retry: { maxAttempts: 1 } } }
-slow-link: { serviceTime: 3s, concurrency: 9 }
+slow: { serviceTime: 3s, concurrency: 9 }
 one: { serviceTime: 1s, maxInFlight: 1 }`;
     expect(answersOf(full, burst("ab"))).toEqual([
-      ["b", 2010, "refused"],
+      ["b", 2010, "rejected"],
       ["a", 5000],
     ]);
   });

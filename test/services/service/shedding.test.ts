@@ -52,7 +52,7 @@ describe("a queue that sheds by time-outs", () => {
 
   it("lets a short burst wait", () => {
     const steps = Array.from({ length: 50 }, () => "{ at: 1s, client: c, read: x }").join(", ");
-    const burst = `people: { calls: s, nodes: [c], retry: false, script: [${steps}] }`;
+    const burst = `people: { calls: s, count: [c], retry: false, script: [${steps}] }`;
     expect(timesInside("s: { serviceTime: 1ms, loadShedding: timeout }", burst).at(-1)).toBe(50);
   });
 });
@@ -91,7 +91,7 @@ describe("a room that adapts", () => {
     expect(room.size).toBe(20);
     for (let request = 0; request < 500; request++) updateAdaptiveLimit(room, netflix, 10_000, 200, false);
     expect(room.size).toBe(200);
-    const aimd = { ...netflix, by: "aimd" } as const;
+    const aimd = { ...netflix, algorithm: "aimd" } as const;
     updateAdaptiveLimit(room, aimd, 10_000, 200, true);
     expect(room.size).toBe(180);
     for (let request = 0; request < 50; request++) updateAdaptiveLimit(room, aimd, 6_000_000, 200, false);
@@ -102,7 +102,7 @@ describe("a room that adapts", () => {
 it.each([
   ["loadShedding: codell", "codel"],
   ["loadShedding: { algorithm: codel, target: 1s }", "`target` must not exceed `interval`"],
-  ["loadShedding: { algorithm: codel, adaptiveLifo: true }", "use `by: timeout`"],
+  ["loadShedding: { algorithm: codel, adaptiveLifo: true }", "requires `algorithm: timeout`"],
   [
     "queueDiscipline: fair, loadShedding: { algorithm: timeout, adaptiveLifo: true }",
     "`adaptiveLifo` requires `queueDiscipline: fifo`",

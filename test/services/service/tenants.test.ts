@@ -8,7 +8,7 @@ function both(keys: string, settings = ""): string {
     .map((tenant) => {
       const own = tenant === "gold" ? keys.toLowerCase() : keys.toUpperCase();
       const steps = Array.from(own, (key) => `{ at: 1s, client: ${tenant[0]}, read: ${key} }`);
-      return `${tenant}s: { calls: s, nodes: [${tenant[0]}], tenant: ${tenant}, timeout: 50s, deadline: 50s, ${settings}script: [${steps.join(", ")}] }`;
+      return `${tenant}s: { calls: s, count: [${tenant[0]}], tenant: ${tenant}, timeout: 50s, deadline: 50s, ${settings}script: [${steps.join(", ")}] }`;
     })
     .join("\n");
 }
@@ -20,25 +20,25 @@ const order = (services: string): string =>
 
 it("a fair queue takes a tenant's requests in proportion to its weight", () => {
   expect(order("s: { serviceTime: 1s, queueDiscipline: fair }")).toBe("abAcBdCeDfEF");
-  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, weights: { gold: 2 } }")).toBe("abcAdeBfCDEF");
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 2 } }")).toBe("abcAdeBfCDEF");
   // Twice as much means the same whatever the others' weight is, and a fraction counts from turn to turn.
-  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, weights: { gold: 1, free: 0.5 } }")).toBe(
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 1, free: 0.5 } }")).toBe(
     "abcAdeBfCDEF",
   );
-  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, weights: { gold: 200, free: 100 } }")).toBe(
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 200, free: 100 } }")).toBe(
     "abcAdeBfCDEF",
   );
-  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, weights: { gold: 1.5 } }")).toBe("abAcdBeCfDEF");
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 1.5 } }")).toBe("abAcdBeCfDEF");
 });
 
 it("tenants share processors by weight, and none has more than one for a request", () => {
   const end = (service: string): number[] =>
     answersOf(`s: { serviceTime: 1s, concurrency: 9, ${service} }`, both("a")).map(([, ms]) => ms);
   // A third and two thirds; then the other has the whole.
-  expect(end("cores: 1, weights: { gold: 2 }")).toEqual([2500, 3000]);
-  expect(end("cores: 2, weights: { gold: 2 }")).toEqual([2000, 2000]);
+  expect(end("cores: 1, tenantWeights: { gold: 2 }")).toEqual([2500, 3000]);
+  expect(end("cores: 2, tenantWeights: { gold: 2 }")).toEqual([2000, 2000]);
   const three = answersOf(
-    "s: { serviceTime: 1s, concurrency: 9, cores: 2, weights: { gold: 4 } }",
+    "s: { serviceTime: 1s, concurrency: 9, cores: 2, tenantWeights: { gold: 4 } }",
     both("a").replace("read: A }", "read: A }, { at: 1s, client: f, read: B }"),
   );
   // One processor for the one, and a half for each of the others until it is done.
@@ -59,7 +59,7 @@ it("a service goes on with the tenant and the priority of a request", () => {
 
 it("a process is slow after a restart, and not at the beginning of the run", () => {
   const steps = [1, 11, 16, 41].map((at) => `{ at: ${at}s, client: c, read: x }`).join(", ");
-  const clients = `people: { calls: s, nodes: [c], timeout: 50s, deadline: 50s, script: [${steps}] }`;
+  const clients = `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, script: [${steps}] }`;
   const faults = "faults: [{ at: 10s, crash: s1 }, { at: 11s, restart: s1 }]";
   const answers = answersOf(
     "s: { serviceTime: 1s, concurrency: 9, warmUp: { duration: 10s, initialSpeed: 20% } }",
@@ -74,7 +74,7 @@ it("a service hands its caller's deadline on, and works for nobody after it", ()
   const served = (policy: string): number[] => {
     const run = runOf(
       `s: { serviceTime: 1s, concurrency: 9, calls: [t, u], policy: { timeout: 50s${policy} } }\nt: { serviceTime: 1s, concurrency: 1 }\nu: { serviceTime: 1s, concurrency: 9 }`,
-      `people: { calls: s, nodes: [c], policy: { timeout: 3500ms, propagateDeadline: true }, script: [${Array.from("abcd", (key) => `{ at: 1s, client: c, read: ${key} }`).join(", ")}] }`,
+      `people: { calls: s, count: [c], policy: { timeout: 3500ms, propagateDeadline: true }, script: [${Array.from("abcd", (key) => `{ at: 1s, client: c, read: ${key} }`).join(", ")}] }`,
     );
     return run.cluster.nodes.slice(0, 3).map(({ state }) => (state as { served: number }).served);
   };
@@ -84,10 +84,10 @@ it("a service hands its caller's deadline on, and works for nobody after it", ()
 });
 
 it.each([
-  ["queueDiscipline: fair, weights: { gold: 0 }", "4:38 the number must be more than 0"],
-  ["weights: { gold: 2 }", "`tenantWeights` has no effect"],
+  ["queueDiscipline: fair, tenantWeights: { gold: 0 }", "4:54 the number must be more than 0"],
+  ["tenantWeights: { gold: 2 }", "`tenantWeights` has no effect"],
   ["warmUp: { duration: 10s, initialSpeed: 0% }", "`initialSpeed` must be greater than 0"],
-  ["warmup: { for: 10s }", 'unknown key "warmup" (warmUp?)'],
+  ["warmup: { duration: 10s }", 'unknown key "warmup" (warmUp?)'],
 ])("refuses %s", (options, problem) => {
   expect(problemsOf(`s: { ${options} }`)[0]).toContain(problem);
 });

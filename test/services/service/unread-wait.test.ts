@@ -7,7 +7,7 @@ import { answersOf, metricsOf } from "../answers-of.ts";
 /** One client for each key, which reads it at the given time, ms. */
 function reads(times: Readonly<Record<string, number>>, policy = "{}"): string {
   const steps = Object.entries(times).map(([key, ms]) => `{ at: ${ms}ms, client: ${key}, read: ${key} }`);
-  return `p: { calls: s, nodes: [${Object.keys(times).join(", ")}], policy: ${policy}, script: [${steps.join(", ")}] }`;
+  return `p: { calls: s, count: [${Object.keys(times).join(", ")}], policy: ${policy}, script: [${steps.join(", ")}] }`;
 }
 
 const PAUSE = "faults: [{ at: 1s, pause: s, for: 5s }]";
@@ -25,8 +25,8 @@ describe.each([
       PAUSE,
     ] as const;
     expect(answersOf(...setup)).toEqual([
-      ["a", 6000, "refused"],
-      ["b", 6000, "refused"],
+      ["a", 6000, "rejected"],
+      ["b", 6000, "rejected"],
       ["c", 6010],
     ]);
     expect(metricsOf([metric, "requests", "queue-time"], ...setup)).toEqual([2, 3, 99]);
@@ -34,7 +34,7 @@ describe.each([
 
   it("lets a request wait for a slot only for the rest of its time", () => {
     expect(answersOf(`s: { serviceTime: 1s, ${limit} }`, reads({ a: 5950, b: 5970 }), PAUSE)).toEqual([
-      ["b", 6070, "refused"],
+      ["b", 6070, "rejected"],
       ["a", 7000],
     ]);
   });
@@ -43,7 +43,7 @@ describe.each([
     const services = `s: { serviceTime: 0, calls: db, ${limit} }\ndb: { serviceTime: 20ms }`;
     expect(answersOf(services, reads({ a: 990, b: 995 }), PAUSE)).toEqual([
       ["a", 6000],
-      ["b", 6000, "refused"],
+      ["b", 6000, "rejected"],
     ]);
   });
 });
@@ -52,7 +52,7 @@ it("counts the wait during a pause toward a changed patience", () => {
   const faults =
     "faults: [{ at: 1s, pause: s, for: 5s }, { at: 6100ms, reconfigure: s, to: { queueTimeout: 1s } }]";
   expect(answersOf("s: { serviceTime: 2s }", reads({ a: 5000, b: 5500 }), faults)).toEqual([
-    ["b", 6500, "refused"],
+    ["b", 6500, "rejected"],
     ["a", 8000],
   ]);
 });
@@ -140,7 +140,7 @@ services: { s: { concurrency: 4, maxInFlight: 4, serviceTime: 10ms, queueTimeout
 clients: { p: { calls: s, rate: 10/s } }
 run: { until: 8s }
 ${faults}`);
-  expect(warningsOf(scenario).filter((warning) => warning.includes("patience"))).toHaveLength(count);
+  expect(warningsOf(scenario).filter((warning) => warning.includes("queueTimeout"))).toHaveLength(count);
 });
 
 it("does not treat the requests that arrived during a pause as a standing queue", () => {

@@ -23,11 +23,11 @@ const faults = fc.array(
 const settings = fc.record({
   assignor: fc.constantFrom("range", "round-robin", "sticky"),
   rebalance: fc.constantFrom("eager", "cooperative"),
-  maxPoll: fc.constantFrom("60ms", "400ms", "2s"),
-  inFlight: fc.constantFrom("1", "4"),
+  maxPollInterval: fc.constantFrom("60ms", "400ms", "2s"),
+  maxPollRecords: fc.constantFrom("1", "4"),
 });
 
-const after = fc.constantFrom("0", "300ms", "2s").map((interval) => `after, interval: ${interval}`);
+const after = fc.constantFrom("0", "300ms", "2s").map((interval) => `after, commitInterval: ${interval}`);
 
 type Written = Readonly<Record<string, string>>;
 
@@ -80,7 +80,7 @@ describe("whatever becomes of consumers, and of the stream", () => {
         expect(messages.filter(({ value }) => !processed.has(value) && !owed.has(value))).toEqual([]);
 
         // One that fails among several under way is delivered again after the others.
-        if (options.inFlight !== "1") return;
+        if (options.maxPollRecords !== "1") return;
         for (const wanted of new Set(messages.map(({ key }) => key))) {
           const first = new Set(effects.filter(([key]) => key === wanted).map(([, value]) => value));
           const sent = messages.filter(({ key, value }) => key === wanted && first.has(value));

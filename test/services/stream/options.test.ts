@@ -6,14 +6,14 @@ import { problemsOf } from "../problems-of.ts";
 it.each([
   ["consumerGroups: { billing: { consumer: worker } }", 'unknown system "worker" (workers?)'],
   ["consumerGroups: { billing: { consumer: workers, assignor: stiky } }", "sticky?"],
-  ["consumerGroups: { billing: { consumer: workers, maxpoll: 5s } }", "maxPoll?"],
+  ["consumerGroups: { billing: { consumer: workers, maxpollinterval: 5s } }", "maxPollInterval?"],
   [
     "consumerGroups: { billing: { consumer: workers, commit: before, commitInterval: 1s } }",
-    "interval has no effect",
+    "commitInterval has no effect",
   ],
   [
     "consumerGroups: { billing: { consumer: workers, commit: before, retryBackoff: 1s } }",
-    "retry has no effect",
+    "retryBackoff has no effect",
   ],
   [
     "consumerGroups: { billing: { consumer: bank } }",
@@ -21,8 +21,8 @@ it.each([
   ],
   ["replicas: 3", "a stream must have exactly one node: partition replication is not modeled"],
   [
-    `consumerGroups: { ${Array.from({ length: 17 }, (_, n) => `g${n}: { calls: workers }`).join(", ")} }`,
-    "at most 16 groups",
+    `consumerGroups: { ${Array.from({ length: 17 }, (_, n) => `g${n}: { consumer: workers }`).join(", ")} }`,
+    "at most 16 consumer groups",
   ],
 ])("%s is refused", (options, problem) => {
   const others = "workers: { serviceTime: 1ms }\nbank: { program: single-node, nodes: 1 }";

@@ -27,7 +27,7 @@ function numbersOf({ cluster }: Run): Readonly<Record<string, number>> {
 }
 
 describe("a consumer", () => {
-  const group = services("session: 6s, pause: 100ms", ", partitions: 4");
+  const group = services("sessionTimeout: 6s, rebalanceDuration: 100ms", ", partitions: 4");
 
   it("that dies is missed when its session ends, and joins with its next heartbeat", () => {
     const run = runOf(group, writers("10/s"), "faults: [{ at: 3s, crash: workers1, for: 10s }]", "20050ms");
@@ -53,8 +53,8 @@ describe("a consumer", () => {
   });
 
   it("that is too slow leaves, and joins when it is done, while its message goes to the next one", () => {
-    const slow = services("maxPollInterval: 2s, pause: 100ms", "", "replicas: 2, serviceTime: 3s");
-    const write = "people: { calls: orders, nodes: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
+    const slow = services("maxPollInterval: 2s, rebalanceDuration: 100ms", "", "replicas: 2, serviceTime: 3s");
+    const write = "people: { calls: orders, count: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(slow, write, "", "10s");
     expect(rebalancesOf(run)).toEqual([
       [3000, "workers1 is too slow"],
@@ -71,7 +71,7 @@ describe("a consumer", () => {
 
 describe("offsets", () => {
   it("are told for each partition and group, with who reads it", () => {
-    const run = runOf(services("interval: 1min", ", partitions: 2"), writers("10/s"), "", "3050ms");
+    const run = runOf(services("commitInterval: 1min", ", partitions: 2"), writers("10/s"), "", "3050ms");
     const { program, state } = run.cluster.nodes[0]!;
     const { partitions = [] } = program.describe(state, (id) => run.cluster.nameOf(id), run.cluster.nowUs);
     expect(
@@ -89,7 +89,7 @@ describe("offsets", () => {
   it("are committed at an interval: what was processed since is delivered again", () => {
     // The last commit is at 3.11 s, when the message of 3.1 s is done. That of 3.6 s finds nobody.
     const run = runOf(
-      services("interval: 1s, session: 3s, pause: 0", "", one),
+      services("commitInterval: 1s, sessionTimeout: 3s, rebalanceDuration: 0", "", one),
       writers("10/s"),
       crash,
       "6050ms",
@@ -105,7 +105,7 @@ describe("offsets", () => {
 
   it("are committed by consumers: a dead one commits nothing", () => {
     const faults = "faults: [{ at: 4950ms, crash: workers1 }]";
-    const group = services("interval: 2s, session: 6s, pause: 0", "", "replicas: 2, serviceTime: 10ms");
+    const group = services("commitInterval: 2s, sessionTimeout: 6s, rebalanceDuration: 0", "", "replicas: 2, serviceTime: 10ms");
     // Between its last commit, at 4.11 s, and its death it has processed eight messages, and one finds nobody.
     expect(numbersOf(runOf(group, writers("10/s"), faults, "15050ms"))).toMatchObject({
       arrived: 150,
@@ -116,19 +116,19 @@ describe("offsets", () => {
   });
 
   it("that are committed before a message is sent lose the one that is in work", () => {
-    const text = services("commit: before, session: 3s, pause: 0", "", "replicas: 1, serviceTime: 60ms");
+    const text = services("commit: before, sessionTimeout: 3s, rebalanceDuration: 0", "", "replicas: 1, serviceTime: 60ms");
     const run = runOf(text, writers("10/s"), crash, "6090ms");
     expect(numbersOf(run)).toMatchObject({ processed: 59, redelivered: 0, lost: 1 });
   });
 
   it("and messages outlive a crash of the stream", () => {
-    const text = services("interval: 1s, session: 3s, pause: 0", ", partitions: 3", one);
+    const text = services("commitInterval: 1s, sessionTimeout: 3s, rebalanceDuration: 0", ", partitions: 3", one);
     const run = runOf(text, writers("10/s"), "faults: [{ at: 3550ms, crash: orders, for: 10ms }]", "6050ms");
     expect(numbersOf(run)).toMatchObject({ arrived: 60, lost: 0, "consumer-lag": 0 });
   });
 
   it("stand where they were for a consumer that outlives a crash of the stream, and go back for one that does not", () => {
-    const text = services("interval: 1min", "", one);
+    const text = services("commitInterval: 1min", "", one);
     const after = (more: string): Readonly<Record<string, number>> =>
       numbersOf(
         runOf(text, writers("10/s"), `faults: [{ at: 3105ms, crash: orders, for: 500ms }${more}]`, "9050ms"),
@@ -155,22 +155,22 @@ describe("offsets", () => {
 });
 
 describe("with `commit: before`, a message has one outcome", () => {
-  const write = "people: { calls: orders, nodes: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
+  const write = "people: { calls: orders, count: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
   const replay = "{ at: 3s, admin: orders, command: replay }";
 
   it.each([
     ["its consumer exceeds `maxPoll`", "maxPollInterval: 500ms", ""],
-    ["its consumer's session expires", "session: 500ms", "{ at: 1100ms, pause: workers1, for: 2s }"],
+    ["its consumer's session expires", "sessionTimeout: 500ms", "{ at: 1100ms, pause: workers1, for: 2s }"],
     ["the stream restarts", "", "{ at: 1500ms, crash: orders, for: 100ms }"],
     ["its consumer dies during a replay", "", `${replay}, { at: 3500ms, crash: workers1, for: 1s }`],
     ["the stream dies during a replay", "", `${replay}, { at: 3500ms, crash: orders, for: 1s }`],
     [
       "a replay processes it before its first consumer restarts",
-      "session: 500ms",
+      "sessionTimeout: 500ms",
       `{ at: 1500ms, crash: workers1, for: 5s }, ${replay}`,
     ],
   ])("and is finished if %s", (_, group, faults) => {
-    const text = services(`commit: before, pause: 0, ${group}`, "", "replicas: 2, serviceTime: 1s");
+    const text = services(`commit: before, rebalanceDuration: 0, ${group}`, "", "replicas: 2, serviceTime: 1s");
     expect(numbersOf(runOf(text, write, `faults: [${faults}]`, "15s"))).toMatchObject({
       processed: 1,
       finished: 1,
@@ -183,7 +183,7 @@ describe("with `commit: before`, a message has one outcome", () => {
 describe("a rebalance", () => {
   it("stops all partitions, or those that get another consumer", () => {
     const lagWith = (rebalance: string): number => {
-      const group = `session: 500ms, interval: 0, assignor: sticky, rebalance: ${rebalance}, pause: 2s`;
+      const group = `sessionTimeout: 500ms, commitInterval: 0, assignor: sticky, rebalance: ${rebalance}, rebalanceDuration: 2s`;
       const faults = "faults: [{ at: 3s, crash: workers1 }]";
       return numbersOf(runOf(services(group, ", partitions: 4"), writers("100/s"), faults, "5300ms"))[
         "consumer-lag"
@@ -198,7 +198,7 @@ describe("a rebalance", () => {
 describe("messages", () => {
   it("that fail come again: in order where a consumer has one at a time, and after the others where it has more", () => {
     const effectsWith = (inFlight: number): readonly unknown[] => {
-      const text = `${services(`inFlight: ${inFlight}`, "", "serviceTime: 5ms, calls: bank, policy: { timeout: 100ms }")}
+      const text = `${services(`maxPollRecords: ${inFlight}`, "", "serviceTime: 5ms, calls: bank, policy: { timeout: 100ms }")}
 bank: { nodes: 1, program: single-node }`;
       const { cluster } = runOf(text, writers("60/s"), "faults: [{ at: 1s, crash: bank, for: 400ms }]", "4s");
       const { program, state } = cluster.nodes.find(({ name }) => name === "bank1")!;
@@ -216,7 +216,7 @@ bank: { nodes: 1, program: single-node }`;
     for (const work of ["10ms", "25ms", "2500ms"]) {
       const group = services("", "", `replicas: 1, serviceTime: ${work}`);
       const script = "[{ at: 2985ms, client: c, write: [a, 1] }, { at: 3s, client: c, write: [a, 2] }]";
-      const write = `people: { calls: orders, nodes: [c], script: ${script} }`;
+      const write = `people: { calls: orders, count: [c], script: ${script} }`;
       const run = runOf(group, write, cut, "12s");
       expect(numbersOf(run)).toMatchObject({ arrived: 2, processed: 2, redelivered: 0, "consumer-lag": 0 });
       expect((run.cluster.nodes[1]!.state as { served: number }).served).toBe(2);
@@ -244,7 +244,7 @@ b: { serviceTime: 2ms }`,
       ["1s", 23],
     ]) {
       const text = services(
-        "session: 1s, pause: 0",
+        "sessionTimeout: 1s, rebalanceDuration: 0",
         `, retention: ${retention}`,
         "initiallyDown: 1, serviceTime: 1ms",
       );
@@ -259,7 +259,7 @@ b: { serviceTime: 2ms }`,
   });
 
   it("are acknowledged before they are on disk, or after", () => {
-    const write = "people: { calls: orders, nodes: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
+    const write = "people: { calls: orders, count: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const disk = ", disk: { fsyncLatency: 20ms }";
     expect(answersOf(services("", disk), write, "", "2s")).toEqual([["a", 1000]]);
     expect(answersOf(services("", `${disk}, durable: true`), write, "", "2s")).toEqual([["a", 1020]]);
@@ -267,7 +267,7 @@ b: { serviceTime: 2ms }`,
 
   it("are appended once, however often their client asks", () => {
     const write =
-      "people: { calls: orders, nodes: [c], timeout: 100ms, deadline: 2s, script: [{ at: 1s, client: c, write: [a, 1] }] }";
+      "people: { calls: orders, count: [c], timeout: 100ms, deadline: 2s, script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(services("", ", disk: { fsyncLatency: 350ms }, durable: true"), write, "", "2s");
     expect(numbersOf(run)).toMatchObject({ arrived: 4, repeated: 3, processed: 1, "consumer-lag": 0 });
   });

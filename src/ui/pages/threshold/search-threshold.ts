@@ -21,7 +21,7 @@ export interface ThresholdRun {
   readonly seed: string;
   /** Whether the system recovered. Undefined if the run was too short to decide. */
   readonly didHold: boolean | undefined;
-  /** Whether the run exceeded `run.budget`. */
+  /** Whether the run exceeded `run.limits`. */
   readonly hasStoppedEarly?: true;
   /** The value of `run.until` if the run had to be extended. */
   readonly extendedTo?: string;

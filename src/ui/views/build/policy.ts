@@ -5,7 +5,7 @@ import { mapAt, withSettings, type Component, type Data } from "./systems.ts";
 /** One setting in a call policy. */
 export interface PolicyField {
   readonly label: string;
-  /** The setting's layer, if any, and its key, as in `retry.attempts`. */
+  /** The setting's layer, if any, and its key, as in `retry.maxAttempts`. */
   readonly path: readonly [string] | readonly [layer: string, key: string];
   /** Default value if the layer is absent (`without`), and if the layer is present but omits the key (`within`). */
   readonly without: string;
@@ -47,7 +47,7 @@ export const POLICY_FIELDS: readonly PolicyField[] = [
     path: ["circuitBreaker", "failureRateThreshold"],
     without: "never",
     within: "50%",
-    choices: ["50%", "75%", "90%"],
+    choices: ["50%", "90%", "5"],
   },
 ];
 
@@ -56,7 +56,7 @@ const UNLIMITED = "unlimited";
 
 export const presetNames: readonly string[] = Object.keys(policyPresets);
 
-/** Returns the preset named by `like`, or an empty string if there is none. */
+/** Returns the preset named by `preset`, or an empty string if there is none. */
 export function presetOf(policy: Data): string {
   const like = policy["preset"];
   return Array.isArray(like) ? like.join(", ") : typeof like === "string" ? like : "";
@@ -64,7 +64,7 @@ export function presetOf(policy: Data): string {
 
 /** Returns the value set in the scenario, or an empty string if it is unset. */
 export function explicitPolicyValue(policy: Data, { path }: PolicyField): string {
-  return textOf(valueAt(policy, path));
+  return textOf(valueAt(policy, path) ?? valueAt(policy, [path[0], "consecutiveFailures"]));
 }
 
 /** Returns the value that applies if the scenario sets none: the preset's value or the default. */
@@ -73,8 +73,7 @@ export function defaultPolicyValue(policy: Data, { path, without, within }: Poli
   const preset = (Object.hasOwn(policyPresets, name) ? policyPresets[name]!.policy : {}) as Data;
   const [layer] = path;
   const hasLayer = policy[layer] !== undefined || preset[layer] !== undefined;
-  const failures =
-    valueAt(policy, [layer, "consecutiveFailures"]) ?? valueAt(preset, [layer, "consecutiveFailures"]);
+  const failures = valueAt(preset, [layer, "consecutiveFailures"]);
   if (failures !== undefined) return `${textOf(failures)} failures`;
   return textOf(valueAt(preset, path)) || (hasLayer ? within : without);
 }
@@ -134,11 +133,10 @@ export function withValue(policy: Data, { path }: PolicyField, text: string): Da
   const [first, second] = path;
   const value = text === "" ? undefined : /^\d+$/.test(text) ? Number(text) : text;
   if (second === undefined) return withKey(policy, first, value);
-  // A circuit breaker has one threshold, so a failure rate replaces a count.
-  const { consecutiveFailures: _, ...withoutCount } = mapAt(policy, first);
-  const layer =
-    second === "failureRateThreshold" && value !== undefined ? withoutCount : mapAt(policy, first);
-  return withKey(policy, first, withKey(layer, second, value));
+  // A circuit breaker has one threshold: a whole number is a count of failures, and anything else is a failure rate.
+  const { failureRateThreshold: _rate, consecutiveFailures: _count, ...layer } = mapAt(policy, first);
+  const isCount = second === "failureRateThreshold" && typeof value === "number";
+  return withKey(policy, first, withKey(layer, isCount ? "consecutiveFailures" : second, value));
 }
 
 /** Applies a library preset. Removes overrides of the settings that the preset defines and preserves the rest. */

@@ -130,8 +130,8 @@ const HEAL_ENTRIES: readonly {
   {
     yaml: "heal: links",
     words: [
-      ["slow-link", "slow-link"],
-      ["packet-loss", "packet-loss"],
+      ["slow-link", "slow"],
+      ["packet-loss", "lossy"],
       ["duplicate", "duplicating"],
       ["reorder", "reordering"],
     ],

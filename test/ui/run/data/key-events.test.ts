@@ -29,7 +29,7 @@ test("a proposer among many comes into no office", () => {
   moments.addNote(note(2, "role", "proposer", 129));
   moments.addNote(note(4, "role", "acceptor", 130));
   expect(moments.at("role", 0)?.text).toBe("n2 prepares ballot 129");
-  expect(moments.at("leader", 0)?.text).toBe("n3 completes phase 1 with ballot 129");
+  expect(moments.at("leader", 0)?.text).toBe("n3 passes phase 1 with ballot 129");
   expect(moments.at("role", 1)?.text).toBe("n2 becomes an acceptor");
 });
 

@@ -10,34 +10,38 @@ import {
 } from "../../../../src/ui/views/build/policy.ts";
 
 const [timeout, tries, pause, budget, breaker] = POLICY_FIELDS;
-const written = { timeout: "1s", retry: { attempts: 3 } };
+const written = { timeout: "1s", retry: { maxAttempts: 3 } };
 
 it("a setting is a key of the policy, and its layer goes with the last one", () => {
-  expect(withValue(written, timeout!, "")).toEqual({ retry: { attempts: 3 } });
+  expect(withValue(written, timeout!, "")).toEqual({ retry: { maxAttempts: 3 } });
   expect(withValue(written, tries!, "")).toEqual({ timeout: "1s" });
   expect(withValue(written, pause!, "200ms")).toEqual({
     timeout: "1s",
-    retry: { attempts: 3, wait: "200ms" },
+    retry: { maxAttempts: 3, initialBackoff: "200ms" },
   });
-  expect(withValue({}, breaker!, "5")).toEqual({ breaker: { opens: 5 } });
+  expect(withValue({}, breaker!, "5")).toEqual({ circuitBreaker: { consecutiveFailures: 5 } });
+  const counting = { circuitBreaker: { consecutiveFailures: 5 } };
+  expect(explicitPolicyValue(counting, breaker!)).toBe("5");
+  expect(withValue(counting, breaker!, "50%")).toEqual({ circuitBreaker: { failureRateThreshold: "50%" } });
+  expect(withValue(counting, breaker!, "")).toEqual({});
 });
 
 it("what the document leaves out is shown as it is", () => {
   expect(explicitPolicyValue(written, tries!)).toBe("3");
   expect(defaultPolicyValue(written, pause!)).toBe("50ms");
   expect(defaultPolicyValue({}, tries!)).toBe("1");
-  expect(defaultPolicyValue({ like: "aws-sdk" }, budget!)).toBe("500");
-  expect(defaultPolicyValue({ like: "dynamodb@3.43" }, tries!)).toBe("4");
+  expect(defaultPolicyValue({ preset: "aws-sdk" }, budget!)).toBe("500");
+  expect(defaultPolicyValue({ preset: "dynamodb@3.43" }, tries!)).toBe("4");
 });
 
 it("a library's behaviour replaces what it decides, and keeps what it leaves to its user", () => {
-  expect(withPreset(written, "aws-sdk")).toEqual({ like: "aws-sdk", timeout: "1s" });
-  expect(withPreset({ like: "aws-sdk", timeout: "1s" }, "")).toEqual({ timeout: "1s" });
+  expect(withPreset(written, "aws-sdk")).toEqual({ preset: "aws-sdk", timeout: "1s" });
+  expect(withPreset({ preset: "aws-sdk", timeout: "1s" }, "")).toEqual({ timeout: "1s" });
 });
 
 it("a budget pays for a number of retries", () => {
-  expect(retriesOfBudget({ like: "aws-sdk" })).toBe(35);
-  expect(retriesOfBudget({ budget: { tokens: 10 } })).toBe(2);
+  expect(retriesOfBudget({ preset: "aws-sdk" })).toBe(35);
+  expect(retriesOfBudget({ retryBudget: { maxTokens: 10 } })).toBe(2);
   expect(retriesOfBudget(written)).toBeUndefined();
 });
 
@@ -45,6 +49,6 @@ it("attempts follow each other until the last one ends", () => {
   const waitsUs = [50_000, 100_000];
   expect(attemptsOf(written)).toEqual({ timeoutUs: 1_000_000, waitsUs, tries: 3 });
   expect(attemptsOf({ timeout: "1s" })).toMatchObject({ waitsUs: [], tries: 1 });
-  expect(attemptsOf({ timeout: "1s", like: "cockatiel-retry" })).toMatchObject({ tries: Infinity });
+  expect(attemptsOf({ timeout: "1s", preset: "cockatiel-retry" })).toMatchObject({ tries: Infinity });
   expect(attemptsOf({})).toBeUndefined();
 });

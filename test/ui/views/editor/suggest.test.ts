@@ -44,7 +44,7 @@ describe("keys", () => {
   });
   test("an option of the program that the document names", () => {
     expect(offered(`${cluster}  options:\n    |\n`)).toContain("electionTimeout");
-    expect(offered(`${cluster}  options: { heart| }\n`)).toContain("heartbeat");
+    expect(offered(`${cluster}  options: { heart| }\n`)).toContain("heartbeatInterval");
     expect(offered(`cluster: { program: ping, options: { | } }`)).not.toContain("electionTimeout");
   });
   test("a fault without an action offers every action, one that has it what belongs to it", () => {
@@ -107,7 +107,7 @@ describe("explanations", () => {
   test("a key: what it is, its default, what is accepted", () => {
     expect(explained("network: { lo|ss: 0.1 }")).toMatchObject({
       path: "network.loss",
-      says: "probability that a message is lost",
+      says: "Probability that a message is lost.",
       kind: "a probability",
       fallback: "0",
       accepted: ["0.05", "5%"],
@@ -122,7 +122,7 @@ describe("explanations", () => {
   });
   test("a fault's action", () =>
     expect(explained(`${cluster}faults:\n  - { at: 2s, cr|ash: n1 }`)?.says).toBe(
-      "nodes that lose their volatile state and unsynced writes",
+      "Nodes to crash. They lose their volatile state and unsynced writes.",
     ));
   test("a check says what it claims", () =>
     expect(explained(`${cluster}checks: [raft/election-sa|fety]`)?.says).toMatch(/leader/));

@@ -15,14 +15,14 @@ const instead: Readonly<Record<string, readonly object[]>> = {
     { at: "112ms", cut: ["n1", ["n2", "n3"]], for: "15ms" },
     { at: "151ms", isolate: "n1" },
   ],
-  "causal-no-dependencies": [{ at: "90ms", slow: ["n1", "n3"], add: "300ms" }],
-  "multi-leader-no-causal-order": [{ at: "490ms", slow: ["n1", "n3"], add: "300ms" }],
+  "causal-no-dependencies": [{ at: "90ms", "slow-link": ["n1", "n3"], add: "300ms" }],
+  "multi-leader-no-causal-order": [{ at: "490ms", "slow-link": ["n1", "n3"], add: "300ms" }],
   "paxos-accept-anything": [
     { at: "50ms", cut: ["n1", "n3"] },
     { at: "50ms", cut: ["n3", "n1"] },
-    { at: "112ms", slow: ["n1", "n2"], add: "200ms" },
+    { at: "112ms", "slow-link": ["n1", "n2"], add: "200ms" },
   ],
-  "quorum-newest-by-arrival": [{ at: "90ms", slow: ["n1", "n3"], add: "100ms", for: "40ms" }],
+  "quorum-newest-by-arrival": [{ at: "90ms", "slow-link": ["n1", "n3"], add: "100ms", for: "40ms" }],
 };
 
 test("every known mistake is an exercise", () => {

@@ -20,7 +20,9 @@ function value(_: number, name: string, row: number): number {
 test("a story tells what lasts after the last fault, in order of time", () => {
   const data = new RunData(info);
   data.samples!.append(samplesOf(info, 60, value));
-  data.faults.spans = [{ id: 0, event: 0, startUs: 500_000, text: "slow n1", kind: "slow", nodes: [0] }];
+  data.faults.spans = [
+    { id: 0, event: 0, startUs: 500_000, text: "slow-link n1", kind: "slow-link", nodes: [0] },
+  ];
   const load = new RunLoad(info, data);
   load.extend();
   const story = (row: number): string[] =>
@@ -28,7 +30,7 @@ test("a story tells what lasts after the last fault, in order of time", () => {
       ({ timeUs, text }) => `${timeUs / 1e6} ${text}`,
     );
   expect(story(3)).toEqual([]);
-  expect(story(59)).toEqual(["0.5 slow n1", "2 all 4 slots are busy", "3.1 callers retry"]);
+  expect(story(59)).toEqual(["0.5 slow-link n1", "2 all 4 slots are busy", "3.1 callers retry"]);
   // A fault without an effect has no story.
   expect(incidentTimeline(load, data, "shop", load.timeAt(59), [0])).toEqual([]);
 });

@@ -145,7 +145,7 @@ test("counts held requests as inside, and their wait as time inside", async () =
 });
 
 const steady = (name: string, fields: string): string =>
-  `${name}: { calls: s, nodes: 1, arrivals: constant, ${fields} }`;
+  `${name}: { calls: s, count: 1, arrivals: constant, ${fields} }`;
 
 function exchangeAt({ load }: Run, timeUs: number): Exchange {
   return exchangeOf(
@@ -296,7 +296,7 @@ test("uses the singular for one other attempt", () => {
 
 test.each([
   ["serviceTime: 0", ["waiting now", "waiting for CPU"]],
-  ["program: queue, calls: db", ["waiting for CPU"]],
+  ["program: queue, consumer: db", ["waiting for CPU"]],
   ["program: load-balancer, calls: db", ["waiting for CPU"]],
   ["program: cache, calls: db", ["waiting for CPU or resume"]],
   ["program: single-node, nodes: 1", ["waiting for CPU or resume"]],
@@ -305,7 +305,7 @@ test.each([
   const { load } = await run(
     "",
     `s: { ${settings}, cpuPerEvent: 2s }, db: { serviceTime: 1ms }`,
-    `p: { calls: s, nodes: 5, policy: {}, script: [${script.join(", ")}] }, q: { calls: db, rate: 1/s }`,
+    `p: { calls: s, count: 5, policy: {}, script: [${script.join(", ")}] }, q: { calls: db, rate: 1/s }`,
   );
   // At 2 s, one of the five requests is using the CPU.
   const facts = groupFacts(load, load.groups[0]!, 2e6);
@@ -343,7 +343,7 @@ test.each([
   expect(limitAt(load, 9e6)).toBeUndefined();
 });
 
-test.each(["room: 2", "rateLimit: { rate: 200/s }"])(
+test.each(["maxInFlight: 2", "rateLimit: { rate: 200/s }"])(
   "does not extrapolate capacity after a change to %s",
   async (to) => {
     const { load } = await run(
@@ -547,7 +547,7 @@ test("shows that a circuit breaker is no longer open after its open duration", a
   const stateAt = async (timeUs: number): Promise<string> => {
     const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
     return nodes[info.nodes.findIndex(({ name }) => name === "p1")]!.rows.find(
-      ([label]) => label === "breaker",
+      ([label]) => label === "circuit breaker",
     )![1];
   };
   expect(await stateAt(7e6)).toBe("open");
@@ -687,7 +687,7 @@ const BURST_PAUSE = "{ at: 1s, pause: s, for: 50ms }";
 
 test.each([
   ["concurrency: 1, serviceTime: 1ms, calls: w", "waiting"],
-  ["program: queue, calls: w", "waiting"],
+  ["program: queue, consumer: w", "waiting"],
   ["program: stream, consumerGroups: { g: { consumer: w } }", "behind"],
 ])("charts the peak of a burst that ends between two samples: %s", async (options, row) => {
   // The node is paused while all ten arrive, and has finished them by the next sample.

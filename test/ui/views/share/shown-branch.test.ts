@@ -26,7 +26,7 @@ test.each([
   const { last } = await finish(session);
 
   const restored = await session.restore(onlyShownBranch(await session.save(), info, true));
-  expect(restored).toMatchObject({ value: { predict: { ask: "Why?" }, branches: { length: branches } } });
+  expect(restored).toMatchObject({ value: { predict: { question: "Why?" }, branches: { length: branches } } });
   expect((await finish(session)).last.fingerprint).toBe(last.fingerprint);
 });
 
