@@ -1,6 +1,6 @@
 import fc from "fast-check";
 
-/** Any character but a half of one: control characters and the plain ones most often. */
+/** Any Unicode character except a surrogate, biased toward ASCII and control characters. */
 const character = fc
   .oneof(
     fc.integer({ min: 0, max: 0x7f }),
@@ -9,7 +9,10 @@ const character = fc
   )
   .map((code) => String.fromCodePoint(code));
 
-/** Any text. fast-check's own units list all characters there are, which takes longer than what is tried on the texts. */
+/**
+ * Generates arbitrary Unicode text. fast-check's built-in units enumerate every character, which takes longer than the
+ * tests themselves.
+ */
 export function anyText(length: fc.StringSharedConstraints = {}): fc.Arbitrary<string> {
   return fc.string({ ...length, unit: character });
 }

@@ -3,12 +3,12 @@ import { afterAll, vi } from "vitest";
 import { tries } from "./thorough.ts";
 
 /**
- * Properties are tried on the same values each time, so that a change is not refused for an older mistake. Others are
- * drawn with `PROPERTY_SEED=2 npm test`.
+ * Property tests use a fixed seed, so that a change does not fail because of a preexisting bug. Run
+ * `PROPERTY_SEED=2 npm test` to try other values.
  */
 configureGlobal({ seed: Number(process.env["PROPERTY_SEED"] ?? 1), numRuns: tries(100) });
 
-/** Runs for every test file: files of one worker share its globals, so each gives back what it replaced. */
+/** Restores globals and mocks after every test file, because the files of a worker share their globals. */
 afterAll(() => {
   vi.unstubAllGlobals();
   vi.restoreAllMocks();

@@ -13,16 +13,21 @@ import { transformWithOxc, type Plugin } from "vite";
 
 const sources = resolve("src");
 const translated = resolve("dist/test/engine");
-/** Front ends need the test runner's module transforms, or depend on the location of their source files. */
+/** Front ends need the test runner's module transforms or depend on the location of their source files. */
 const FRONT_ENDS = ["ui", "cli", "library", "index.ts"];
 
-/** The engine's modules, also those of a copy beside them, for `server.deps.external`. */
+/**
+ * Matches the compiled engine modules, including those in a sibling copy of the folder. Used for
+ * `server.deps.external`.
+ */
 export const nativeModules = /\/dist\/test\/engine[^/]*\//;
 
 /**
- * Has tests run the engine as Node's own modules. The runner turns each use of an imported name into a look-up in an object, which makes
- * runs several times slower. Types are taken out, nothing else. A file has its source's time, and is written anew when that is another one,
- * later or earlier. Left out while files are watched, where a change has to show at once.
+ * Returns a Vite plugin that makes tests load the engine as native Node modules.
+ *
+ * The test runner turns each use of an imported name into a property lookup, which makes simulations several times
+ * slower. This plugin only strips types. Each output file gets the modification time of its source and is regenerated
+ * whenever the two differ. The plugin is disabled in watch mode, where changes must take effect immediately.
  */
 export function nativeEngine(): Plugin {
   return {
@@ -42,7 +47,7 @@ export function nativeEngine(): Plugin {
 
 let translation: Promise<void> | undefined;
 
-/** The folder with the engine's modules as JavaScript. */
+/** Compiles the engine to JavaScript once per process and returns the output folder. */
 export async function translateEngine(): Promise<string> {
   await (translation ??= translate());
   return translated;
@@ -69,7 +74,7 @@ async function translateFile(file: string): Promise<void> {
   if (existsSync(target) && changeOf(target) === changedMs) return;
   const { code } = await transformWithOxc(readFileSync(file, "utf8"), file, { sourcemap: false });
   mkdirSync(dirname(target), { recursive: true });
-  // Several runners may do this at once: a file is there whole or not at all.
+  // Several test runners may write this file concurrently, so replace it atomically.
   const partial = `${target}.${process.pid}`;
   writeFileSync(partial, code.replace(/(\bfrom\s*|\bimport\s*\(?\s*)"(\.[^"]+)\.ts"/g, '$1"$2.js"'));
   utimesSync(partial, changedMs / 1000, changedMs / 1000);

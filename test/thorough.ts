@@ -1,15 +1,19 @@
 /**
- * `npm run test:all` tries at large what `npm test` tries in small: thousands of random runs in the place of hundreds, whole galleries in
- * the place of samples, published numbers to the last per cent. Each kind of mistake fails either.
+ * Whether the full test suite is running. `npm run test:all` runs the same tests as `npm test` at a larger scale:
+ * thousands of random cases instead of hundreds, entire galleries instead of samples, and published results to tighter
+ * tolerances. Both suites cover every class of bug.
  */
 export const isThorough = process.env["THOROUGH"] === "1";
 
-/** How many random cases a property is tried on: a tenth of those at large. What shows only by luck has a test of its own. */
+/**
+ * Returns the number of random cases for a property test: the given number in the full test suite, and one tenth of it
+ * otherwise. Cases that random inputs rarely hit have dedicated tests.
+ */
 export function tries(atLarge: number): number {
   return isThorough ? atLarge : Math.ceil(atLarge / 10);
 }
 
-/** All of them at large, or every fifth. */
+/** Returns all items in the full test suite, and every fifth item otherwise. */
 export function sample<T>(all: readonly T[]): readonly T[] {
   return isThorough ? all : all.filter((_, index) => index % 5 === 0);
 }

@@ -1,4 +1,4 @@
-/** Returns `count` equally likely values that stand for a uniform range. */
+/** Returns `count` equally likely values that approximate a uniform range. */
 export function midpoints(low: number, high: number, count = 24): number[] {
   return Array.from({ length: count }, (_, index) => low + ((index + 0.5) / count) * (high - low));
 }

@@ -6,7 +6,7 @@ await loadInheritedPlugins();
 
 let runner: TrialRunner | undefined;
 
-/** A worker thread of `lightcone fuzz`. The flag makes short runs cheaper, as in `sweep.node.ts`. */
+/** Runs one job in a worker thread of `lightcone fuzz`. The V8 flag speeds up short runs; see `sweep.node.ts`. */
 export default function runJob(job: FuzzJob): FuzzJobResult {
   if (runner === undefined) setFlagsFromString("--no-allocation-site-pretenuring");
   runner ??= new TrialRunner();

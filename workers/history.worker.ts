@@ -1,7 +1,10 @@
 import { expose } from "comlink";
 import { checkHistoryFile, type HistoryCheckOptions } from "../src/checkers/report/index.ts";
 
-/** The file is read here: the page never holds its bytes. Several are one history of which each client has its own. */
+/**
+ * Reads and checks a history in the worker, so that the UI thread never holds its bytes. Multiple files form a single
+ * history, with one file per client.
+ */
 async function judge(
   source: Blob | readonly File[],
   name: string,
@@ -18,5 +21,5 @@ const bytesOf = async (file: Blob): Promise<Uint8Array> => new Uint8Array(await 
 
 export type JudgeHistory = typeof judge;
 
-/** The thread in which a recorded history is read and judged. */
+/** The web worker that parses and checks a recorded history. */
 expose(judge);

@@ -1,5 +1,5 @@
 import { expose } from "comlink";
 import { createLevelChecker } from "../src/checkers/index.ts";
 
-/** The thread in which a run's history is held against consistency models. */
+/** The web worker that checks a run's history against consistency models. */
 expose(createLevelChecker());

@@ -1,5 +1,5 @@
 import { expose } from "comlink";
 import { createExperimentWorker } from "../src/experiments/index.ts";
 
-/** A thread for experiments of many runs. */
+/** The web worker for experiments with many runs. */
 expose(createExperimentWorker(() => performance.now()));

@@ -3,14 +3,14 @@ import { Redis } from "ioredis";
 import type { SweepTask } from "../src/experiments/index.ts";
 import runBatch from "./sweep.node.ts";
 
-/** Wall time after which the rows that are there are the answer, ms. */
+/** Wall-clock time after which a task returns the rows that it has so far, in milliseconds. */
 const ANSWER_AFTER_MS = 3_000;
 
 let redis: Redis | undefined;
 
 /**
- * A worker thread of `lightcone worker`: runs the jobs of a task from the queue, and puts its answer where the sweep reads it. A
- * sweep that has ended has no such place any more.
+ * Runs a queued task in a worker thread of `lightcone worker` and appends the result to the sweep's stream. Skips the
+ * task if the stream no longer exists, because the sweep has ended.
  */
 export default async function answer({
   id,
@@ -27,10 +27,10 @@ export default async function answer({
   await redis.xadd(answers, "NOMKSTREAM", "*", "task", id, "answer", text);
 }
 
-/** An answer waits while Redis is away. */
+/** Opens a connection that queues commands while Redis is unreachable. */
 function connect(url: string): Redis {
   const own = new Redis(url, { maxRetriesPerRequest: null });
-  // The process around this thread says that Redis is away.
+  // The main thread reports Redis outages.
   own.on("error", () => undefined);
   return own;
 }

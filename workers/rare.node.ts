@@ -5,7 +5,7 @@ await loadInheritedPlugins();
 
 const runner = new RareRunner();
 
-/** A worker thread of `lightcone rare-event`: the direct run, or one estimate. */
+/** Runs the direct run or one estimate in a worker thread of `lightcone rare-event`. */
 export default function run(job: RareJob & { readonly stopFlag: Int32Array }): RareJobResult {
   return runner.run(job, () => Atomics.load(job.stopFlag, 0) !== 0);
 }

@@ -1,5 +1,5 @@
 import { expose } from "comlink";
 import { createSession } from "../src/session/index.ts";
 
-/** The engine's thread behind the page. */
+/** The web worker that runs the engine for the web app. */
 expose(createSession(() => performance.now()));

@@ -6,9 +6,12 @@ await loadInheritedPlugins();
 
 let runner: JobRunner | undefined;
 
-/** A worker thread of `lightcone sweep`: runs jobs for about `forMs`, at least one, and answers with their rows in order. */
+/**
+ * Runs jobs in a worker thread of `lightcone sweep` for about `forMs`, and returns their rows in order. Always runs at
+ * least one job.
+ */
 export default function runBatch(
-  /** Without `forMs` all jobs are run. */
+  /** If `forMs` is omitted, all jobs are run. */
   task: SweepTask & { readonly forMs?: number },
 ): ReturnType<JobRunner["run"]> {
   runner ??= createRunner();
@@ -18,9 +21,11 @@ export default function runBatch(
 }
 
 /**
- * V8 learns where long-lived objects are made, and then allocates them among old objects. It takes parts of a run for such:
- * when the run is over, they keep the rest of it alive until the next full collection, and a short run takes twice as long.
- * The flag turns that off for the whole process.
+ * Creates a job runner and disables allocation-site pretenuring for the whole process.
+ *
+ * V8 tracks which allocation sites produce long-lived objects and allocates those directly in the old generation. It
+ * misclassifies parts of a run as long-lived. They then keep the finished run alive until the next full collection,
+ * which doubles the time of a short run.
  */
 function createRunner(): JobRunner {
   setFlagsFromString("--no-allocation-site-pretenuring");

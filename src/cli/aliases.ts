@@ -1,4 +1,4 @@
-/** Command and flag names from version 0.6. They still work but appear in no help text, and no other module knows them. */
+/** Command and flag names from version 0.6. They still work, but do not appear in help text or in any other module. */
 
 const COMMANDS = new Map([
   ["boundary", "threshold"],
@@ -16,7 +16,7 @@ type FlagAliases = Readonly<Record<string, string | ((value: string) => string)>
 const TIME = { "--time": "--time-limit" };
 const RUNS = { "--runs": "--max-runs" };
 
-/** Old flags, by the current name of their command. */
+/** Old flags, keyed by the current name of their command. */
 const FLAGS: Readonly<Record<string, FlagAliases>> = {
   "cache-replay": { "--entries": "--capacity" },
   check: { ...TIME, "--level": "--consistency", "--stale-by": "--max-staleness" },

@@ -2,13 +2,13 @@ import { constants } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { createContext, Script } from "node:vm";
 
-/** Why an experiment ended before its time. */
+/** The reason why a command stopped early. */
 export type Ended = "time" | "interrupted" | "disconnected" | "memory";
 
-/** The signal that stops the command, as its user knows it. */
+/** The user-facing name of the signal that stopped the command. */
 let signalName = "Ctrl+C";
 
-/** Why, for people. */
+/** A human-readable description of each stop reason. */
 export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
   time: "--time-limit was reached",
   get interrupted() {
@@ -18,20 +18,23 @@ export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
   memory: "out of memory; lower run.limits.memory or raise --max-old-space-size in NODE_OPTIONS",
 };
 
-/** True for the error with which Node terminates a worker thread that has reached its heap limit. */
+/** Returns whether `error` is the error that Node raises when a worker thread reaches its heap limit. */
 export function isOutOfMemory(error: unknown): boolean {
   return (error as NodeJS.ErrnoException | undefined)?.code === "ERR_WORKER_OUT_OF_MEMORY";
 }
 
 /** Termination signals that, unlike SIGINT, cannot abort synchronous work in Node. */
 const ASYNC_SIGNALS = ["SIGTERM", "SIGHUP"] as const;
-/** Signals that ask the process to stop. */
+/** All termination signals that the CLI handles. */
 const SIGNALS = ["SIGINT", ...ASYNC_SIGNALS] as const;
 
-/** Time after a signal that a command may spend on its partial result, ms. It leaves time for a smaller fallback within the second. */
+/**
+ * Time that a command may spend on its partial result after a signal, in milliseconds. It leaves enough time to produce
+ * a smaller fallback result and still exit within one second.
+ */
 export const GRACE_MS = 400;
 
-/** Thrown when a command is stopped while it still reads and validates its input, so that it has no partial result. */
+/** Thrown when a command is stopped while reading or validating its input, before it has any partial result. */
 export class StoppedAtStartup extends Error {
   readonly ended: Ended;
 
@@ -43,23 +46,26 @@ export class StoppedAtStartup extends Error {
 
 const CALL_WORK = new Script("work()");
 
-/** Lets Node deliver pending signals. Only the second turn of the event loop is sure to follow a poll. */
+/** Lets Node deliver pending signals. Only the second turn of the event loop is guaranteed to follow a poll phase. */
 export async function pollSignals(): Promise<void> {
   await setImmediate();
   await setImmediate();
 }
 
 /**
- * Tracks when a long computation has to stop: at a wall time limit, or at Ctrl+C or another termination signal.
- * A signal applies to all open instances, and to those created while one of them is still open. The CLI keeps one open for the
- * life of the process, so no signal is lost between the phases of a command.
- * Another signal after the grace period exits immediately. `Other` lists additional reasons.
+ * Cancels a long computation on a wall-clock limit, Ctrl+C or another termination signal.
+ *
+ * A signal cancels all open instances, and any instance created while one of them is still open. The CLI keeps one
+ * instance open for the life of the process, so no signal is lost between the phases of a command. A second signal
+ * after the grace period exits immediately.
+ *
+ * `Other` lists additional stop reasons.
  */
 export class Ending<Other extends string = never> {
   static readonly #open = new Set<Ending<string>>();
   static #graceEndMs = Infinity;
   static #isHandled = false;
-  /** Resolves when the work has to stop. */
+  /** Resolves on cancellation. */
   readonly reached: Promise<undefined>;
   /** Shared memory for worker threads, which cannot await `reached` during synchronous work. See `isStopped`. */
   readonly stopFlag = new Int32Array(new SharedArrayBuffer(4));
@@ -67,7 +73,7 @@ export class Ending<Other extends string = never> {
   readonly #timer: NodeJS.Timeout | undefined;
   #why: "time" | "interrupted" | Other | undefined;
 
-  /** @param afterMs - Wall time limit from now. Default: none. */
+  /** @param afterMs - Wall-clock limit, measured from now. Default: none. */
   constructor(afterMs?: number) {
     this.reached = new Promise((resolve) => {
       this.#reach = () => resolve(undefined);
@@ -78,47 +84,56 @@ export class Ending<Other extends string = never> {
     if (Ending.#graceEndMs < Infinity) Ending.#interrupt();
   }
 
-  /** True if a signal has arrived, but only the outermost instance has been open since, so no work was cut short. */
+  /**
+   * Whether a signal has arrived without interrupting any work, because only the outermost instance has been open since
+   * then.
+   */
   static get isSignalLate(): boolean {
     return Ending.#graceEndMs < Infinity && !Ending.#isHandled;
   }
 
-  /** Returns true if the grace period after a signal is over. The caller must then drop its work and say so. */
+  /**
+   * Returns whether the grace period after a signal has expired. If so, the caller must abandon its work and report
+   * that.
+   */
   static abandonIfOverdue(): boolean {
     const isOverdue = performance.now() > Ending.#graceEndMs;
     Ending.#isHandled ||= isOverdue;
     return isOverdue;
   }
 
-  /** Undefined while nothing has ended it. */
+  /** The stop reason, or undefined if the work has not been canceled. */
   get why(): "time" | "interrupted" | Other | undefined {
     return this.#why;
   }
 
-  /** The first reason counts. */
+  /** Cancels the work. Only the first reason is recorded. */
   end(why: "time" | "interrupted" | Other): void {
     this.#why ??= why;
     Atomics.store(this.stopFlag, 0, 1);
     this.#reach();
   }
 
-  /** Waits for `work`. Resolves to undefined as soon as the command has to stop. */
+  /** Waits for `work`, or resolves to undefined on cancellation. */
   race<T>(work: Promise<T>): Promise<T | undefined> {
     return Promise.race([work, this.reached]);
   }
 
   /**
-   * Runs synchronous work that SIGINT can abort; Node calls signal listeners only between tasks. SIGTERM and SIGHUP take their
-   * default action meanwhile and terminate the process, so the work must not write to a file except through a `Target`.
-   * After an earlier signal, the work gets what is left of the grace period, and the listeners stay in place.
+   * Runs synchronous work so that SIGINT can abort it. This is needed because Node calls signal listeners only between
+   * tasks.
    *
-   * Aborted work stops at an arbitrary statement and runs no `finally` block, so it must publish partial results by assigning
-   * complete values.
+   * While the work runs, SIGTERM and SIGHUP take their default action and terminate the process, so the work must write
+   * files only through an `AtomicFile`. If a signal has already arrived, the work is limited to the rest of the grace
+   * period and the listeners stay installed.
    *
-   * Node replaces its SIGINT handler on entry and on exit, and can mishandle a signal that arrives at that instant. Do not call
-   * this in a loop: use `withTaskThread`, or short steps with `pollSignals` between them.
+   * Aborted work stops at an arbitrary statement and runs no `finally` block, so it must publish partial results by
+   * assigning complete values.
    *
-   * @param deadlineMs - Value of `performance.now()` at which the work is aborted for lack of time.
+   * Node replaces its SIGINT handler on entry and on exit, and can mishandle a signal that arrives at that instant. Do
+   * not call this in a loop: use `withTaskThread`, or short steps with `pollSignals` between them.
+   *
+   * @param deadlineMs - Value of `performance.now()` at which the work times out.
    * @returns The result of `work`, or undefined if it was aborted.
    */
   async attempt<T extends object>(work: () => T, deadlineMs = Infinity): Promise<T | undefined> {
@@ -147,14 +162,18 @@ export class Ending<Other extends string = never> {
     }
   }
 
-  /** Like `attempt`, for work that precedes any result. @throws StoppedAtStartup if the command has to stop. */
+  /**
+   * Runs startup work like `runInterruptibly`, before the command has any result.
+   *
+   * @throws StoppedAtStartup if the command is canceled.
+   */
   async startUp<T extends object>(work: () => T, deadlineMs?: number): Promise<T> {
     const result = this.#why === undefined ? await this.attempt(work, deadlineMs) : undefined;
     if (result !== undefined && this.#why === undefined) return result;
     throw new StoppedAtStartup(this.#why === "time" ? "time" : "interrupted");
   }
 
-  /** Stops listening. Call it exactly once. */
+  /** Removes the timer and the signal listeners. Must be called exactly once. */
   forget(): void {
     clearTimeout(this.#timer);
     for (const signal of SIGNALS) process.off(signal, this.#onSignal);
@@ -179,18 +198,21 @@ export class Ending<Other extends string = never> {
   };
 }
 
-/** Returns true if the `Ending` that owns `stopFlag` has been reached. Works in any thread. */
+/** Returns whether the `Cancellation` that owns `stopFlag` has been triggered. Safe to call from any thread. */
 export function isStopped(stopFlag: Int32Array): boolean {
   return Atomics.load(stopFlag, 0) !== 0;
 }
 
-/** Exits without waiting for pending output, and says so. */
+/** Warns that the output is incomplete and exits without flushing it. */
 export function exitIncomplete(code: number): never {
   process.stderr.write(`Stopped ${ENDED_TEXT.interrupted}: the output is incomplete.\n`);
   process.exit(code);
 }
 
-/** Calls `work` with an `Ending` that listens for signals until the work is done. `afterMs` is its wall time limit. */
+/**
+ * Calls `work` with a `Cancellation` that listens for signals until the work is done. `afterMs` is the wall-clock
+ * limit.
+ */
 export async function withEnding<T>(work: (ending: Ending) => Promise<T>, afterMs?: number): Promise<T> {
   const ending = new Ending(afterMs);
   try {
@@ -200,7 +222,7 @@ export async function withEnding<T>(work: (ending: Ending) => Promise<T>, afterM
   }
 }
 
-/** Runs `Ending.startUp` with a temporary `Ending`, for a command that has not created one yet. */
+/** Runs startup work with a temporary `Cancellation`, for a command that has not created one yet. */
 export function startUp<T extends object>(work: () => T, deadlineMs?: number): Promise<T> {
   return withEnding((ending) => ending.startUp(work, deadlineMs));
 }

@@ -12,7 +12,7 @@ Run "lightcone help COMMAND" for a command's options and examples.
 
 Exit codes: 0 valid, 1 invalid, 2 unknown, 3 input error, 4 internal error.`;
 
-/** Does what the words after `lightcone` say, and gives the exit code. What is a bug of ours is thrown. */
+/** Runs the command given by the arguments after `lightcone` and returns its exit code. Internal errors are thrown. */
 export async function execute(words: readonly string[]): Promise<ExitCode> {
   let code: ExitCode = EXIT.valid;
   const program = createProgram((ended) => {
@@ -74,7 +74,10 @@ function formatExamples(examples: readonly string[]): string {
   return `\n${heading}:${examples.map((example) => `\n  lightcone ${example}`).join("")}`;
 }
 
-/** After help or the version there is nothing left to do; of an error commander has told people already. */
+/**
+ * Returns the exit code after Commander stops parsing. Commander has already printed the help, version or error
+ * message.
+ */
 function endOfParsing({ exitCode, message }: CommanderError, json: boolean): ExitCode {
   if (exitCode === 0) return EXIT.valid;
   const problem = message.replace(/^error: /, "");

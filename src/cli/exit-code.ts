@@ -3,7 +3,10 @@ export const EXIT = { valid: 0, invalid: 1, unknown: 2, input: 3, bug: 4 } as co
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-/** The worse of two codes. From the worst: bug, input error, invalid, unknown, valid. */
+/**
+ * Returns the more severe of two exit codes. In descending severity: internal error, input error, invalid, unknown,
+ * valid.
+ */
 export function worse(a: ExitCode, b: ExitCode): ExitCode {
   const order: readonly ExitCode[] = [EXIT.valid, EXIT.unknown, EXIT.invalid, EXIT.input, EXIT.bug];
   return order.indexOf(a) >= order.indexOf(b) ? a : b;

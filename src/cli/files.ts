@@ -7,13 +7,19 @@ import { listScenarios, scenarioFolder } from "./gallery.ts";
 import { fileProblem } from "./io-error.ts";
 import { openPipe } from "./input/pipes.ts";
 
-/** Larger files are refused before they are read, bytes. */
+/** Maximum size of an input file, in bytes. Larger files are rejected without being read. */
 const LARGEST_FILE = 256 * 1024 * 1024;
 
-/** A pipe can be read only once, but a command may open its input several times. */
+/**
+ * Contents of piped inputs, by file name. A pipe can be read only once, but a command may open its input several times.
+ */
 export const piped = new Map<string, Uint8Array>();
 
-/** Reads those of `files` that are pipes, so that `readInput` does not block. @throws StoppedAtStartup after a signal. */
+/**
+ * Reads every pipe in `files` into memory, so that `readInput` does not block.
+ *
+ * @throws StoppedAtStartup after a signal.
+ */
 export async function preloadPipes(files: readonly string[]): Promise<void> {
   for (const file of new Set(files)) {
     const pipe = piped.has(file) ? undefined : openPipe(file);
@@ -25,7 +31,7 @@ export async function preloadPipes(files: readonly string[]): Promise<void> {
   }
 }
 
-/** The bytes of a file that a person named, or why there are none. */
+/** Reads a file named by the user. Failures are returned as input errors. */
 export function readInput(file: string): Result<Uint8Array, readonly InputError[]> {
   const inMemory = piped.get(file);
   if (inMemory !== undefined) return ok(inMemory);
@@ -43,7 +49,7 @@ export function readInput(file: string): Result<Uint8Array, readonly InputError[
   }
 }
 
-/** As `readInput`; a name from `lightcone list` stands for that scenario's file. */
+/** Reads a file like `readInput`, but also accepts a scenario name from `lightcone list`. */
 export function readScenarioFile(
   name: string,
 ): Result<{ file: string; bytes: Uint8Array }, readonly InputError[]> {
@@ -61,17 +67,19 @@ export function scenarioPath(name: string): string {
   return !piped.has(name) && !existsSync(name) && existsSync(inGallery) ? inGallery : name;
 }
 
-/** `first-election` of `consensus/first-election.yaml`. */
+/** Returns the base name without its extension, such as `first-election` for `consensus/first-election.yaml`. */
 function lastPart(name: string): string {
   return name.replace(/^.*\//, "").replace(/\.yaml$/, "");
 }
 
 /**
- * Reads the lesson of a scenario file by its path as written. A document may come from anywhere, so only what is in
- * its own folder is read, symbolic links followed: undefined for a path that leaves it, as for a file that is none.
+ * Returns a function that reads a lesson by its path relative to the scenario file.
+ *
+ * Scenarios are untrusted, so the path must stay inside the scenario's directory after symbolic links are resolved. The
+ * function returns undefined if the path escapes it or the file does not exist.
  */
 export function readLessonBeside(file: string): (path: string) => string | undefined {
-  // A scenario from a pipe or a result file has no folder, so its lesson is omitted.
+  // A scenario from a pipe or a result file has no directory, so its lesson is omitted.
   if (piped.has(file)) return () => "";
   return (path) => {
     if (isAbsolute(path) || path.includes("\\") || leaves(relative(".", path))) return undefined;

@@ -2,17 +2,20 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { parseDocument } from "yaml";
 
-/** The package's scenarios. Both this file and its bundle in `dist/node` are two levels below the package root. */
+/**
+ * The directory of the built-in scenarios. Both this file and its bundle in `dist/node` are two levels below the
+ * package root.
+ */
 export const scenarioFolder = fileURLToPath(new URL("../../scenarios", import.meta.url));
 
 export interface ListedScenario {
-  /** The name that `run` takes: `consensus/first-election`. */
+  /** The name that `run` accepts, such as `consensus/first-election`. */
   readonly name: string;
   readonly title: string;
   readonly summary: string;
 }
 
-/** The scenarios that come with Lightcone, sorted by name. */
+/** Returns the built-in scenarios, sorted by name. */
 export function listScenarios(): ListedScenario[] {
   if (!existsSync(scenarioFolder)) return [];
   return readdirSync(scenarioFolder, { recursive: true, encoding: "utf8" })

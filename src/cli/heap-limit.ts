@@ -15,7 +15,7 @@ let youngBytes = 0;
 /** @throws HeapLimitError if live objects nearly fill the heap. */
 export function checkHeap(): void {
   const usage = oldGenerationUsage();
-  // From 80% on, V8 otherwise aborts as soon as a few collections in a row free little memory.
+  // By default, V8 aborts above 80% usage if several consecutive collections free little memory.
   if (usage > 0.7) setFlagsFromString("--no-detect-ineffective-gcs-near-heap-limit");
   if (usage < COLLECT_AT) return;
   setFlagsFromString("--expose-gc");

@@ -1,6 +1,9 @@
 import type { InputError } from "../base/index.ts";
 
-/** Thrown for what goes wrong outside of Lightcone in the middle of its work: a full disk, for one. It ends the process as an input error does. */
+/**
+ * Thrown for an external failure during a command, such as a full disk. The process exits as it does for an input
+ * error.
+ */
 export class OutsideError extends Error {
   readonly problem: InputError;
 
@@ -10,7 +13,7 @@ export class OutsideError extends Error {
   }
 }
 
-/** `name`: as it was given; none for stdout. */
+/** Converts a write failure to an input error. `name` is the file name as the user gave it, or undefined for stdout. */
 export function unwritable(flag: string, name: string | undefined, error: NodeJS.ErrnoException): InputError {
   const isFolderMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
   return {

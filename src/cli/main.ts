@@ -4,10 +4,10 @@ import { EXIT } from "./exit-code.ts";
 import { endWithError } from "./uncaught-errors.ts";
 import { OutsideError, unwritable } from "./io-error.ts";
 
-// Stays open until the process exits. The commands are loaded afterward, because that takes most of the startup time.
+// Listen for signals until the process exits. Load the commands afterward, because that takes most of the startup time.
 const ending = new Ending();
 
-// A reader that has seen enough, such as `head`, is no error.
+// It is not an error if a reader such as `head` closes the pipe early.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   if (error.code === "EPIPE") process.exit(EXIT.valid);
   endWithError(new OutsideError(unwritable("stdout", undefined, error)));

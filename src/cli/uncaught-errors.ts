@@ -5,7 +5,7 @@ import { HeapLimitError } from "./heap-limit.ts";
 import { OutsideError } from "./io-error.ts";
 import { printInputErrors } from "./output/print.ts";
 
-/** Ends the process for an error that nobody expected: exit code 4, with a line that repeats it. */
+/** Reports an uncaught error and exits. An internal error exits with code 4 and prints a command that reproduces it. */
 export function endWithError(error: unknown): never {
   if (error instanceof OutsideError) process.exit(printInputErrors([error.problem], false));
   if (isOutOfMemory(error) || error instanceof HeapLimitError) {
@@ -16,7 +16,10 @@ export function endWithError(error: unknown): never {
   process.exit(EXIT.bug);
 }
 
-/** `words`: the command line's arguments. An error in a run has a replay line of its own, which is shorter to repeat. */
+/**
+ * Formats an internal error with a command line that reproduces it. An error in a run already includes its own, faster
+ * replay command.
+ */
 function describeBug(error: unknown, words: readonly string[]): string {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   if (words.some((word) => /^--plugin(?:=|$)/.test(word))) return describePluginError(error, text);

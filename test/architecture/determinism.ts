@@ -10,8 +10,9 @@ const exactMath = new Set(
 );
 
 /**
- * Finds nondeterministic constructs in the engine that the linter cannot ban: `**` (which is Math.pow), `for … in` (whose order is not
- * insertion for keys that look like integers), and `Math` under another name or with a member not known exact.
+ * Finds nondeterministic constructs in the engine that the linter cannot ban: `**` (which is `Math.pow`), `for … in`
+ * (which does not use insertion order for integer-like keys), aliases of `Math`, and members of `Math` that are not
+ * known to be exact.
  */
 export function determinismViolations(modules: readonly Module[]): Violation[] {
   return modules.filter(({ path }) => engineLayers.includes(layerOf(path) ?? "")).flatMap(violationsIn);

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { firstScenario, scenarioFile } from "../../src/ui/shared/catalog/scenarios.ts";
 import { loadPageEngine } from "./page-engine.ts";
 
-it("opens the first scenario with nothing but the first load", async () => {
+it("opens the first scenario without loading any on-demand module", async () => {
   const { session: sessions, scenario } = await loadPageEngine();
   const { file, text, data } = (await scenarioFile(firstScenario!.name))!;
   expect(scenario.parseScenario(text, file, { data })).toMatchObject({ ok: true });

@@ -25,11 +25,11 @@ describe("the source", () => {
 });
 
 describe("reports exactly the planted violations", () => {
-  test("imports", () => {
+  test("in imports", () => {
     expectCaught(planted.filter(isNotMath), (some) => importViolations(plantedRoot, some));
   });
 
-  test("mathematics", () => {
+  test("in math operations", () => {
     expectCaught(
       planted.filter((module) => !isNotMath(module)),
       determinismViolations,

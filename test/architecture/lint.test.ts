@@ -24,7 +24,7 @@ beforeAll(() => {
   found = lint();
 });
 
-test.each(engineLayers)("the linter catches what is banned in %s, and nothing else", (layer) => {
+test.each(engineLayers)("the linter reports exactly the banned constructs in %s", (layer) => {
   expect(expected.length).toBeGreaterThan(0);
   expect(found.get(layer)).toEqual(expected);
 });

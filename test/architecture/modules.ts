@@ -9,7 +9,7 @@ export interface Module {
   readonly ast: ReturnType<typeof parseSync>;
 }
 
-/** A broken rule. Line numbers start at 1. */
+/** A rule violation. Line numbers start at 1. */
 export interface Violation {
   readonly path: string;
   readonly line: number;
@@ -40,7 +40,9 @@ function readModule(root: string, path: string): Module {
   return { path, text, ast };
 }
 
-/** Every import of a module: static, re-exported, dynamic with a literal, and `import("…")` in a type. */
+/**
+ * Returns every import of a module: static imports, re-exports, dynamic imports of a literal, and `import("…")` types.
+ */
 export function importsOf({ ast, text }: Module): Import[] {
   const { staticImports, staticExports, dynamicImports } = ast.module;
   const imports: Import[] = staticImports.map(({ moduleRequest, entries, start }) => ({

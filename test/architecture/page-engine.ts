@@ -17,7 +17,7 @@ import { translateEngine } from "../native-engine.ts";
 interface PageEngine {
   readonly session: typeof session;
   readonly scenario: typeof scenario;
-  /** What of it is loaded changes with the documents that are opened. */
+  /** The program registry, which grows as scenarios are opened. */
   readonly programs: typeof programs;
 }
 
@@ -27,8 +27,8 @@ afterAll(() => {
 });
 
 /**
- * The engine as the page has it after the first load: `registry.on-demand.ts` stands in the place of `registry.ts`. Each call gives one of its
- * own, into which nothing else has been loaded.
+ * Loads the engine as the web app has it after the initial page load, with `registry.on-demand.ts` substituted for
+ * `registry.ts`. Each call returns a fresh instance with no on-demand modules loaded.
  */
 export async function loadPageEngine(): Promise<PageEngine> {
   const translated = await translateEngine();
@@ -48,7 +48,7 @@ export async function loadPageEngine(): Promise<PageEngine> {
   };
 }
 
-/** Mirrors scripts/vite/engine-on-demand.ts. */
+/** Redirects imports to their on-demand variants, as scripts/vite/engine-on-demand.ts does. */
 function withLessAtFirst(code: string, file: string): string {
   return code.replace(/"(\.[^"]+)\.js"/g, (written, path: string) => {
     const other = resolve(dirname(file), `${path}.on-demand.js`);

@@ -15,8 +15,8 @@ async function begin(): Promise<{ readonly session: SessionApi; readonly names: 
   return { session: session.createSession(() => 0), names: () => Object.keys(registry.programs) };
 }
 
-describe("a session that begins with few programs", () => {
-  it("runs Raft without loading another", async () => {
+describe("a session that loads programs on demand", () => {
+  it("runs Raft without loading other programs", async () => {
     const { session, names } = await begin();
     const raft = source("raft");
     expect((await session.open({ ...raft, data: parse(raft.text) as unknown })).ok).toBe(true);
@@ -24,7 +24,7 @@ describe("a session that begins with few programs", () => {
   });
 
   it.each(["chain", "service"])(
-    "loads the others for a document that names one of them: %s",
+    "loads the other programs when a scenario uses one: %s",
     async (program) => {
       const { session, names } = await begin();
       expect((await session.open(source(program))).ok).toBe(true);
@@ -32,7 +32,7 @@ describe("a session that begins with few programs", () => {
     },
   );
 
-  it("says of a wrong document what it says with all of them", async () => {
+  it("reports the same error for an invalid scenario as with all programs loaded", async () => {
     const { session } = await begin();
     const opened = await session.open(source("chian"));
     expect(opened.ok).toBe(false);
@@ -41,7 +41,7 @@ describe("a session that begins with few programs", () => {
     expect(error!.accepted).toEqual(Object.keys({ ...protocols, ...services }));
   });
 
-  it("answers in the order of the calls, also while it loads", async () => {
+  it("responds in call order, even while loading", async () => {
     const { session } = await begin();
     const opened = session.open(source("chain"));
     const saved = session.save();
@@ -49,7 +49,7 @@ describe("a session that begins with few programs", () => {
     expect((await saved).text).toBe(source("chain").text);
   });
 
-  it("goes from one program to another by an edit of the text", async () => {
+  it("switches programs when the scenario text is edited", async () => {
     const { session } = await begin();
     await session.open(source("raft"));
     expect((await session.edit({ do: "text", text: source("abd").text })).ok).toBe(true);

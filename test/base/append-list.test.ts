@@ -12,7 +12,7 @@ import {
 import { tries } from "../thorough.ts";
 
 describe("append list", () => {
-  it("behaves as an array, and a fork as a copy of it", () => {
+  it("behaves like an array, and a fork like a copy", () => {
     const step = fc.record({
       list: fc.nat(4),
       do: fc.constantFrom("push", "push", "push", "cut", "fork"),

@@ -19,7 +19,7 @@ const plain = fc.letrec((tie) => ({
 })).value;
 
 describe("clone", () => {
-  it("copies plain data by value, and equal values hash equally", () => {
+  it("copies plain data by value and preserves its hash", () => {
     fc.assert(
       fc.property(plain, (value) => {
         const copy = clone(value);
@@ -29,7 +29,7 @@ describe("clone", () => {
     );
   });
 
-  it("keeps the holes of an array, which loops pass over", () => {
+  it("preserves the holes of a sparse array", () => {
     const values: number[][] = [];
     values[2] = [1];
     const copy = clone(values);
@@ -37,7 +37,7 @@ describe("clone", () => {
     expect(0 in copy).toBe(false);
   });
 
-  it("shares nothing that can change", () => {
+  it("shares no mutable state with the original", () => {
     const list = createAppendList([1]);
     const original = { inner: { values: [1] }, map: new Map([["k", [1]]]), list };
     const copy = clone(original);
@@ -49,7 +49,7 @@ describe("clone", () => {
     expect(original.list.length).toBe(1);
   });
 
-  it("keeps keys that objects inherit, `__proto__` among them", () => {
+  it("preserves keys that shadow inherited ones, including `__proto__`", () => {
     const value: unknown = JSON.parse('{ "__proto__": { "x": [1] }, "constructor": 2 }');
     const copy = clone(value);
     expect(JSON.stringify(copy)).toBe(JSON.stringify(value));
@@ -57,13 +57,13 @@ describe("clone", () => {
     expect(Object.getPrototypeOf(copy)).toBe(Object.prototype);
   });
 
-  it.each([[() => 1], [new Date(0)], [Symbol("s")], [/x/]])("refuses what is not plain: %s", (value) => {
+  it.each([[() => 1], [new Date(0)], [Symbol("s")], [/x/]])("rejects a value that is not plain data: %s", (value) => {
     expect(() => clone({ value })).toThrow("only plain data");
   });
 });
 
 describe("hash", () => {
-  it("does not depend on the order of an object's keys, and does on everything else", () => {
+  it("ignores the order of object keys but distinguishes all other differences", () => {
     expect(hashValue({ a: 1, b: 2 })).toBe(hashValue({ b: 2, a: 1 }));
     const values = [
       0,
@@ -89,14 +89,14 @@ describe("hash", () => {
     expect(hashValue(["ab", "c"])).not.toBe(hashValue(["a", "bc"]));
   });
 
-  it("is the same on every engine: recorded values", () => {
+  it("matches recorded values on every JavaScript engine", () => {
     expect(hashValue({ leader: "n3", term: 4, log: [1, 2, 3], latency: 0.1 })).toMatchInlineSnapshot(
       `"690ab7aeb136c529"`,
     );
     expect(hashValue("lightcone")).toMatchInlineSnapshot(`"b388f77e425580da"`);
   });
 
-  it("spreads: 100,000 small integers give as many hashes", () => {
+  it("has no collisions among 100,000 small integers", () => {
     const hashes = new Set<string>();
     for (let value = 0; value < 100_000; value++) hashes.add(hashValue(value));
     expect(hashes.size).toBe(100_000);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { countLeading } from "../../src/base/index.ts";
 
-test("it is the count that a walk finds, and looks at few", () => {
+test("matches a linear scan with a logarithmic number of probes", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(50)), fc.nat(50), (values, bound) => {
       const ascending = values.toSorted((a, b) => a - b);

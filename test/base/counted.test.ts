@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { pluralize } from "../../src/base/index.ts";
 
-test("one thing is singular, none and many are plural", () => {
+test("uses the singular for 1 and the plural otherwise", () => {
   expect([0, 1, 2].map((count) => pluralize(count, "entry", "entries"))).toEqual([
     "0 entries",
     "1 entry",

@@ -7,7 +7,7 @@ import { tries } from "../thorough.ts";
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe("decodeUtf8", () => {
-  it("decodes what an encoder makes of any well-formed text", () => {
+  it("round-trips any well-formed text", () => {
     fc.assert(
       fc.property(anyText({ maxLength: 50 }), (text) => {
         expect(decodeUtf8(encode(text))).toEqual({ ok: true, value: text.replace(/^\ufeff/, "") });
@@ -15,7 +15,7 @@ describe("decodeUtf8", () => {
     );
   });
 
-  it("decodes texts longer than its chunks, with characters across their ends", () => {
+  it("decodes long texts with characters that span chunk boundaries", () => {
     for (const text of [
       "a".repeat(20_000),
       "ab😀".repeat(9_000),
@@ -45,7 +45,7 @@ describe("decodeUtf8", () => {
     ["a surrogate", [0xed, 0xa0, 0x80], { offset: 0, line: 1, column: 1, byte: 0xed }],
     ["a cut-off sequence", [0x0a, 0x0a, 0x62, 0xe2, 0x82], { offset: 3, line: 3, column: 2, byte: 0xe2 }],
     ["a value past the last", [0xf4, 0x90, 0x80, 0x80], { offset: 0, line: 1, column: 1, byte: 0xf4 }],
-  ])("places %s", (_, bytes, error) => {
+  ])("reports the location of %s", (_, bytes, error) => {
     expect(decodeUtf8(Uint8Array.from(bytes))).toEqual({ ok: false, error });
   });
 });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { clone, DenseMap, hashValue } from "../../src/base/index.ts";
 
-it("behaves as a Map, order included, and so does its copy", () => {
+it("behaves like a Map, including iteration order, and so does its clone", () => {
   const key = fc.oneof(fc.nat(40), fc.integer({ min: 65_530, max: 65_545 }), fc.constant(2 ** 40));
   const step = fc.record({ do: fc.constantFrom("set", "set", "delete", "clear", "clone"), key });
   fc.assert(

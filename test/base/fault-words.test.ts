@@ -21,6 +21,6 @@ test.each([
   ["partition n1 n2 | n3", "partition n1 n2 | n3"],
   ["operation c1 write x 5s", "operation c1 write x 5s"],
   ["heal all", "heal all"],
-])("%s is said: %s", (text, words) => {
+])("formats %s as %s", (text, words) => {
   expect(formatFaultLabel(text)).toBe(words);
 });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { createFifo, dequeue, enqueue, fifoLength } from "../../src/base/index.ts";
 
-it("a fifo gives what an array gives", () => {
+it("a FIFO queue matches an array model", () => {
   const steps = fc.array(fc.oneof(fc.nat(), fc.constant("take" as const)), { maxLength: 1000, size: "max" });
   fc.assert(
     fc.property(steps, (all) => {
@@ -19,7 +19,7 @@ it("a fifo gives what an array gives", () => {
   );
 });
 
-it("a fifo that is never empty does not grow", () => {
+it("a FIFO queue uses bounded memory even if it never empties", () => {
   const fifo = createFifo<number>();
   const taken: (number | undefined)[] = [];
   for (let index = 0; index < 10_000; index++) {

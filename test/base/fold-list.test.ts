@@ -12,7 +12,7 @@ import {
 import { tries } from "../thorough.ts";
 
 describe("a folded list", () => {
-  it("hashes as before, however often it was folded, forked and continued", () => {
+  it("keeps its hash after any sequence of folds, forks and appends", () => {
     const step = fc.record({ add: fc.nat(900), fold: fc.boolean(), fork: fc.boolean() });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 8 }), (steps) => {
@@ -34,7 +34,7 @@ describe("a folded list", () => {
     );
   });
 
-  it("holds its newest values only, and leaves a fork as it was", () => {
+  it("retains only its newest values and does not affect a fork", () => {
     const list = createAppendList(Array.from({ length: 5_000 }, (_, index) => index));
     const fork = forkList(list);
     foldList(list, 4_900, "result");

@@ -31,7 +31,7 @@ const word = fc.oneof(fc.nat(8), fc.integer());
 const four = fc.tuple(word, word, word, word);
 
 describe("a digest of quadruples", () => {
-  it("tells apart all that differ a little in several places", () => {
+  it("distinguishes inputs that differ slightly in several words", () => {
     const seen = new Set<string>();
     const near = [0, 1, 2, 3, 65_536, 65_537, 131_072, -1, 0x7fffffff, 1_000_000, 1_000_001, 2_000_000];
     for (const a of near)
@@ -63,7 +63,7 @@ describe("a digest of quadruples", () => {
 });
 
 describe("the hash of an append list", () => {
-  it("follows from its values alone, however it was forked, cut, written to and hashed before", () => {
+  it("depends only on its values, regardless of earlier forks, truncations, appends and hashes", () => {
     const step = fc.record({
       list: fc.nat(3),
       do: fc.constantFrom("push", "push", "cut", "fork", "hash", "hash"),
@@ -96,7 +96,7 @@ describe("the hash of an append list", () => {
   });
 });
 
-it("the hash of a map is that of its entries, whichever kind of map it is", () => {
+it("the hash of a map depends on its entries, not on its implementation", () => {
   const entries = [
     [3, { a: 1 }],
     [1, "text"],
@@ -108,14 +108,14 @@ it("the hash of a map is that of its entries, whichever kind of map it is", () =
   expect(hashes[0]).not.toBe(hashValue(new Map<number, unknown>(entries.toReversed())));
 });
 
-it("a record may have any key, and any prototype", () => {
+it("hashes a record with any key and any prototype", () => {
   const record = { constructor: 1, kind: "record" };
   expect(hashValue(Object.assign(Object.create(null) as object, record))).toBe(hashValue(record));
   expect(hashValue({ ...record, constructor: 2 })).not.toBe(hashValue(record));
 });
 
 describe("the hash of an object", () => {
-  /** As `mixValue` is defined: keys in the order of their text, each followed by its value. */
+  /** Reference implementation of `mixValue`: mixes keys in lexicographic order, each followed by its value. */
   function mixPlainly(digest: Digest, value: unknown): void {
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
       mixValue(digest, value);
@@ -129,7 +129,7 @@ describe("the hash of an object", () => {
     }
   }
 
-  it("is that of its sorted keys and their values, whether or not objects of its shape were hashed before", () => {
+  it("depends on its sorted keys and their values, whether or not its shape is cached", () => {
     const scalar = fc.oneof(
       fc.integer(),
       fc.double(),
@@ -153,7 +153,7 @@ describe("the hash of an object", () => {
     );
   });
 
-  it("is that of a list's values also where too many shapes are known to keep the list's own", () => {
+  it("depends on the values of an append list even when the shape cache is full", () => {
     const list = createAppendList([7]);
     const other = Object.fromEntries(Object.entries(list).reverse());
     const [first] = Object.keys(other);
@@ -161,7 +161,7 @@ describe("the hash of an object", () => {
     expect(hashValue(other)).toBe(hashValue(list));
   });
 
-  it("is written with all sixteen digits", () => {
+  it("is zero-padded to 16 digits", () => {
     expect(formatDigest({ high: 0, low: 0 })).toBe("0000000000000000");
   });
 });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { popFromHeap, pushOnHeap } from "../../src/base/index.ts";
 
-test("a heap gives its items in order, whatever came and went before", () => {
+test("a heap pops items in order after any sequence of operations", () => {
   const isBefore = (one: number, other: number): boolean => one < other;
   fc.assert(
     fc.property(fc.array(fc.option(fc.integer(), { nil: undefined })), (steps) => {

@@ -28,7 +28,7 @@ function histogramOf(recorded: readonly number[]): Histogram {
 }
 
 describe("histogram", () => {
-  it("has every quantile of the sorted values, within 1/128", () => {
+  it("estimates every quantile with a relative error of at most 1/128", () => {
     fc.assert(
       fc.property(values, fc.double({ min: 0, max: 1, noNaN: true }), (recorded, fraction) => {
         const sorted = recorded.toSorted((a, b) => a - b);
@@ -41,7 +41,7 @@ describe("histogram", () => {
     );
   });
 
-  it("is exact below 128, and at both ends", () => {
+  it("is exact for values below 128, and for the minimum and maximum", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(127), { minLength: 1 }), values, (small, recorded) => {
         const sorted = small.toSorted((a, b) => a - b);
@@ -52,7 +52,7 @@ describe("histogram", () => {
     );
   });
 
-  it("adds up: two together are one over all", () => {
+  it("merges two histograms into the histogram of all their values", () => {
     fc.assert(
       fc.property(values, values, (one, other) => {
         const sum = histogramOf(one);
@@ -66,14 +66,14 @@ describe("histogram", () => {
     );
   });
 
-  it("has no mean and no quantile while empty", () => {
+  it("has no mean or quantiles when empty", () => {
     expect([meanValue(createHistogram()), quantileValue(createHistogram(), 0.5)]).toEqual([
       Number.NaN,
       Number.NaN,
     ]);
   });
 
-  it("has the standard deviation, which is 0 for equal values", () => {
+  it("computes the standard deviation, which is 0 for equal values", () => {
     expect(deviation(histogramOf([2, 4, 4, 4, 5, 5, 7, 9]))).toBe(2);
     expect(deviation(histogramOf([5_003, 5_003, 5_003]))).toBe(0);
     expect(deviation(createHistogram())).toBeNaN();

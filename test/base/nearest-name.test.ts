@@ -9,7 +9,7 @@ describe("the nearest name", () => {
     ["latncy p99", ["latency p95", "latency p99"], "latency p99"],
     ["paxos", ["raft", "multi-paxos"], "multi-paxos"],
     ["elections", ["leader", "elected"], "elected"],
-  ])("of %s among %j is %s", (wanted, known, nearest) => {
+  ])("to %s among %j is %s", (wanted, known, nearest) => {
     expect(nearestName(wanted, known)).toBe(nearest);
   });
 
@@ -20,7 +20,7 @@ describe("the nearest name", () => {
     ["maxReplicas", ["minReplicas"]],
     ["of", ["time to leader"]],
     ["x".repeat(65), ["x".repeat(64)]],
-  ])("of %s is none where nothing is near", (wanted, known) => {
+  ])("to %s is undefined if no name is similar", (wanted, known) => {
     expect(nearestName(wanted, known)).toBeUndefined();
   });
 });

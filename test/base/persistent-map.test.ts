@@ -6,7 +6,7 @@ import { tries } from "../thorough.ts";
 const below = (count: number): number[] => Array.from({ length: count }, (_, key) => key);
 
 describe("persistent map", () => {
-  it("behaves as a Map, order included, and a fork as a copy of it", () => {
+  it("behaves like a Map, including iteration order, and a fork like a copy", () => {
     const step = fc.record({
       map: fc.nat(4),
       do: fc.constantFrom("set", "set", "set", "delete", "delete many", "fork"),

@@ -23,7 +23,7 @@ describe("durations", () => {
     [0, 0],
     ["-5ms", -5_000],
     ["1e3ms", 1_000_000],
-  ])("%s is %d µs", (text, us) => {
+  ])("parses %s as %d µs", (text, us) => {
     expect(parseDuration(text)).toEqual({ ok: true, value: us });
   });
 
@@ -38,18 +38,18 @@ describe("durations", () => {
     ["NaNs"],
     ["constructor"],
     ["5constructor"],
-  ])("refuses %s and says what is accepted", (text) => {
+  ])("rejects %s and lists the accepted forms", (text) => {
     const result = parseDuration(text);
     expect(result.ok).toBe(false);
     if (!result.ok) expect(result.error.accepted).toContain("150ms");
   });
 
-  it("are refused in linear time, and quoted in short", () => {
+  it("rejects a long input in linear time and truncates it in the error", () => {
     const result = parseDuration(`${"1".repeat(300_000)}!`);
     expect(result.ok ? "" : result.error.problem).toBe(`"${"1".repeat(57)}…" is not a duration`);
   });
 
-  it("are written as they are read", () => {
+  it("round-trips through formatting and parsing", () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 1e12 }), (us) => {
         expect(parseDuration(formatDuration(us))).toEqual({ ok: true, value: us });
@@ -57,7 +57,7 @@ describe("durations", () => {
     );
   });
 
-  it("ranges run forwards", () => {
+  it("accepts only ascending ranges", () => {
     expect(parseDurationRange("150ms..300ms")).toEqual({ ok: true, value: [150_000, 300_000] });
     expect(parseDurationRange("150ms")).toEqual({ ok: true, value: [150_000, 150_000] });
     for (const text of ["300ms..150ms", "1ms..2ms..3ms", "-1ms..1ms", "150..300ms"]) {
@@ -67,7 +67,7 @@ describe("durations", () => {
 });
 
 describe("other quantities", () => {
-  it("reads rates per µs, sizes in bytes, bandwidths in bytes per µs", () => {
+  it("parses rates per µs, sizes in bytes and bandwidths in bytes per µs", () => {
     expect(parseRate("20/s")).toEqual({ ok: true, value: 20 / 1e6 });
     expect(parseRate("7/5s")).toEqual({ ok: true, value: 7 / 5e6 });
     expect(parseBytes("64KiB")).toEqual({ ok: true, value: 65_536 });
@@ -75,7 +75,7 @@ describe("other quantities", () => {
     expect(parseBandwidth("1MB/s")).toEqual({ ok: true, value: 1 });
   });
 
-  it("refuses what has no unit or the wrong one", () => {
+  it("rejects a missing or wrong unit", () => {
     expect(parseRate("20").ok).toBe(false);
     expect(parseRate("20/parsec").ok).toBe(false);
     expect(parseRate("20/constructor").ok).toBe(false);

@@ -9,13 +9,14 @@ const curve: RateCurve = [
   [30, 1],
 ];
 
-it("goes in straight lines between its points, and stays as it is before and after them", () => {
+it("interpolates linearly between points and is constant outside them", () => {
   expect([0, 10, 15, 20, 25, 30, 99].map((us) => rateAt(curve, us))).toEqual([2, 2, 3, 0, 0, 1, 1]);
 });
 
-it("finds when so many are due: where the area under the rate has grown by that", () => {
+it("finds the time at which the integral of the rate reaches a count", () => {
   expect(timeUntilCount(curve, 0, 10)).toBe(5);
-  // 10 µs at 2, then 10 µs from 2 to 4: 50 in all; nothing until 30, then one a µs.
+  // 10 µs at rate 2, then 10 µs rising from 2 to 4, give 50 in total. The rate is then 0 until 30 µs, and 1 per µs
+  // afterward.
   expect(timeUntilCount(curve, 0, 50)).toBeCloseTo(20, 9);
   expect(timeUntilCount(curve, 0, 51)).toBeCloseTo(31, 9);
   expect(timeUntilCount(curve, 22, 1)).toBeCloseTo(9, 9);

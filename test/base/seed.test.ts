@@ -18,7 +18,7 @@ describe("a seed", () => {
     ["\u2028", "a single line"],
     ["\u0085", "a single line"],
     ["\u001b[31m", "a single line"],
-  ])("is not %j", (text, says) => {
+  ])("must not be %j", (text, says) => {
     expect(validateSeed(text)).toContain(says);
   });
 });

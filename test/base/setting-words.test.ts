@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { formatSettingLabel } from "../../src/base/index.ts";
 
-test("a setting is written as people write it, whatever form it came in", () => {
+test("formats a JSON setting value as flow-style YAML", () => {
   const json = JSON.stringify({ at: "14s", reconfigure: "people", to: { policy: { timeout: "1s" } } });
   expect(formatSettingLabel("remedy", json)).toBe(
     "remedy: {at: 14s, reconfigure: people, to: {policy: {timeout: 1s}}}",

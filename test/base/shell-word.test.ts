@@ -7,6 +7,6 @@ it.each([
   ["it's", "'it'\\''s'"],
   ["$HOME", "'$HOME'"],
   ["", "''"],
-])("%j is written %s", (text, word) => {
+])("quotes %j as %s", (text, word) => {
   expect(shellQuote(text)).toBe(word);
 });

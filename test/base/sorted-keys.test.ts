@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { hashValue } from "../../src/base/index.ts";
 import { sortedKeys } from "../../src/base/collections/sorted-keys.ts";
 
-it("gives the keys in the order of their text, whatever order an object has them in, however many there are", () => {
+it("returns keys in lexicographic order for any insertion order and any number of shapes", () => {
   const letters = ["d", "a", "c", "b", "e"];
   const wrong: string[][] = [];
   for (let turn = 0; turn < 20_000; turn++) {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { shrinkToFit, withItem } from "../../src/base/index.ts";
 
-test("a list gets its items in order, and an empty one that is shared stays empty", () => {
+test("appends items in order without mutating a shared empty list", () => {
   const none: number[] = [];
   let list = none;
   for (let item = 0; item < 40; item++) list = withItem(list, item);
@@ -9,7 +9,7 @@ test("a list gets its items in order, and an empty one that is shared stays empt
   expect(none).toEqual([]);
 });
 
-test("a trimmed list has the same items", () => {
+test("shrinking a list to fit preserves its items", () => {
   expect(shrinkToFit([1, 2, 3])).toEqual([1, 2, 3]);
   const long = Array.from({ length: 100 }, (_, item) => item);
   expect(shrinkToFit(long)).toBe(long);

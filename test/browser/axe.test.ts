@@ -17,9 +17,11 @@ import {
 } from "./lab-steps.ts";
 
 /**
- * Walks through all that the page shows, with axe at every stop: tabs, panels, menus, dialogs, the gallery with kept runs,
- * a frame, pages for what cannot be opened. All findings are told at once, each with its stop. One walk is light, the
- * next one dark, and a phone has the other theme than a wide page; at large each walk is both.
+ * Visits every part of the web app and runs axe at each stop: tabs, panels, menus, dialogs, the gallery with saved
+ * runs, an embedded frame and error pages. All findings are reported together, labeled by stop.
+ *
+ * Walks alternate between the light and dark themes, and the phone layout starts with the opposite theme from the wide
+ * layout. The full test suite runs each walk in both themes.
  */
 
 const scenario = "#/run/consensus/leader-partition?seed=7";
@@ -32,13 +34,13 @@ class Walk {
     this.page = page;
   }
 
-  /** Looks at the page as it stands, or at the part of it that is new. */
+  /** Runs axe on the whole page, or only on `part`. */
   async stop(name: string, part?: Locator): Promise<void> {
     const findings = await axeFindings(part ?? this.page);
     this.findings.push(...findings.map((finding) => `${name}: ${finding}`));
   }
 
-  /** What `open` opened is looked at and closed with Escape. */
+  /** Opens a dialog, runs axe on it and closes it with Escape. */
   async dialog(name: string, open: () => Promise<Locator>): Promise<void> {
     const dialog = await open();
     await dialog.waitFor();
@@ -58,7 +60,7 @@ async function command(page: Page, words: string): Promise<void> {
   await page.locator(".palette input").press("Enter");
 }
 
-/** By the palette, which is there on a phone as well. */
+/** Opens the share dialog through the command palette, which is also available on a phone. */
 async function share(page: Page): Promise<Locator> {
   await command(page, "share");
   const dialog = page.getByRole("dialog", { name: "Share and save this run" });
@@ -66,12 +68,12 @@ async function share(page: Page): Promise<Locator> {
   return dialog;
 }
 
-/** The view under the stage; on a phone whatever its tabs show. */
+/** The view below the topology view, or the active tab on a phone. */
 const view = (page: Page): Locator => page.locator(".view-body:not([hidden])");
 
 const fault = (page: Page, name: string): Locator => page.getByRole("menuitem", { name, exact: true });
 
-/** The dialogs and menus over the laboratory. */
+/** Visits the dialogs and menus of the run page. */
 async function walkDialogs(walk: Walk): Promise<void> {
   const { page } = walk;
   await walk.dialog("share", () => share(page));
@@ -99,10 +101,10 @@ async function walkDialogs(walk: Walk): Promise<void> {
   });
 }
 
-/** The inspector's panels; on a phone it is a tab. */
+/** Visits the inspector's panels. On a phone, the inspector is a tab. */
 async function walkPanels(walk: Walk, panel: (page: Page) => Locator): Promise<void> {
   const { page } = walk;
-  // The document selects n4.
+  // The scenario selects n4 initially.
   await walk.stop("node", panel(page));
   await panel(page).getByRole("group", { name: "Links of n4" }).getByRole("button", { name: "n1" }).click();
   await walk.stop("link", panel(page));
@@ -118,7 +120,7 @@ async function walkPanels(walk: Walk, panel: (page: Page) => Locator): Promise<v
   await walk.stop("message on its way", panel(page));
 }
 
-/** The tables and charts, and the editor with a problem, listed and not. */
+/** Visits the tables and charts. */
 async function walkViews(walk: Walk, panel: (page: Page) => Locator): Promise<void> {
   const { page } = walk;
   await walk.tab("Events");
@@ -153,7 +155,7 @@ async function walkEditor(walk: Walk, openEditor: () => Promise<void>): Promise<
   await walk.stop("editor with the list of problems", view(page));
 }
 
-/** An edit of the run: its branch, the list of branches, the run beside its parent. */
+/** Edits the run, then visits the new branch, the branch list and the comparison with its parent. */
 async function walkBranches(walk: Walk): Promise<void> {
   const { page } = walk;
   await scrubTo(page, 0.15);
@@ -176,12 +178,12 @@ async function walkBranches(walk: Walk): Promise<void> {
   await walk.stop("comparison");
 }
 
-/** Kept runs in the gallery, the pages of many runs, and addresses that lead nowhere. */
+/** Visits the gallery with a saved run, the multi-run pages and invalid URLs. */
 async function walkGallery(walk: Walk): Promise<void> {
   const { page } = walk;
   const dialog = await share(page);
   await dialog.getByRole("textbox", { name: "Name of the saved run" }).fill("Mine");
-  // At large the walk in the other theme has kept one under this name.
+  // In the full test suite, the walk in the other theme has already saved a run with this name.
   await dialog.getByRole("button", { name: /^(Save|Replace)$/ }).click();
   await dialog.getByText("Saved as “Mine”").waitFor();
   await escape(page);
@@ -257,7 +259,7 @@ const walksOfPhone: Walks = {
   },
 };
 
-/** What a phone shows as a wide page does, and only elsewhere. */
+/** Phone walks that repeat the wide layout's content in different positions. Only the full test suite runs them. */
 const walksOfPhoneAtLarge: Walks = {
   "dialogs and menus": walkDialogs,
   editors: async (walk) => {
@@ -280,7 +282,7 @@ const themes = ["light", "dark"] as const;
 function testWalks(on: string, viewport: typeof wide, walks: Walks, first: 0 | 1): void {
   for (const [index, [name, steps]] of Object.entries(walks).entries())
     for (const colorScheme of isThorough ? themes : [themes[(first + index) % 2]!])
-      browserTest(`axe finds nothing on a ${colorScheme} ${on}: ${name}`, async ({ visit }) => {
+      browserTest(`axe finds no violations on a ${colorScheme} ${on}: ${name}`, async ({ visit }) => {
         const { page } = await visit(scenario, { viewport, colorScheme });
         await opened(page);
         await predict(page);
@@ -294,7 +296,7 @@ function testWalks(on: string, viewport: typeof wide, walks: Walks, first: 0 | 1
 testWalks("wide page", wide, walksOfWide, 0);
 testWalks("phone", phone, { ...walksOfPhone, ...(isThorough ? walksOfPhoneAtLarge : {}) }, 1);
 
-browserTest("axe finds nothing in a frame", async ({ openPage }) => {
+browserTest("axe finds no violations in an embedded frame", async ({ openPage }) => {
   const { page } = await openPage(`?embed=1${scenario}`, {
     viewport: { width: 960, height: 600 },
     reducedMotion: "reduce",

@@ -3,7 +3,7 @@ import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { documentAddress } from "./document-address.ts";
 import { opened } from "./lab-steps.ts";
 
-/** Small enough for a hundred runs within seconds. */
+/** A scenario small enough to run a hundred times in a few seconds. */
 const text = `lightcone: 2
 title: A small shop
 services:
@@ -20,7 +20,7 @@ claims:
 `;
 
 browserTest(
-  "a run that does not come back leads to its breaking point, and each run that was tried opens",
+  "finds the recovery threshold from a run that does not recover, and opens the trial runs",
   async ({ visit }) => {
     const { page, problems } = await visit(await documentAddress("small-shop.yaml", text, 13_000_000));
     await opened(page);

@@ -13,7 +13,7 @@ async function crash(page: Page, node: number): Promise<void> {
 }
 
 browserTest(
-  "editing the past keeps the old future as a branch: it comes back at once, at the same time, the same run",
+  "editing the past preserves the original run as a branch, which is restored at the same time with the same fingerprint",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
     await opened(page);
@@ -32,7 +32,7 @@ browserTest(
   },
 );
 
-browserTest("branches are named, listed with what makes them differ, and deleted", async ({ visit }) => {
+browserTest("lists branches with their fork time, and renames and deletes them", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
   await opened(page);
   const first = await computed(page);
@@ -53,7 +53,7 @@ browserTest("branches are named, listed with what makes them differ, and deleted
   expect(problems).toEqual([]);
 });
 
-browserTest("many branches take no more than a few rows, and the list has all", async ({ visit }) => {
+browserTest("shows only a few branch rows and lists all branches in the dialog", async ({ visit }) => {
   const { page } = await visit(scenario);
   await opened(page);
   const first = await computed(page);
@@ -71,7 +71,7 @@ browserTest("many branches take no more than a few rows, and the list has all", 
 });
 
 browserTest(
-  "a mark of the plan moves by keys, is edited, muted and deleted; undo and redo take each step back and on",
+  "moves a fault marker by keyboard, edits, disables and deletes it, and undoes and redoes the steps",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
     await opened(page);
@@ -83,7 +83,7 @@ browserTest(
     };
     expect(await partition.getAttribute("aria-label")).toContain("at 2.000 seconds");
     await partition.focus();
-    // Keys that follow each other soon are one edit, and nobody knows how soon these will.
+    // Key presses in quick succession merge into one edit, so wait after each to keep the edits distinct.
     await page.keyboard.press("Shift+ArrowRight");
     await another();
     await page.keyboard.press("ArrowRight");
@@ -122,7 +122,7 @@ browserTest(
   },
 );
 
-browserTest("a mark is dragged along the time, and shows it", async ({ visit }) => {
+browserTest("shows the new time while a fault marker is dragged along the timeline", async ({ visit }) => {
   const { page } = await visit(scenario);
   await opened(page);
   const first = await computed(page);
@@ -141,7 +141,7 @@ browserTest("a mark is dragged along the time, and shows it", async ({ visit }) 
 });
 
 browserTest(
-  "faults of one moment lie on each other: the menu of one leads to the others",
+  "the menu of a fault links to other faults at the same time",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
     await opened(page);
@@ -161,7 +161,7 @@ browserTest(
   },
 );
 
-browserTest("a partition is drawn across the stage; Escape ends the drawing", async ({ visit }) => {
+browserTest("draws a partition across the topology view, and cancels drawing on Escape", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
   await opened(page);
   await computed(page);
@@ -187,7 +187,7 @@ browserTest("a partition is drawn across the stage; Escape ends the drawing", as
   expect(problems).toEqual([]);
 });
 
-/** The middle of a message that no node covers. */
+/** Returns the center of a message that is not covered by a node. */
 function messageInSight(page: Page): Promise<readonly [number, number] | undefined> {
   return page.evaluate(() => {
     const boxes = [...document.querySelectorAll(".stage .message:not(.dead) .glyph")].map((glyph) => ({
@@ -202,7 +202,7 @@ function messageInSight(page: Page): Promise<readonly [number, number] | undefin
   });
 }
 
-browserTest("one message on its way is dropped, another delayed", async ({ visit }) => {
+browserTest("drops and delays a message in flight", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
   await opened(page);
   const first = await computed(page);
@@ -233,7 +233,7 @@ browserTest("one message on its way is dropped, another delayed", async ({ visit
   expect(problems).toEqual([]);
 });
 
-browserTest("a client issues an operation by hand", async ({ visit }) => {
+browserTest("issues a manual operation from a client", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
   await opened(page);
   const first = await computed(page);
@@ -251,7 +251,7 @@ browserTest("a client issues an operation by hand", async ({ visit }) => {
   expect(problems).toEqual([]);
 });
 
-browserTest("a partition can be made without a pointer", async ({ visit }) => {
+browserTest("creates a partition without drawing it", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
   await opened(page);
   await computed(page);

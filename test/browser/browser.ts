@@ -8,21 +8,28 @@ import { needs } from "../setup/skips.ts";
 import { isThorough } from "../thorough.ts";
 import { escape, LONGEST_WAIT_MS } from "./lab-steps.ts";
 
-/** A page under test and everything it complained about. */
+/** A page under test and the problems that it has reported. */
 export interface OpenedPage {
   readonly page: Page;
-  /** Console errors and warnings, uncaught exceptions, failed requests and answers of 400 and above, as they came. */
+  /**
+   * Console errors and warnings, uncaught exceptions, failed requests and responses with status 400 or above, in order
+   * of occurrence.
+   */
   readonly problems: string[];
 }
 
-/** Opens the built page at a path under its base (`?embed=1`, `#…`), or another by its whole address. Closed when the test ends. */
+/**
+ * Opens the built web app at a path relative to its base (`?embed=1`, `#…`), or any absolute URL. The page is closed
+ * when the test ends.
+ */
 export type OpenPage = (path?: string, options?: BrowserContextOptions) => Promise<OpenedPage>;
 
 /**
- * Comes to an address (`#…`) in a page that tests share, as a reader does who follows a link: a third of the work of
- * opening one. Run, view and filter begin anew. What holds for the whole page stays as the test before left it (speed,
- * projector, what the browser keeps) until the next file, so that a test of these opens a page of its own. Without
- * motion.
+ * Navigates a page that tests share to a URL fragment (`#…`), which costs about a third as much as opening a new page.
+ * Uses reduced motion.
+ *
+ * The run, view and filter are reset. App-wide state (playback speed, projector mode, browser storage) persists until
+ * the next test file, so tests of that state must open their own page.
  */
 export type Visit = (path: string, look?: Look) => Promise<OpenedPage>;
 
@@ -31,7 +38,10 @@ export interface Look {
   readonly colorScheme?: "light" | "dark";
 }
 
-/** `SLOW=4` makes pages four times slower than their driver, as a busy machine may: tests must not depend on it. */
+/**
+ * CPU throttling factor. `SLOW=4` makes pages four times slower than their driver, to verify that tests pass on a busy
+ * machine.
+ */
 const SLOWNESS = Number(process.env["SLOW"] ?? 1);
 
 const launch = inject("chromium");
@@ -39,7 +49,7 @@ const pageUrl = inject("pageUrl");
 
 interface Shared {
   opened: OpenedPage | undefined;
-  /** The test file that uses it. */
+  /** The test file that is currently using the page. */
   file: string;
 }
 
@@ -51,7 +61,7 @@ interface Fixtures {
   visit: Visit;
 }
 
-/** A vitest `test` with `browser`, `openPage` and `visit`. Skipped without Chromium. */
+/** A Vitest `test` with the `browser`, `openPage` and `visit` fixtures. Skipped if Chromium is unavailable. */
 export const browserTest = vitestTest.extend<Fixtures>({
   // Listed first so that it runs before the browser is launched.
   skipWithoutChromium: [
@@ -64,14 +74,14 @@ export const browserTest = vitestTest.extend<Fixtures>({
     { auto: true },
   ],
   browser: [
-    // vitest reads the fixtures a fixture needs from this pattern, so it must be there although it is empty.
+    // Vitest infers fixture dependencies from this destructuring pattern, so it is required even though it is empty.
     // oxlint-disable-next-line no-empty-pattern
     async ({}, provide) => {
       const browser = await chromium.launch({ ...launch, timeout: LONGEST_WAIT_MS });
       await provide(browser);
       await browser.close();
     },
-    // Files of one worker share it: starting a browser takes seconds on a busy machine.
+    // Share the browser among a worker's test files, because launching one takes seconds on a busy machine.
     { scope: "worker" },
   ],
   openPage: async ({ browser }, provide) => {
@@ -86,7 +96,7 @@ export const browserTest = vitestTest.extend<Fixtures>({
   shared: [
     // oxlint-disable-next-line no-empty-pattern
     async ({}, provide) => {
-      // The browser closes it, and may do so first.
+      // No teardown is needed: closing the browser closes the page, and may happen first.
       await provide({ opened: undefined, file: "" });
     },
     { scope: "worker" },
@@ -106,7 +116,7 @@ export const browserTest = vitestTest.extend<Fixtures>({
       await page.emulateMedia({ reducedMotion: "reduce", colorScheme: look.colorScheme ?? "light" });
       problems.length = 0;
       await page.evaluate((hash) => void (location.hash = hash), path);
-      // The previous page has controls too, such as a file input, which a test must not find.
+      // Wait for the previous page to disappear, so that a test cannot match its controls, such as a file input.
       await page
         .getByRole("heading", { name: ELSEWHERE, includeHidden: true })
         .waitFor({ state: "detached" });
@@ -122,16 +132,16 @@ export const browserTest = vitestTest.extend<Fixtures>({
 
 const ELSEWHERE = 'There is no page "elsewhere"';
 
-/** To an address without a run, so that nothing of the one before is taken for the next. */
+/** Navigates to a URL without a run, so that the next test cannot match leftovers of the previous run. */
 async function leave(page: Page): Promise<void> {
-  // An open dialog hides the page behind it from those who look for roles.
+  // An open dialog hides the page behind it from role queries.
   await escape(page);
   await page.mouse.move(0, 0);
   await page.evaluate(() => void (location.hash = "#/elsewhere"));
   await page.getByRole("heading", { name: ELSEWHERE }).waitFor();
 }
 
-/** As if the browser had never been here: nothing that one file's tests left is met by the next one's. */
+/** Clears permissions and storage, so that no state leaks between test files. */
 async function forget(page: Page): Promise<void> {
   await page.context().clearPermissions();
   await page.evaluate(async () => {
@@ -143,19 +153,22 @@ async function forget(page: Page): Promise<void> {
   await page.getByRole("heading", { name: ELSEWHERE }).waitFor();
 }
 
-/** A test at large: what it shows of the page is shown of a smaller part by another. */
+/** A test that runs only in the full test suite, because another test covers the same behavior on a smaller scale. */
 export const thoroughTest = isThorough ? browserTest : browserTest.skip;
 
-/** Without a service worker, which would fetch the whole page for later in every test; `offline.test.ts` allows it. */
+/**
+ * Default context options. The service worker is blocked because it would precache the whole app in every test;
+ * `offline.test.ts` allows it.
+ */
 const usual = {
   viewport: { width: 1280, height: 720 },
   serviceWorkers: "block",
 } as const satisfies BrowserContextOptions;
 
-/** The driver's own remark on that. */
+/** The warning that Playwright logs when it blocks a service worker. */
 const BLOCKED = "Service Worker registration blocked by Playwright";
 
-/** An empty page in a context of its own, which is to be closed. It waits as long as a busy machine needs. */
+/** Opens a blank page in a new context, which the caller must close. Its timeouts allow for a busy machine. */
 export async function newPage(browser: Browser, options: BrowserContextOptions = {}): Promise<Page> {
   const context = await browser.newContext(options);
   context.setDefaultTimeout(LONGEST_WAIT_MS);
@@ -184,7 +197,7 @@ function collectProblems(page: Page): string[] {
   page.on("pageerror", (error) => problems.push(`exception: ${error.message}`));
   page.on("requestfailed", (request) => {
     const why = request.failure()?.errorText ?? "";
-    // Whoever leaves a page leaves what it was loading.
+    // Navigating away aborts pending requests, which is not a problem.
     if (why !== "net::ERR_ABORTED") problems.push(`failed: ${request.url()} ${why}`);
   });
   page.on("response", (response) => {
@@ -196,9 +209,11 @@ function collectProblems(page: Page): string[] {
 const axeSource = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
 /**
- * Findings of axe on the page as it stands (WCAG 2.2 AA and below, and experimental rules), one line each: rule, impact,
- * elements. Of a part, only what is in it is looked at: a page full of marks takes axe a second. `colours`: only the
- * rules on them, for elements that were looked at in the other theme.
+ * Runs axe (WCAG 2.2 AA and below, plus experimental rules) and returns one line per violation with its rule, impact
+ * and elements.
+ *
+ * Pass a locator to check only part of the page, because a page with many markers takes axe about a second. The
+ * `colours` mode runs only the color rules, for elements that were already checked in the other theme.
  */
 export async function axeFindings(of: Page | Locator, look: "all" | "colours" = "all"): Promise<string[]> {
   const part = "page" in of ? of : of.locator("html");
@@ -212,7 +227,8 @@ export async function axeFindings(of: Page | Locator, look: "all" | "colours" = 
     const onColours = { type: "rule", values: ["color-contrast", "link-in-text-block"] };
     if (isOfColours) return axe.run(element, { runOnly: onColours, resultTypes });
     const tags = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice", "experimental"];
-    // Experimental, and against another rule: what scrolls must be reached by keyboard, and is no widget.
+    // This experimental rule conflicts with another: a scrollable region must be focusable, even though it is not a
+    // widget.
     const rules = { "focus-order-semantics": { enabled: false } };
     return axe.run(element, { runOnly: { type: "tag", values: tags }, rules, resultTypes });
   }, look === "colours");
@@ -222,7 +238,7 @@ export async function axeFindings(of: Page | Locator, look: "all" | "colours" = 
   );
 }
 
-/** Saves a picture to dist/screenshots/NAME.png, for people to look at; with THOROUGH=1 only. */
+/** Saves a screenshot to dist/screenshots/NAME.png for manual review. Does nothing unless THOROUGH=1. */
 export async function screenshot(page: Page, name: string): Promise<void> {
   if (!isThorough) return;
   mkdirSync("dist/screenshots", { recursive: true });

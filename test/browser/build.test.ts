@@ -5,7 +5,7 @@ import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { addressHolds, documentAddress, saysShown } from "./document-address.ts";
 import { computed, inspector, scrubTo } from "./lab-steps.ts";
 
-/** A system or a group of clients on the stage. */
+/** Locates a service or client group in the topology view. */
 const mark = (page: Page, name: string) =>
   page.locator(".call-drawing").getByRole("button", { name: `${name}, ` });
 
@@ -13,13 +13,13 @@ const panel = (page: Page) => page.getByRole("region", { name: "Build" });
 const line = (page: Page, text: string) =>
   page.getByRole("textbox", { name: "Scenario as YAML" }).locator(".cm-moved", { hasText: text });
 
-/** Builds the open run further. */
+/** Opens the Build panel for the current run. */
 async function build(page: Page): Promise<void> {
   await page.getByRole("button", { name: "More", exact: true }).click();
   await page.getByRole("button", { name: "Build", exact: true }).click();
 }
 
-/** Turns the load of people at the playhead. */
+/** Sets the request rate of the `people` clients at the playhead. */
 async function turnLoad(page: Page, perSecond: number): Promise<void> {
   const before = await computed(page);
   const load = inspector(page).getByRole("slider", { name: "Load of people" });
@@ -28,14 +28,17 @@ async function turnLoad(page: Page, perSecond: number): Promise<void> {
   await computed(page, before);
 }
 
-/** The first stage with a fourth of its load, for half of its time: a storm with a tenth of the events. */
+/**
+ * The starter scenario with a quarter of the load and half the duration. It produces a retry storm with about a tenth
+ * of the events.
+ */
 const small = START.replace("count: 20", "count: 5")
   .replace("rate: 200/s", "rate: 50/s")
   .replace("concurrency: 16", "concurrency: 4")
   .replace("maxInFlight: 500", "maxInFlight: 125")
   .replace("until: 60s", "until: 30s");
 
-browserTest("two moves lead to a storm, and one out of it", async ({ visit }) => {
+browserTest("two edits cause a retry storm, and a third ends it", async ({ visit }) => {
   const { page, problems } = await visit(await documentAddress("small-storm.yaml", small));
   await mark(page, "orders").waitFor();
   await build(page);
@@ -56,7 +59,7 @@ browserTest("two moves lead to a storm, and one out of it", async ({ visit }) =>
   expect(problems).toEqual([]);
 });
 
-browserTest("a trial is judged again after each move", async ({ visit }) => {
+browserTest("evaluates a trial again after each edit", async ({ visit }) => {
   const { page, problems } = await visit("#/build", { colorScheme: "dark" });
   await panel(page).getByRole("button", { name: "Pause orders for 3 s" }).click();
   await panel(page).getByText("No recovery within").waitFor();
@@ -70,7 +73,7 @@ browserTest("a trial is judged again after each move", async ({ visit }) => {
   expect(problems).toEqual([]);
 });
 
-browserTest("components are added, wired, renamed and removed", async ({ visit }) => {
+browserTest("adds, connects, renames and removes components", async ({ visit }) => {
   const { page, problems } = await visit("#/build");
   await panel(page)
     .getByRole("button", { name: /^Service/ })
@@ -104,7 +107,7 @@ browserTest("components are added, wired, renamed and removed", async ({ visit }
   expect(problems).toEqual([]);
 });
 
-browserTest("a phone builds as well", async ({ visit }) => {
+browserTest("builds a system on a phone", async ({ visit }) => {
   const { page, problems } = await visit("#/build", {
     viewport: { width: 390, height: 844 },
   });
@@ -120,7 +123,7 @@ browserTest("a phone builds as well", async ({ visit }) => {
   expect(problems).toEqual([]);
 });
 
-browserTest("a run of the gallery is built further", async ({ visit }) => {
+browserTest("extends a gallery scenario in the builder", async ({ visit }) => {
   const { page, problems } = await visit("#/run/overload/power-of-two-choices");
   await mark(page, "shop").waitFor();
   await build(page);

@@ -12,7 +12,7 @@ import { computed, opened, openShare, predict, scrubTo, until } from "./lab-step
 const QUESTION = "#/run/consistency/lww-clock-skew?class=7b&hide=changes+details";
 
 browserTest(
-  "a class sees what its teacher has left, and its answers come together without a server",
+  "a class sees only what the teacher allowed, and its answers are collected without a server",
   async ({ visit }) => {
     const { page, problems } = await visit(QUESTION);
     await opened(page);
@@ -105,7 +105,7 @@ for (const [kind, address, value] of [
     },
   );
 
-browserTest("a teacher ticks what a class may do, and gets a link", async ({ visit }) => {
+browserTest("a teacher selects what a class may do and gets a link", async ({ visit }) => {
   const { page, problems } = await visit("#/run/replication/single-point-of-failure?path=start-here");
   await opened(page);
   const dialog = await openShare(page);
@@ -118,7 +118,7 @@ browserTest("a teacher ticks what a class may do, and gets a link", async ({ vis
 });
 
 browserTest(
-  "a lesson becomes a hand-out, and histories a sheet of exam questions with a key",
+  "renders a lesson as a handout, and histories as an exam with an answer key",
   async ({ visit }) => {
     const { page, problems } = await visit("#/handout/consistency/lww-clock-skew");
     await page.getByText("Nothing until n1's clock is corrected").waitFor();
@@ -152,7 +152,7 @@ browserTest(
 );
 
 browserTest(
-  "a teacher writes a lesson of her own beside the run, and its link carries it",
+  "a teacher writes a custom lesson next to the run, and the link includes it",
   async ({ openPage, visit }) => {
     const { page, problems } = await visit("#/run/consensus/first-election");
     await opened(page);
@@ -189,7 +189,7 @@ browserTest(
 );
 
 browserTest(
-  "a path of one's own is made from lessons, and opens elsewhere from its link",
+  "a custom course is assembled from lessons and opens from its link in another browser",
   async ({ openPage, visit }) => {
     const { page, problems } = await visit("#/path");
     await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("consistency/cp-partition");
@@ -199,7 +199,7 @@ browserTest(
     const copy = page.getByRole("button", { name: "Copy link" });
     await page.getByRole("region", { name: "CAP on Monday" }).waitFor();
     expect(await axeFindings(page)).toEqual([]);
-    // The link follows the title that was written last.
+    // The link is updated asynchronously after the title changes.
     let link = "";
     await until("there is a link", async () => {
       link = (await copy.getAttribute("title")) ?? "";
@@ -223,7 +223,7 @@ browserTest(
 
 const OVERLOAD = "#/run/overload/metastable-failure";
 
-browserTest("a class link without verdicts has no recovery verdict on the stage", async ({ visit }) => {
+browserTest("a class link that hides details shows no recovery verdict in the topology view", async ({ visit }) => {
   const { page } = await visit(`${OVERLOAD}?hide=details`);
   await predict(page);
   await computed(page);
@@ -231,7 +231,7 @@ browserTest("a class link without verdicts has no recovery verdict on the stage"
   expect(await page.locator(".outcome").textContent()).toBe("");
   await page.getByRole("button", { name: "Show all" }).click();
   await page.locator(".outcome b").waitFor();
-  // Its linearizability check is not run by default, so no model is reported next to it.
+  // The scenario does not check linearizability by default, so no consistency model is reported next to the verdict.
   await page.locator(".strongest", { hasText: "does not count toward this verdict" }).waitFor();
 });
 
@@ -244,7 +244,7 @@ browserTest("a read-only class link disables the load slider and the parameters"
   await page.locator(".load-dial input:enabled").waitFor();
 });
 
-browserTest("a class link starts again with the teacher's settings after a reload", async ({ openPage }) => {
+browserTest("a class link can be reset to the teacher's settings after a reload", async ({ openPage }) => {
   const { page } = await openPage(`${OVERLOAD}?hide=lesson`, { reducedMotion: "reduce" });
   await opened(page);
   const attempts = page.getByRole("group", { name: "max attempts" });
@@ -257,7 +257,10 @@ browserTest("a class link starts again with the teacher's settings after a reloa
   await attempts.getByRole("radio", { name: "3", checked: true }).waitFor({ state: "attached" });
 });
 
-/** Reloads in the worst order: the old page updates its URL after the reload starts and before the response arrives. */
+/**
+ * Reloads with the worst-case ordering: the old page updates its URL after the reload starts and before the response
+ * arrives.
+ */
 async function reloadDuringUrlUpdate(page: Page): Promise<void> {
   const updated = page.waitForEvent("framenavigated", (frame) => frame.url().endsWith("#/updated"));
   await page.route(new URL(".", page.url()).href, async (route) => {
@@ -281,7 +284,7 @@ predict: { question: Does the portal recover?, choices: [At once, Slowly, Never]
 `;
 
 browserTest(
-  "a class link asks the question of a pasted scenario, without editing leftovers",
+  "a class link asks the question of a pasted scenario and shows no edit history",
   async ({ openPage, visit }) => {
     const { page, problems } = await visit("#/run/consensus/first-election");
     await opened(page);
@@ -342,7 +345,10 @@ browserTest("the title and the whole question fit a projector of 1280 × 720", a
   expect((await overflow(".head h1"))[0]).toBe(0);
 });
 
-/** Opens an address in a new page, and returns the selectors that matched a visible element at any time before `ready` was rendered. */
+/**
+ * Loads a URL from scratch and returns the selectors that matched a visible element at any time before `ready` was
+ * rendered.
+ */
 async function seenWhileOpening(
   page: Page,
   hash: string,

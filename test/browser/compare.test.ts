@@ -6,7 +6,7 @@ import { escape, computed, openFaults, clock, opened, predict, scrubTo, until } 
 
 const scenario = "#/run/consensus/leader-partition?seed=7";
 
-/** Crashes a replica at a share of the run: the run on the page is then a branch. */
+/** Crashes a replica at a fraction of the run, which creates a branch and switches to it. */
 async function crashed(page: Page, node: number, share: number): Promise<void> {
   const first = await computed(page);
   await scrubTo(page, share);
@@ -15,7 +15,7 @@ async function crashed(page: Page, node: number, share: number): Promise<void> {
   await computed(page, first);
 }
 
-/** Opens the chooser from the palette of commands, which is there on a phone as well. */
+/** Opens the comparison chooser through the command palette, which is also available on a phone. */
 async function choose(page: Page): Promise<void> {
   await page.keyboard.press("Control+k");
   await page.locator(".palette input").fill("compare with another");
@@ -27,7 +27,7 @@ const begin = (page: Page): Promise<void> =>
   page.getByRole("dialog").getByRole("button", { name: "Compare" }).click();
 
 browserTest(
-  "two branches part at the very time of the fault that makes one of them; what differs is marked from there on",
+  "two branches diverge at the time of the injected fault, and differences are highlighted from then on",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
     await opened(page);
@@ -64,7 +64,7 @@ browserTest(
   },
 );
 
-browserTest("two seeds draw other luck from the start, and that is said", async ({ visit }) => {
+browserTest("explains that two seeds give different random values from the start", async ({ visit }) => {
   const { page, problems } = await visit("#/run/consensus/first-election?seed=7");
   await opened(page);
   await computed(page);
@@ -83,7 +83,7 @@ browserTest("two seeds draw other luck from the start, and that is said", async 
 });
 
 browserTest(
-  "two values of a parameter; one that cannot be is refused where it was typed",
+  "compares two values of a parameter, and rejects an invalid value in the dialog",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
     await opened(page);
@@ -106,7 +106,7 @@ browserTest(
 );
 
 browserTest(
-  "an edit in a comparison keeps what it is compared with, and so does a reload",
+  "preserves the comparison across an edit and a reload",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
     await opened(page);
@@ -132,7 +132,7 @@ browserTest(
   },
 );
 
-browserTest("a branch that stands beside another can be deleted, from either side", async ({ visit }) => {
+browserTest("deletes a compared branch from either side", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
   await opened(page);
   const first = await computed(page);

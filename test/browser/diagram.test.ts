@@ -9,7 +9,7 @@ import { escape, clock, inspector, isFocused, landing, opened, predict, until } 
 const FILE = "scenarios/consensus/leader-partition.yaml";
 const calm = { reducedMotion: "reduce" } as const;
 
-/** What the page shows of the standard scenario, from its start to its end. */
+/** Opens the standard scenario and moves the playhead to its end. */
 async function whole(page: Page): Promise<void> {
   await opened(page);
   await predict(page);
@@ -18,31 +18,31 @@ async function whole(page: Page): Promise<void> {
   await until("the end is reached", async () => (await clock(page)) === 10);
 }
 
-/** How much time the diagram shows, µs. */
+/** Returns the time span that the diagram shows, in microseconds. */
 async function shownUs(page: Page): Promise<number> {
   const text = (await page.locator(".view-tools > span").first().textContent()) ?? "";
   const [, value, unit] = /^([\d.]+) (min|s|ms|µs) shown$/.exec(text) ?? [];
   return Number(value) * { min: 60e6, s: 1e6, ms: 1e3, µs: 1 }[unit as "s"];
 }
 
-/** The plot inside of the canvas, as the diagram lays it out on a desktop. */
+/** Returns the plot area within the canvas, for the desktop layout. */
 async function plot(page: Page): Promise<{ left: number; width: number; top: number; middle: number }> {
   const box = (await page.locator(".space-time canvas").boundingBox())!;
   return { left: box.x + 44, width: box.width - 44 - 128, top: box.y + 26, middle: box.y + box.height / 2 };
 }
 
-/** The bar of filters stays open from one run to the next. */
+/** Opens the filter bar if necessary. It stays open from one run to the next. */
 async function openFilters(page: Page): Promise<void> {
   const isOpen = (await page.locator(".filter-search").count()) > 0;
   if (!isOpen) await page.getByRole("button", { name: "Filter" }).press("Enter");
   await page.locator(".filter-search").waitFor();
 }
 
-/** What a screen reader says of an element beside its name. */
+/** Returns the accessible description of an element. */
 const description = (element: Element): string =>
   document.getElementById(element.getAttribute("aria-describedby") ?? "")?.textContent ?? "";
 
-/** What axe has against the diagram and what stands around it. */
+/** Returns the axe violations for the diagram and its controls. */
 const findings = (page: Page): Promise<string[]> =>
   axeFindings(page.locator("main")).then((all) =>
     all.filter((one) => /filter|space-time|cone|view-tools/.test(one)),
@@ -54,7 +54,7 @@ const isFollowing = (page: Page): Promise<boolean> =>
     .getAttribute("aria-pressed")
     .then((pressed) => pressed === "true");
 
-browserTest("wheel, keys and a marked area move through the run; Follow leads back", async ({ visit }) => {
+browserTest("zooms with the wheel, the keyboard and a selected area, and returns to following the playhead", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await whole(page);
   const usualUs = await shownUs(page);
@@ -86,12 +86,12 @@ browserTest("wheel, keys and a marked area move through the run; Follow leads ba
   expect(problems).toEqual([]);
 });
 
-thoroughTest("zooming in ends at single microseconds, whose labels differ", async ({ visit }) => {
+thoroughTest("zooming in stops at microsecond resolution", async ({ visit }) => {
   const { page } = await visit(landing);
   await whole(page);
   const { left, width, middle } = await plot(page);
   await page.mouse.move(left + width / 2, middle);
-  // A pinch on a touchpad is a wheel with Ctrl.
+  // Browsers report a touchpad pinch as a wheel event with Ctrl.
   await page.keyboard.down("Control");
   for (let turn = 0; turn < 30; turn++) await page.mouse.wheel(0, -60);
   await page.keyboard.up("Control");
@@ -99,7 +99,7 @@ thoroughTest("zooming in ends at single microseconds, whose labels differ", asyn
   await screenshot(page, "diagram-microseconds");
 });
 
-browserTest("far out, what the pointer is on is counted as the engine counts it", async ({ visit }) => {
+browserTest("when zoomed out, event counts under the pointer match the engine's trace", async ({ visit }) => {
   const { page } = await visit(landing);
   await whole(page);
   await page.keyboard.press("f");
@@ -135,7 +135,7 @@ browserTest("far out, what the pointer is on is counted as the engine counts it"
 });
 
 browserTest(
-  "search finds what the events table finds, and moves the playhead from match to match",
+  "search matches the events table and moves the playhead between matches",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await whole(page);
@@ -171,7 +171,7 @@ browserTest(
 );
 
 browserTest(
-  "messages and nodes can be left out, by keyboard too; nothing is wrong with the bar for axe",
+  "hides messages and nodes by keyboard, with no axe violations in the filter bar",
   async ({ visit }) => {
     for (const colorScheme of isThorough ? (["light", "dark"] as const) : (["light"] as const)) {
       const { page, problems } = await visit(landing, { colorScheme });
@@ -189,7 +189,7 @@ browserTest(
       await page.getByRole("button", { name: "Show all" }).press("Enter");
       await until("all lines are drawn again", async () => (await picture()) === all);
       await escape(page);
-      // Until the focus is back at its button, what opens next would be closed by it.
+      // Wait for focus to return to the button, because that would close the next menu.
       await until("the menu is closed", () => isFocused(messages));
       await page.getByRole("button", { name: /^Nodes/ }).press("Enter");
       await page.getByRole("checkbox", { name: "n2", exact: true }).press("Space");
@@ -205,7 +205,7 @@ browserTest(
 );
 
 browserTest(
-  "the selected event's Lamport and vector time stand under the diagram on demand",
+  "shows the selected event's Lamport and vector timestamps on request",
   async ({ visit }) => {
     const { page } = await visit(landing);
     await whole(page);
@@ -219,7 +219,7 @@ browserTest(
     await until("both times", async () =>
       /Lamport \d+ · vector( \d+){7}.*n4 \d+/.test((await line.textContent()) ?? ""),
     );
-    // Whose figure is which stands over the diagram, and with each of the selected event.
+    // The node for each vector component is named above the diagram and in the inspector.
     await page.getByText("counts of n1 n2 n3 n4 n5 c1 c2").waitFor();
     await inspector(page)
       .getByText(/Lamport time \d+; vector time n1 \d+, .*n4 \d+.*c2 \d+/)
@@ -228,7 +228,7 @@ browserTest(
   },
 );
 
-browserTest("on a phone two fingers zoom and one pans", async ({ openPage }) => {
+browserTest("on a phone, two fingers zoom and one finger pans", async ({ openPage }) => {
   const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, ...calm };
   const { page, problems } = await openPage(landing, phone);
   await opened(page);

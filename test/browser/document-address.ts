@@ -5,14 +5,16 @@ import { DEFAULT_SAVED_VIEW } from "../../src/ui/run/link/link-state.ts";
 import { linkHash } from "../../src/ui/run/link/write-link.ts";
 import { until } from "./lab-steps.ts";
 
-/** The address of a run that has its whole document with it, at a time: a shorter way than a file that is given to an open page. */
+/**
+ * Returns a URL that embeds a whole scenario and a playhead time. This is faster than loading a file into an open page.
+ */
 export function documentAddress(file: string, text: string, timeUs = 0): Promise<string> {
   const alone = { lightcone: "run", version: 1, engine: ENGINE, set: [], branches: [], shown: 0 } as const;
   const place = { timeUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
   return linkHash({ run: { ...alone, file, text, seed: "1" }, place }, undefined);
 }
 
-/** What an address of an edited run holds. */
+/** The decoded contents of the URL of an edited run. */
 export interface Packed {
   link: number;
   run: { engine: string; text?: string; branches: unknown[]; shown: number; fingerprint?: string };
@@ -25,8 +27,8 @@ export const unpack = (hash: string): Packed =>
 export const fragment = (page: Page): string => new URL(page.url()).hash;
 
 /**
- * Waits until the page's address holds an edited run of which something is true: it follows an edit, and a reload before
- * that leads to the run as it was.
+ * Waits until the page's URL encodes an edited run that satisfies a predicate. The URL lags behind an edit, so an
+ * earlier reload would restore the previous run.
  */
 export async function addressHolds(
   page: Page,
@@ -39,7 +41,7 @@ export async function addressHolds(
   });
 }
 
-/** Whether the last change of the shown branch, or its document, has a word. */
+/** Returns whether the current branch, or the scenario text if there is no branch, contains `word`. */
 export function saysShown({ run }: Packed, word: string): boolean {
   return JSON.stringify(run.branches[run.shown - 1] ?? run.text).includes(word);
 }

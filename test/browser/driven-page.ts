@@ -5,24 +5,24 @@ import { LONGEST_WAIT_MS } from "./lab-steps.ts";
 import { endGroups, endWithUs } from "./process-group.ts";
 import { openWebkit } from "./webkit-page.ts";
 
-/** A page in whichever browser, by what all their drivers can do. `close` ends the browser. */
+/** A page in any browser, limited to the operations that all drivers support. `close` quits the browser. */
 export interface DrivenPage {
   goto(url: string): Promise<void>;
-  /** What a JavaScript expression comes to in the page, awaited: JSON data. */
+  /** Evaluates a JavaScript expression in the page and awaits its result, which must be JSON data. */
   evaluate(expression: string): Promise<unknown>;
-  /** Clicks with the mouse on the first element that a CSS selector finds. */
+  /** Clicks the first element that matches a CSS selector. */
   click(selector: string): Promise<void>;
-  /** A picture of what is in sight, as PNG. */
+  /** Captures the viewport as a PNG. */
   screenshot(): Promise<Uint8Array>;
   close(): Promise<void>;
 }
 
-/** The engines of JavaScript that pages run on, by a browser that has it. */
+/** One browser for each JavaScript engine. */
 export const browserNames = ["chromium", "firefox", "webkit"] as const;
 export type BrowserName = (typeof browserNames)[number];
 type Launches = { [name in BrowserName]: NonNullable<ProvidedContext[name]> };
 
-/** Starts a browser and opens an empty page of 1280 × 720. */
+/** Launches a browser and opens a blank 1280 × 720 page. */
 export function openDrivenPage<N extends BrowserName>(name: N, launch: Launches[N]): Promise<DrivenPage> {
   return openers[name](launch);
 }

@@ -14,7 +14,10 @@ async function openEditor(page: Page): Promise<Locator> {
   return editor;
 }
 
-/** Takes the first word that is offered. The list does not listen at once: a key may have been meant for the text. */
+/**
+ * Accepts the first completion. The list briefly ignores keys after it opens, because they may have been meant for the
+ * text.
+ */
 async function takeOffered(page: Page, word: string): Promise<void> {
   await page.locator(".cm-tooltip-autocomplete", { hasText: word }).waitFor();
   await page.waitForTimeout(150);
@@ -23,8 +26,8 @@ async function takeOffered(page: Page, word: string): Promise<void> {
 
 const standing = (page: Page): Locator => page.locator(".editor-standing");
 
-describe("the scenario as text", () => {
-  test("a wrong key is shown where it is, the run stays; mended it runs", async ({ visit }) => {
+describe("the scenario editor", () => {
+  test("marks an unknown key, keeps the current run, and runs the text once it is fixed", async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await openEditor(page);
     const before = await computed(page);
@@ -61,14 +64,14 @@ describe("the scenario as text", () => {
     expect(problems).toEqual([]);
   });
 
-  test("a mistake is marked as soon as it is typed", async ({ visit }) => {
+  test("marks an error as soon as it is typed", async ({ visit }) => {
     const { page } = await visit(landing);
     await openEditor(page);
     await computed(page);
     await goBehind(page, "heartbeatInterval");
     await page.keyboard.type("q");
     await page.locator(".cm-lintRange-error").waitFor();
-    // What is in no run stays in the editor.
+    // Undo the error, because unapplied text would stay in the editor for the next test.
     await page.keyboard.press("Backspace");
     await until(
       "it follows the run",
@@ -76,7 +79,7 @@ describe("the scenario as text", () => {
     );
   });
 
-  test("words are offered and taken by keyboard, and Esc, then Tab leaves", async ({ visit }) => {
+  test("accepts completions by keyboard, and releases focus on Esc followed by Tab", async ({ visit }) => {
     const { page } = await visit(landing);
     const editor = await openEditor(page);
     const before = await computed(page);
@@ -98,7 +101,7 @@ describe("the scenario as text", () => {
     expect(await editor.evaluate((element) => element.contains(document.activeElement))).toBe(false);
   });
 
-  test("the editor follows the run, and keeps what is in no run", async ({ visit }) => {
+  test("follows changes to the run but preserves unapplied edits", async ({ visit }) => {
     const { page } = await visit(landing);
     const editor = await openEditor(page);
     await computed(page);
@@ -120,7 +123,7 @@ describe("the scenario as text", () => {
   });
 });
 
-test("on a phone the text is reached from what can be set, and fits", async ({ visit }) => {
+test("on a phone, the editor opens from the settings and fits the screen", async ({ visit }) => {
   const { page } = await visit(landing, { viewport: { width: 390, height: 844 } });
   await opened(page);
   await page.getByRole("tab", { name: "Run" }).click();
@@ -130,8 +133,8 @@ test("on a phone the text is reached from what can be set, and fits", async ({ v
   await screenshot(page, "editor-phone");
 });
 
-describe("what can be turned", () => {
-  test("a slider shows its value while it is dragged and applies it when it is let go", async ({ visit }) => {
+describe("parameter controls", () => {
+  test("a slider previews its value while dragged and applies it on release", async ({ visit }) => {
     const { page } = await visit(landing);
     await opened(page);
     const before = await computed(page);
@@ -148,7 +151,7 @@ describe("what can be turned", () => {
     await computed(page, before);
   });
 
-  test("every setting of a document has a field; what is refused says why and changes nothing", async ({
+  test("every setting has a field, and an invalid value is explained and not applied", async ({
     visit,
   }) => {
     const { page } = await visit(landing);
@@ -184,7 +187,7 @@ params: { load: { path: clients.students.rate } }
     expect(await page.locator(".parameter-change").allTextContents()).toEqual([]);
   });
 
-  test("another seed is another run, and the first one comes back with its seed", async ({ visit }) => {
+  test("changing the seed changes the run, and restoring the seed restores the run", async ({ visit }) => {
     const { page } = await visit(landing);
     await opened(page);
     const before = await computed(page);
@@ -199,11 +202,11 @@ params: { load: { path: clients.students.rate } }
   });
 });
 
-describe("the cluster on the stage", () => {
+describe("the cluster editor", () => {
   const handle = (page: Page, name: string): Locator =>
     page.getByRole("button", { name: new RegExp(`^${name}: arrow`) });
 
-  test("a node is dragged and moved by keys, which changes nothing of the run", async ({ visit }) => {
+  test("moves a node by mouse and keyboard without changing the run", async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await opened(page);
     const before = await computed(page);
@@ -215,7 +218,7 @@ describe("the cluster on the stage", () => {
     await page.mouse.up();
     await page.getByRole("button", { name: "Reset positions" }).waitFor();
     const moved = (await handle(page, "n2").boundingBox())!;
-    // The new branch's line under the timeline takes a little of the stage.
+    // The new branch's row below the timeline slightly shrinks the topology view.
     expect(Math.abs(moved.x - from.x - 90)).toBeLessThan(5);
     expect(Math.abs(moved.y - from.y + 20)).toBeLessThan(5);
 
@@ -240,7 +243,7 @@ describe("the cluster on the stage", () => {
     expect(problems).toEqual([]);
   });
 
-  test("a node is added, and taken away again; one that a fault names stays, and the fault is shown", async ({
+  test("adds and removes a node, and shows the fault that prevents removing a referenced node", async ({
     visit,
   }) => {
     const { page } = await visit(landing);

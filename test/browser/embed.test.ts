@@ -40,7 +40,7 @@ async function last(page: Page, type: string): Promise<Heard | undefined> {
 
 const clockOf = (frame: FrameLocator): Promise<string | null> => frame.getByTestId("clock").textContent();
 
-browserTest("in a sandboxed frame the run computes, and the page around steers it", async ({ browser }) => {
+browserTest("a sandboxed frame computes the run and is controlled by the host page", async ({ browser }) => {
   const { page, problems } = await host("#/run/consensus/first-election", browser);
   await until("it is ready", async () => (await last(page, "ready")) !== undefined);
   expect(await last(page, "ready")).toMatchObject({
@@ -70,7 +70,7 @@ browserTest("in a sandboxed frame the run computes, and the page around steers i
   expect(problems).toEqual([]);
 });
 
-browserTest("messages that cannot be used are answered, those of others are not", async ({ browser }) => {
+browserTest("responds to invalid messages with errors and ignores unrelated messages", async ({ browser }) => {
   const { page } = await host("#/run/consensus/first-election", browser);
   await until("it is ready", async () => (await last(page, "ready")) !== undefined);
   for (const message of ["play", 7, null, { type: "play" }, { react: 1 }]) await say(page, message);
@@ -92,7 +92,7 @@ browserTest("messages that cannot be used are answered, those of others are not"
   ]);
 });
 
-browserTest("a frame shows the run and nothing else, and leads to the page", async ({ openPage }) => {
+browserTest("an embedded frame shows only the run and links to the full app", async ({ openPage }) => {
   const { page, problems } = await openPage("?embed=1#/run/consensus/leader-partition", {
     serviceWorkers: "allow",
     viewport: { width: 960, height: 600 },
@@ -104,7 +104,7 @@ browserTest("a frame shows the run and nothing else, and leads to the page", asy
     /\/#\/run\/consensus\/leader-partition$/,
   );
   await screenshot(page, "embed");
-  // It stays where it was put: no service worker, no address of its own.
+  // An embedded app registers no service worker and does not update its URL.
   await page.keyboard.press("End");
   await page.waitForTimeout(3_000);
   expect(page.url()).toContain("?embed=1#/run/consensus/leader-partition");
@@ -118,7 +118,7 @@ browserTest("a frame shows the run and nothing else, and leads to the page", asy
 });
 
 browserTest(
-  "what npm start serves can be framed, and a page that cannot start says why",
+  "the app served by npm start can be embedded, and a page that cannot start explains why",
   async ({ browser }) => {
     const page = await newPage(browser);
     onTestFinished(() => page.context().close());

@@ -10,7 +10,7 @@ import { differences, toSummary } from "./run-summary.ts";
 import { gallery, sample, testSameRuns } from "./same-runs.ts";
 import { until } from "./lab-steps.ts";
 
-/** What holds in every browser. Each is started once: that takes longer than most of its tests. */
+/** Cross-browser tests. Each browser is launched once, because launching takes longer than most of its tests. */
 for (const name of browserNames) {
   const launch = inject(name);
   describe(`in ${name}`, needs(programs[name], launch), () => {
@@ -23,12 +23,12 @@ for (const name of browserNames) {
     describe("a scenario", () => {
       testSameRuns(name, () => page);
     });
-    // All other tests show Chromium's.
+    // All other browser tests already cover Chromium.
     if (name === "chromium" && !isThorough) return;
-    describe("the laboratory", () => {
+    describe("the run page", () => {
       testLaboratory(name, () => page);
     });
-    test.runIf(name === "firefox")("the page as a file runs the first lesson as Node does", async () => {
+    test.runIf(name === "firefox")("the single-file app runs the first lesson with the same fingerprint as Node", async () => {
       await page.goto(await pageAsFile());
       const shown = "document.querySelector('[data-testid=fingerprint]')?.textContent";
       await until("it is computed", async () => /^[0-9a-f]{16}$/.test(String(await page.evaluate(shown))));
@@ -37,16 +37,16 @@ for (const name of browserNames) {
   });
 }
 
-test("the sample has each program of the gallery", () => {
+test("the sample covers every program in the gallery", () => {
   const programsOf = (files: readonly string[]): string[] => {
     const texts = files.map((file) => readFileSync(`scenarios/${file}`, "utf8")).join("\n");
-    // Of a service the program is seldom named.
+    // Ignore `service`, which is the default and is rarely named.
     return Array.from(new Set(texts.match(/\bprogram: (?!service)[\w-]+/g))).sort();
   };
   expect(programsOf(sample)).toEqual(programsOf(gallery));
 });
 
-test("a difference would be found", () => {
+test("the comparison detects differences", () => {
   const judged = { checks: [], claims: [] };
   const one = toSummary("a", 1, {
     ...judged,

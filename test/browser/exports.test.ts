@@ -26,7 +26,7 @@ async function save(page: Page, button: string): Promise<Saved> {
   return { name: file.suggestedFilename(), bytes: readFileSync(await file.path()) };
 }
 
-browserTest("what the page exports is what Node exports of the same run", async ({ visit }) => {
+browserTest("the web app exports the same data as Node for the same run", async ({ visit }) => {
   const { page, problems } = await visit(election);
   await opened(page);
   await computed(page);
@@ -59,7 +59,7 @@ browserTest("what the page exports is what Node exports of the same run", async 
   expect(problems).toEqual([]);
 });
 
-/** Shows a picture without the page, for people to look at. */
+/** Takes a screenshot of an exported image on its own, for manual review. */
 async function pictureAlone(
   browser: Browser,
   { bytes }: Saved,
@@ -73,7 +73,7 @@ async function pictureAlone(
   await alone.context().close();
 }
 
-/** How a picture is made of, as an XML reader sees it. */
+/** Parses an SVG document as XML and summarizes its structure. */
 function readSvg(
   page: Page,
   svg: string,
@@ -102,7 +102,7 @@ function readSvg(
   }, svg);
 }
 
-browserTest("stage and diagram are pictures that stand alone, light and dark", async ({ browser, visit }) => {
+browserTest("exports the topology view and the diagram as standalone images in both themes", async ({ browser, visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await computed(page);
@@ -135,7 +135,7 @@ browserTest("stage and diagram are pictures that stand alone, light and dark", a
   expect(problems).toEqual([]);
 });
 
-browserTest("two runs that are compared are one picture, each with its name", async ({ browser, visit }) => {
+browserTest("exports two compared runs as one image that labels each run", async ({ browser, visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await computed(page);

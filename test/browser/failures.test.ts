@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { clickAtOnce, clickIfThere, opened } from "./lab-steps.ts";
 
-browserTest("a search for what breaks a run finds a mistake, and opens where it shows", async ({ visit }) => {
+browserTest("fuzzing finds a bug and opens the run at the violation", async ({ visit }) => {
   const { page, problems } = await visit(
     "#/failures/consensus/leader-partition?set=cluster.options.bug=skip-log-check",
   );
@@ -15,7 +15,7 @@ browserTest("a search for what breaks a run finds a mistake, and opens where it 
   await opened(page);
   await page.getByText("invalid, as expected").first().waitFor();
   await page.goBack();
-  // Kept, and not searched for again.
+  // The result is cached, so the search does not run again.
   await page.getByRole("button", { name: "Try another seed" }).click();
   await clickAtOnce(page, "Stop");
   expect(problems).toEqual([]);

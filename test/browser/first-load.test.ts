@@ -3,10 +3,10 @@ import { posix } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, inject, test } from "vitest";
 
-/** Maximum gzipped bytes of JavaScript that the page and its worker load before the first render. */
+/** Maximum gzipped bytes of JavaScript that the web app and its worker load before the first render. */
 const BUDGET = 350_000;
 
-test("keeps the first load of the page and its worker within the size budget", () => {
+test("keeps the initial load of the web app and its worker within the size budget", () => {
   const folder = inject("pageFolder");
   const html = readFileSync(`${folder}/index.html`, "utf8");
   const asked = [...html.matchAll(/(?:src|href)="\.\/([^"]+\.js)"/g)].map((match) => match[1]!);
@@ -18,7 +18,7 @@ test("keeps the first load of the page and its worker within the size budget", (
   expect(page + worker).toBeLessThanOrEqual(BUDGET);
 });
 
-/** The text of scripts and of whatever they import at once, by path. */
+/** Returns the contents of the scripts and their transitive static imports, by path. */
 function withImports(folder: string, scripts: readonly string[]): Map<string, Buffer> {
   const found = new Map<string, Buffer>();
   const waiting = [...scripts];

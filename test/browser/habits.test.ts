@@ -13,11 +13,11 @@ import {
   until,
 } from "./lab-steps.ts";
 
-/** Steps that every reader takes again and again, on one open page each. */
+/** Tests of common, repeated interactions. Each test uses a single open page. */
 
 const run = "#/run/consensus/first-election";
 
-/** Where everything in the header stands. */
+/** Returns the horizontal position and width of every element in the header. */
 const headerBoxes = (page: Page): Promise<string[]> =>
   page.locator(".head, .head *").evaluateAll((all) =>
     all.map((one) => {
@@ -26,7 +26,7 @@ const headerBoxes = (page: Page): Promise<string[]> =>
     }),
   );
 
-browserTest("no dialog moves the header, also after it is closed", async ({ visit }) => {
+browserTest("opening and closing a dialog does not shift the header", async ({ visit }) => {
   const { page, problems } = await visit(run);
   await opened(page);
   await until("it is judged", async () => (await page.locator(".head [href], .head a").count()) > 1);
@@ -62,14 +62,14 @@ browserTest("a presenter's remote works after a click on any button", async ({ v
     expect(await moves(key), key).toBe(true);
   await nodeButton(page, "n2").click();
   expect(await moves("PageDown")).toBe(true);
-  // Tabs use the arrows, but not a remote's keys.
+  // Tabs consume the arrow keys, but not the keys that a remote sends.
   await page.getByRole("tab", { name: "Events" }).click();
   expect(await moves("ArrowRight")).toBe(false);
   expect(await moves("PageDown")).toBe(true);
   expect(problems).toEqual([]);
 });
 
-browserTest("a click on a node shows it, and the next one its faults", async ({ visit }) => {
+browserTest("the first click on a node selects it, and the second opens its fault menu", async ({ visit }) => {
   const { page } = await visit(run);
   await opened(page);
   await scrubTo(page, 0.3);
@@ -80,12 +80,12 @@ browserTest("a click on a node shows it, and the next one its faults", async ({ 
   await openFaults(node);
 });
 
-browserTest("a run that was left while it played shows its state when it is back", async ({ openPage }) => {
+browserTest("shows the state of a run after navigating away during playback and back", async ({ openPage }) => {
   const { page, problems } = await openPage(run);
   for (let visit = 0; visit < 2; visit++) {
     await opened(page);
     await predict(page);
-    // The address remembers the selection, and a click on it would end it.
+    // The URL preserves the selection, and clicking the selected node would clear it.
     await nodeButton(page, `n${visit + 1}`).click();
     await inspector(page).getByText("Timers and clock").waitFor();
     const play = page.getByRole("button", { name: "Play", exact: true });
@@ -103,7 +103,7 @@ cluster: { nodes: 3, program: raftt }
 run: { until: 1s }
 `;
 
-browserTest("a file with a mistake is corrected on the page", async ({ visit }) => {
+browserTest("an invalid file can be corrected in the web app", async ({ visit }) => {
   const { page, problems } = await visit("#/gallery");
   const file = { name: "mine.yaml", mimeType: "text/yaml", buffer: Buffer.from(broken) };
   await page.locator("input[type=file]").first().setInputFiles(file);

@@ -23,7 +23,7 @@ const file = (name: string, text: string): { name: string; mimeType: string; buf
 });
 
 browserTest(
-  "a recorded history opens at its violation, can be looked into, shared, and saved as a report",
+  "a recorded history opens at its violation, and can be inspected, shared and saved as a report",
   async ({ openPage, visit }) => {
     const { page, problems } = await visit("#/gallery");
     await page.locator("input[type=file]").first().setInputFiles(file("h.jsonl", history));
@@ -65,7 +65,7 @@ browserTest(
   },
 );
 
-browserTest("files of which each client has its own are one history", async ({ visit }) => {
+browserTest("combines per-client files into one history", async ({ visit }) => {
   const { page } = await visit("#/history");
   const operation = (ClientId: number, Input: object, Call: number, Output: object | null): string =>
     JSON.stringify({ ClientId, Input, Call, Output, Return: Call + 5 });
@@ -78,7 +78,7 @@ browserTest("files of which each client has its own are one history", async ({ v
   await page.getByText("2 operations of 2 processes").waitFor();
 });
 
-browserTest("a history that cannot be read is told with its line", async ({ visit }) => {
+browserTest("reports the line of an error in a history", async ({ visit }) => {
   const { page } = await visit("#/history");
   await page.getByRole("textbox", { name: "Or paste it" }).fill(`${history}\n${history.split("\n")[1]!}`);
   await page.getByRole("button", { name: "Check", exact: true }).click();

@@ -1,4 +1,4 @@
-/** The page around the frame: it keeps what it hears. */
+/** Returns the HTML of a host page that embeds the app and records the messages that it receives. */
 export const hostPage = (source: string): string => `<!doctype html><html lang="en"><title>host</title>
   <link rel="icon" href="data:,">
   <style>body { margin: 0 } iframe { border: 0; width: 100vw; height: 100vh }</style>

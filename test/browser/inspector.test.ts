@@ -23,18 +23,18 @@ const textOf = async (page: Page): Promise<string> =>
     .textContent()
     .catch(() => "")) ?? "";
 
-/** Waits until the state before and after the selected event is told. */
+/** Waits until the inspector shows the state before and after the selected event. */
 const changed = (page: Page, like: RegExp): Promise<void> =>
   inspector(page).locator(".changes").filter({ hasText: like }).waitFor();
 
-browserTest("what the inspector names leads to its moment and selects it", async ({ visit }) => {
+browserTest("links in the inspector select their target and move the playhead to it", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await predict(page);
   await scrubTo(page, 0.45);
   const head = inspector(page).getByRole("heading", { level: 2 }).first();
 
-  // A log entry: to where it was appended, and to its commit.
+  // Follow a log entry to its append and to its commit.
   await nodeButton(page, "n4").click();
   await inspector(page)
     .getByRole("button", { name: /^Entry\s+3\b/ })
@@ -48,11 +48,11 @@ browserTest("what the inspector names leads to its moment and selects it", async
   await changed(page, /commitIndex.*2.*3/);
   const committed = await clock(page);
 
-  // A cause of it.
+  // Follow one of its causes.
   await inspector(page).locator(".why button").nth(1).click();
   await until("the cause is earlier", async () => (await clock(page)) < committed);
 
-  // A timer that will fire.
+  // Follow a pending timer.
   await nodeButton(page, "n4").click();
   await inspector(page)
     .getByRole("button", { name: /^heartbeat fires at/ })
@@ -60,7 +60,7 @@ browserTest("what the inspector names leads to its moment and selects it", async
   await until("it fires", async () => (await head.textContent())?.startsWith("Event") === true);
   expect(await inspector(page).locator(".event-text").textContent()).toBe("n4: the heartbeat timer fires");
 
-  // One event of the node on and back: the selection goes along.
+  // Step to the node's next event and back. The selection follows.
   const fires = await head.textContent();
   await button(page, "Next event of n4").click();
   await until("the next one is shown", async () => (await head.textContent()) !== fires);
@@ -68,7 +68,7 @@ browserTest("what the inspector names leads to its moment and selects it", async
   await page.keyboard.press("Shift+ArrowLeft");
   await until("and the one before", async () => (await head.textContent()) === fires);
 
-  // A message that it sends, on its way; and what ends its flight.
+  // Follow a message that it sends, then follow the message to its delivery.
   await inspector(page)
     .getByRole("button", { name: /^AppendEntries to n5/ })
     .click();
@@ -76,7 +76,7 @@ browserTest("what the inspector names leads to its moment and selects it", async
   await button(page, "To where it arrives").click();
   await until("it arrives", async () => (await textOf(page)).startsWith("n5 receives AppendEntries from n4"));
 
-  // The link between two sides of the partition.
+  // Inspect a link that crosses the partition.
   await nodeButton(page, "n1").click();
   await inspector(page)
     .getByRole("group", { name: "Links of n1" })
@@ -93,7 +93,7 @@ browserTest("what the inspector names leads to its moment and selects it", async
 });
 
 browserTest(
-  "an operation's call and its answer, a row of events and a point of a chart lead there",
+  "navigates from an operation's invocation and completion, an event row and a chart point",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await opened(page);
@@ -119,7 +119,7 @@ browserTest(
       .getByRole("heading", { name: /^Event / })
       .waitFor();
 
-    // By keyboard: to the bin with the slowest operation, and to it.
+    // Use the keyboard to reach the bin with the slowest operation, then open that operation.
     await page.getByRole("tab", { name: "Charts" }).click();
     const latency = page.getByRole("slider", { name: "Latency of operations: events" });
     await latency.focus();
@@ -131,7 +131,7 @@ browserTest(
     const said = await inspector(page).locator(".facts").first().textContent();
     expect(said).toMatch(/after [1-9][\d.]* s/);
 
-    // By pointer, and in words.
+    // Repeat with the pointer, and with the table view.
     const at = await clock(page);
     await page
       .locator(".chart-plot")
@@ -145,14 +145,14 @@ browserTest(
   },
 );
 
-browserTest('claims are true or false: nobody reads that "not linearizable" is valid', async ({ visit }) => {
+browserTest("labels claims true or false, so that \"not linearizable\" is never shown as valid", async ({ visit }) => {
   const { page } = await visit("#/run/consensus/lease-read");
   await opened(page);
   await predict(page);
   const claims = inspector(page).locator(".claims .verdict");
   await claims.first().waitFor();
   for (const word of await claims.allTextContents()) expect(["true", "false", "unknown"]).toContain(word);
-  // A witness leads to the operation.
+  // A witness links to its operation.
   const witness = inspector(page).locator(".evidence .textual");
   await witness.last().click();
   await inspector(page).getByRole("button", { name: "To its invocation" }).waitFor();

@@ -1,21 +1,24 @@
 import type { Locator, Page } from "playwright-core";
 
-/** The clock over the stage, seconds. */
+/** Returns the time on the clock above the topology view, in seconds. */
 export const clock = (page: Page): Promise<number> =>
   page
     .getByTestId("clock")
     .textContent()
     .then((text) => Number(text?.replace(" ", "")));
 
-/** A guard against waiting for ever, not a measurement: a busy machine takes its time. */
+/** Timeout that guards against hangs. It is generous because a busy machine can be very slow. */
 export const LONGEST_WAIT_MS = 180_000;
 
 const POLL_MS = 50;
 
-/** The first visitor's run at its start, without its opening. */
+/** The landing page's run at its start, without the intro. */
 export const landing = "#/run/consensus/leader-partition?select=n1";
 
-/** Waits until the page says so, or shows what it says instead. It asks less and less often: each time costs both sides. */
+/**
+ * Polls until `holds` returns true, and throws on timeout. The interval backs off, because each poll costs time in both
+ * the test and the browser.
+ */
 export async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + LONGEST_WAIT_MS;
   for (let pauseMs = POLL_MS; !(await holds()); pauseMs = Math.min(pauseMs * 1.2, 500)) {
@@ -24,24 +27,33 @@ export async function until(what: string, holds: () => Promise<boolean>): Promis
   }
 }
 
-/** What closes gives the focus back a moment later. */
+/** Returns whether an element has focus. Poll this, because a closing dialog restores focus asynchronously. */
 export function isFocused(element: Locator): Promise<boolean> {
   return element.evaluate((one) => one === document.activeElement);
 }
 
-/** Closes a dialog or a menu. It gives the focus back in a task of its own: the next key would go elsewhere before that. */
+/**
+ * Closes a dialog or menu and waits for the task that restores focus. Otherwise the next key could go to the wrong
+ * element.
+ */
 export async function escape(page: Page): Promise<void> {
   await page.keyboard.press("Escape");
   await page.evaluate(() => new Promise((resolve) => setTimeout(resolve)));
 }
 
-/** To the gallery, and waits until it is there: a file that comes earlier is given to a page that is being left. */
+/**
+ * Navigates to the gallery and waits for it to render. Otherwise a file could be passed to the input of the outgoing
+ * page.
+ */
 export async function toGallery(page: Page): Promise<void> {
   await page.goto(page.url().replace(/#.*|$/, "#/gallery"));
   await page.getByRole("link", { name: "Run it" }).waitFor();
 }
 
-/** Clicks a button if it is there, all within the page: what it stops may be over before a click of the driver's comes. */
+/**
+ * Clicks a button if it exists. Runs inside the page, because the work that the button stops may finish before a click
+ * from the driver arrives.
+ */
 export function clickIfThere(page: Page, words: string): Promise<boolean> {
   return page.evaluate((wanted) => {
     const found = [...document.querySelectorAll("button")].find(({ textContent }) => textContent === wanted);
@@ -50,21 +62,25 @@ export function clickIfThere(page: Page, words: string): Promise<boolean> {
   }, words);
 }
 
-/** Clicks a button as soon as it is there. */
+/** Clicks a button as soon as it appears. */
 export const clickAtOnce = (page: Page, words: string): Promise<void> =>
   until(`${words} is clicked`, () => clickIfThere(page, words));
 
-/** At a thousandth of a run's own speed playing ends in no test, however slow the machine is. */
+/**
+ * Sets playback to a thousandth of real time, so that it cannot reach the end during a test, even on a slow machine.
+ */
 export async function playSlowly(page: Page): Promise<void> {
   await page.getByRole("slider", { name: "Speed" }).press("Home");
 }
 
-/** Waits for a run, computed to its end: before that, keys and clicks lead only as far as the engine has come. */
+/** Waits until the run is fully computed. Before that, navigation is limited to the computed part. */
 export async function opened(page: Page): Promise<void> {
   await computed(page);
 }
 
-/** The fingerprint of the run on the page, once it is computed; `not` waits for another one. */
+/**
+ * Waits until the run is computed and returns its fingerprint. If `not` is given, waits for a different fingerprint.
+ */
 export async function computed(page: Page, not = ""): Promise<string> {
   const shown = await page.waitForFunction(
     (other) => {
@@ -77,7 +93,7 @@ export async function computed(page: Page, not = ""): Promise<string> {
   return (await shown.jsonValue()) as string;
 }
 
-/** Clicks on the timeline at a share of the run, again if the timeline moved away under the pointer. */
+/** Clicks the timeline at a fraction of the run, retrying if the layout shifts under the pointer. */
 export async function scrubTo(page: Page, share: number): Promise<void> {
   await until(`the playhead is at ${share} of the run`, async () => {
     const at = await page.evaluate(placeOnTimeline, share);
@@ -91,7 +107,10 @@ export async function scrubTo(page: Page, share: number): Promise<void> {
   });
 }
 
-/** In the page: where its line has a share of the run; undefined as long as there is no line. */
+/**
+ * Runs in the page. Returns the timeline coordinates for a fraction of the run, or undefined if the timeline is not
+ * rendered yet.
+ */
 function placeOnTimeline(share: number): [x: number, y: number] | undefined {
   const timeline = document.querySelector(".timeline");
   const [from, to] = [".computed", ".to-compute"].map((name) => timeline?.querySelector(`line${name}`));
@@ -103,7 +122,7 @@ function placeOnTimeline(share: number): [x: number, y: number] | undefined {
   return [x + left! + (right! - left!) * share, y + line!];
 }
 
-/** Waits until the page shows what the pointer did: browsers and React put moves off until the next frame. */
+/** Waits until pointer input is rendered. Browsers and React defer move events until the next frame. */
 export async function drawn(page: Page): Promise<void> {
   await page.evaluate(
     () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))),
@@ -111,8 +130,8 @@ export async function drawn(page: Page): Promise<void> {
 }
 
 /**
- * Commits to the first prediction, or passes over one that is asked later: verdicts are withheld until then. The run
- * stands still afterwards, explained. It would play on for a minute, and be drawn anew all the while.
+ * Submits the first prediction, or skips a later question, because verdicts are hidden until then. Then pauses the run
+ * and shows the explanation; otherwise playback would continue to redraw for a minute.
  */
 export async function predict(page: Page): Promise<void> {
   await until("the lesson's panel is fetched", async () => (await page.locator("p.lesson").count()) === 0);
@@ -127,14 +146,17 @@ export async function predict(page: Page): Promise<void> {
   await clickIfThere(page, "Explain it now");
 }
 
-/** The inspector's button that selects a node. */
+/** Returns the inspector's button that selects a node. */
 export function nodeButton(page: Page, name: string): Locator {
   return page
     .getByRole("group", { name: "Nodes", exact: true })
     .getByRole("button", { name: new RegExp(`^${name}\\b`) });
 }
 
-/** What the dialog says of the computed run at the playhead: command, seed, fingerprint, state. Closes it again. */
+/**
+ * Returns the run details from the share dialog (command, seed, fingerprint and state hash at the playhead), then
+ * closes the dialog.
+ */
 export async function sharedFacts(page: Page): Promise<string> {
   await computed(page);
   const dialog = await openShare(page);
@@ -143,13 +165,13 @@ export async function sharedFacts(page: Page): Promise<string> {
   return facts;
 }
 
-/** Chooses what the header keeps behind one word. */
+/** Selects an item from the header's More menu. */
 export async function pageTool(page: Page, name: string): Promise<void> {
   await page.getByRole("button", { name: "More", exact: true }).click();
   await page.getByRole("button", { name, exact: true }).click();
 }
 
-/** Opens the dialog and waits until it has a link or says that there is none. */
+/** Opens the share dialog and waits until it shows a link or explains why there is none. */
 export async function openShare(page: Page): Promise<Locator> {
   await page.getByRole("button", { name: "Share" }).click();
   const dialog = page.getByRole("dialog", { name: "Share and save this run" });
@@ -160,11 +182,11 @@ export async function openShare(page: Page): Promise<Locator> {
 export const timeline = (page: Page): Locator => page.getByRole("slider", { name: "Time in the run" });
 export const inspector = (page: Page): Locator => page.getByRole("complementary", { name: "Inspector" });
 
-/** Waits until the clock stands at a time, s. */
+/** Waits until the clock shows the given time, in seconds. */
 export const stands = (page: Page, at: number): Promise<void> =>
   until(`the clock stands at ${at}`, async () => Math.abs((await clock(page)) - at) < 0.0011);
 
-/** Puts the editor's cursor behind the first visible `text`, and waits until the editor was told. */
+/** Places the editor's cursor after the first visible `text`, and waits for the selection change event. */
 export async function goBehind(page: Page, text: string): Promise<void> {
   await page.locator(".cm-content").focus();
   await page.evaluate(async (wanted) => {
@@ -188,7 +210,10 @@ export async function goBehind(page: Page, text: string): Promise<void> {
   }, text);
 }
 
-/** Opens the faults of a mark on the stage: the first press selects it, the next opens its menu. */
+/**
+ * Opens the fault menu of an element in the topology view. The first click selects the element, and the second opens
+ * the menu.
+ */
 export async function openFaults(mark: Locator): Promise<void> {
   const isSelected = async (): Promise<boolean> => (await mark.getAttribute("aria-haspopup")) === "menu";
   if (!(await isSelected())) {

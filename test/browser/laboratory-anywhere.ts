@@ -8,8 +8,8 @@ import { until } from "./lab-steps.ts";
 import { serveStatic } from "./static-server.ts";
 
 /**
- * The delivered page behind a script that collects complaints: W3C WebDriver tells of none, and what is loaded after
- * the page has begun would miss the first.
+ * A copy of the built page with a leading script that collects errors. W3C WebDriver does not report errors, and a
+ * script injected later would miss the first ones.
  */
 const fileName = "collects-complaints.html";
 const collector = `<script>
@@ -20,7 +20,9 @@ const collector = `<script>
   addEventListener("error", onError, { capture: true });
 </script>`;
 
-/** The laboratory in one more browser, whose tab is `page`: each test goes on where the one before it ended. */
+/**
+ * Defines the run page tests for one browser. Each test continues from the state that the previous one left in `page`.
+ */
 export function testLaboratory(name: string, page: () => DrivenPage): void {
   beforeAll(async () => {
     const html = readFileSync(`${inject("pageFolder")}/index.html`, "utf8");
@@ -35,7 +37,7 @@ export function testLaboratory(name: string, page: () => DrivenPage): void {
   const clock = async (): Promise<number> =>
     Number((await text("[data-testid=clock]")).replaceAll(/[^0-9.]/g, ""));
 
-  test("it plays by itself, and is drawn", async () => {
+  test("plays automatically and renders", async () => {
     await until("a run is computed", async () =>
       /^[0-9a-f]{16}$/.test(await text("[data-testid=fingerprint]")),
     );
@@ -48,7 +50,7 @@ export function testLaboratory(name: string, page: () => DrivenPage): void {
     if (isThorough) writeFileSync(`dist/screenshots/page-in-${name}.png`, await page().screenshot());
   });
 
-  test("it stops, steps and goes on by clicks", async () => {
+  test("pauses, steps and resumes on click", async () => {
     await page().click("[aria-label='To the start']");
     await page().evaluate(slowest);
     await page().click("[aria-label=Play]");
@@ -63,8 +65,8 @@ export function testLaboratory(name: string, page: () => DrivenPage): void {
     expect(await text("[data-testid=clock]")).toMatch(/^\d/);
   });
 
-  test("a fault can be injected", async () => {
-    // Which ends the playing as well.
+  test("injects a fault", async () => {
+    // This also pauses playback.
     await page().click("[aria-label='To the next key event']");
     const before = await text("[data-testid=fingerprint]");
     // The first click selects the node, unless it is selected already.
@@ -88,7 +90,7 @@ export function testLaboratory(name: string, page: () => DrivenPage): void {
     );
   });
 
-  test("its address opens the same branch at the same moment", async () => {
+  test("restores the same branch and time from its URL", async () => {
     const hash = (): Promise<string> => page().evaluate("location.hash") as Promise<string>;
     await until("the address holds the branch and its state", async () => {
       const now = await hash();
@@ -102,17 +104,17 @@ export function testLaboratory(name: string, page: () => DrivenPage): void {
     await until("the gallery", async () => (await text(".gallery-first h1")) !== "");
     await page().evaluate(`void (location.hash = ${JSON.stringify(address)})`);
     await until("the same again", async () => JSON.stringify(await shown()) === JSON.stringify(before));
-    // What was computed is what the link says, to the digest of the state.
+    // No notice means that the recomputed state matches the hash in the link.
     expect(await text(".notices")).toBe("");
   });
 
-  test("nothing was complained about", async () => {
+  test("logs no errors or warnings", async () => {
     expect(await page().evaluate("complaints")).toEqual([]);
     await page().evaluate("void console.error('planted')");
     expect(await page().evaluate("complaints")).toEqual(["error: planted"]);
   });
 
-  test("it computes in another page's frame that has no origin", async () => {
+  test("computes the run in a sandboxed frame with an opaque origin", async () => {
     const frame = hostPage("/lightcone/?embed=1#/run/consensus/first-election");
     const server = await serveStatic(inject("pageFolder"), "/lightcone/", { "/": frame });
     onTestFinished(() => server.close());
@@ -124,7 +126,7 @@ export function testLaboratory(name: string, page: () => DrivenPage): void {
   });
 }
 
-/** Sets the speed that no run comes to its end with while a test looks at it. */
+/** Script that selects the slowest playback speed, so that no run ends during a test. */
 const slowest = `(() => {
   const slider = document.querySelector("[aria-label=Speed]");
   // React passes over what is set by its own property.
@@ -132,7 +134,7 @@ const slowest = `(() => {
   slider.dispatchEvent(new Event("input", { bubbles: true }));
 })()`;
 
-/** Whether the diagram's canvas has more than its paper on it. */
+/** Script that returns whether the diagram's canvas shows more than its background. */
 const inksOfDiagram = `(() => {
   const canvas = document.querySelector("canvas");
   const { data } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);

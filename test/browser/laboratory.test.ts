@@ -4,7 +4,7 @@ import { isThorough } from "../thorough.ts";
 import { browserTest, screenshot } from "./browser.ts";
 import { clickAtOnce, opened, until } from "./lab-steps.ts";
 
-browserTest("the matrix computes every cell as Node does, and a cell opens its run", async ({ visit }) => {
+browserTest("the matrix computes the same result as Node, and a cell opens its run", async ({ visit }) => {
   const { page, problems } = await visit("#/matrix");
   const all = MATRIX_STORES.length * MATRIX_FAULTS.length;
   if (isThorough) await page.getByText(`${all} of ${all} runs, all computed`).waitFor();
@@ -26,7 +26,7 @@ browserTest("the matrix computes every cell as Node does, and a cell opens its r
 });
 
 browserTest(
-  "the matrix can be cancelled, and begins anew under another seed, which its address holds",
+  "the matrix can be canceled and restarted with another seed, which is stored in the URL",
   async ({ visit }) => {
     const { page, problems } = await visit("#/matrix?seed=3");
     await clickAtOnce(page, "Cancel");
@@ -40,7 +40,7 @@ browserTest(
 );
 
 browserTest(
-  "a history is found, drawn and explained; as a question it hides its answer",
+  "finds, draws and explains a history, and hides the answer in an exam question",
   async ({ visit }) => {
     const { page, problems } = await visit("#/find");
     const drawing = page.getByRole("img", { name: /^Witness: / });

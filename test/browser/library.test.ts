@@ -25,7 +25,7 @@ async function crashAt(page: Page, share: number): Promise<void> {
 }
 
 browserTest(
-  "a run is kept under a name, listed, opened at its state, renamed, deleted and put back",
+  "saves, lists, opens, renames, deletes and restores a named run",
   async ({ visit }) => {
     const { page, problems } = await visit(election);
     await opened(page);
@@ -72,14 +72,14 @@ browserTest(
   },
 );
 
-browserTest("edited work is offered again after its tab was lost, until it is kept", async ({ openPage }) => {
+browserTest("offers unsaved work after its tab is closed, until it is saved", async ({ openPage }) => {
   const { page, problems } = await openPage(election, calm);
   await opened(page);
   await crashAt(page, 0.6);
   const facts = await sharedFacts(page);
   await until("the address follows", async () => Promise.resolve(page.url().includes("#/x/")));
   const base = page.url().replace(/#.*/, "");
-  // Another tab of the same browser; the first is gone without a word.
+  // Open another tab in the same browser, and close the first without warning.
   const next = await page.context().newPage();
   await page.close();
   await next.goto(base);
@@ -87,7 +87,7 @@ browserTest("edited work is offered again after its tab was lost, until it is ke
   await next.getByRole("button", { name: "Continue", exact: true }).click();
   await next.getByRole("heading", { level: 1, name: "First election" }).waitFor();
   await until("the same state", async () => (await sharedFacts(next)) === facts);
-  // Told once: from then on it is in the gallery.
+  // The prompt appears only once. After that, the run is listed in the gallery.
   await next.goto(base);
   await opened(next);
   await next.waitForTimeout(500);
@@ -107,9 +107,9 @@ browserTest("edited work is offered again after its tab was lost, until it is ke
 });
 
 browserTest(
-  "a browser that keeps nothing, or is full, says so, and everything else works",
+  "reports unavailable or full browser storage and keeps working",
   async ({ openPage }) => {
-    // A picture beside the page: the browser refuses before the page is there.
+    // Start from an image, so that storage can be stubbed before the app loads.
     const { page, problems } = await openPage("icon.svg", calm);
     await page.addInitScript(() => {
       const { open } = IDBFactory.prototype;
@@ -140,7 +140,7 @@ browserTest(
 );
 
 browserTest(
-  "a trace that Lightcone exported opens as the run it is of; a stranger's says why not",
+  "opens an exported trace as its run, and explains why a foreign trace cannot be opened",
   async ({ visit }) => {
     const { page, problems } = await visit(election);
     await opened(page);
@@ -156,7 +156,7 @@ browserTest(
     await input.setInputFiles({ name: "trace.json", mimeType: "application/json", buffer });
     await opened(page);
     expect(await computed(page)).toBe(fingerprint);
-    // The address has taken in the first file by then.
+    // Wait until the URL reflects the first file.
     await page.waitForURL(/#\/x\//);
     const foreign = Buffer.from('{"traceEvents":[{"ph":"X","ts":1,"pid":1,"tid":1,"name":"a"}]}');
     await page

@@ -24,7 +24,7 @@ import {
 
 const election = "#/run/consensus/first-election";
 
-/** The address follows when the page has been still for a while. */
+/** Waits until the URL matches. It is updated only after the app has been idle for a while. */
 const addressIs = (page: Page, like: RegExp): Promise<void> =>
   until(`the address is like ${like}`, async () => Promise.resolve(like.test(fragment(page))));
 
@@ -37,7 +37,7 @@ async function crash(page: Page, node: number): Promise<void> {
 const pack = (json: unknown): string => `#/x/${deflateRawSync(JSON.stringify(json)).toString("base64url")}`;
 
 browserTest(
-  "reloading an edited run brings back its branches, also beside each other, the event, what is selected, and the same state",
+  "reloading an edited run restores its branches, comparison, event, selection and state",
   async ({ visit }) => {
     const { page, problems } = await visit(election);
     await opened(page);
@@ -86,7 +86,7 @@ browserTest(
 );
 
 browserTest(
-  "without an edit the address stays readable, here and in the Share dialog, and no history grows",
+  "an unedited run has a readable URL, also in the Share dialog, and adds no history entries",
   async ({ visit }) => {
     const { page, problems } = await visit(election);
     await opened(page);
@@ -113,7 +113,7 @@ browserTest(
     await until("the focus is back", () => isFocused(page.getByRole("button", { name: "Share" })));
 
     await predict(page);
-    // Which pauses, too.
+    // This also pauses playback.
     await page.getByRole("button", { name: "To the start" }).click();
     await scrubTo(page, 0.5);
     await nodeButton(page, "n4").click();
@@ -123,7 +123,7 @@ browserTest(
     await opened(page);
     await until("the same time", async () => (await clock(page)) === at);
     expect(await page.locator(".inspector").textContent()).toContain("n4");
-    // What the reader predicted is not asked again; it is no part of the link.
+    // The prediction is not part of the link, but the question is not asked again.
     await page.locator(".predict").waitFor();
     expect(await page.getByRole("button", { name: "Commit and watch" }).count()).toBe(0);
     expect(problems).toEqual([]);
@@ -207,7 +207,7 @@ browserTest("version 1 links and pasted text run like their version 2 equivalent
 });
 
 browserTest(
-  "a link that cannot be opened says why; another engine's opens with a notice",
+  "explains why a link cannot be opened, and opens a link from another engine version with a notice",
   async ({ visit }) => {
     const { page, problems } = await visit(election);
     await opened(page);
@@ -255,7 +255,7 @@ browserTest(
 );
 
 browserTest(
-  "a run that is too long for a link is offered as a file, which opens again",
+  "offers a run that is too long for a link as a file that can be opened again",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await opened(page);
@@ -277,7 +277,7 @@ browserTest(
     expect(saved.suggestedFilename()).toBe("long.crash-n3-at-0.6-s.seed-3.run.json");
     const path = await saved.path();
     await escape(page);
-    // The address names what the browser keeps: a reload finds it.
+    // The URL refers to a copy in browser storage, so a reload restores the run.
     await until("it is kept", async () => Promise.resolve(fragment(page).startsWith("#/kept/")));
     await page.reload();
     await opened(page);
@@ -295,7 +295,7 @@ browserTest(
   },
 );
 
-browserTest("a file is in the address while it plays, and survives a reload", async ({ visit }) => {
+browserTest("stores an opened file in the URL during playback, so that it survives a reload", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await page.emulateMedia({ reducedMotion: "no-preference" });
@@ -318,7 +318,7 @@ predict: { question: "Does it keep up?", at: 990s, choices: ["yes", "no"], answe
   expect(problems).toEqual([]);
 });
 
-browserTest("an edit is in the address at once, also while the run plays", async ({ visit }) => {
+browserTest("stores an edit in the URL immediately, even during playback", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await playSlowly(page);

@@ -1,23 +1,23 @@
 import type { Browser, Page } from "playwright-core";
 
-/** One task of a page's main thread: from one turn of its event loop to the next. */
+/** One task on a page's main thread: a single turn of its event loop. */
 export interface Task {
-  /** Of the clock on the wall, ms; `startMs` counts from the machine's start. */
+  /** Wall-clock start and duration, in milliseconds. `startMs` is measured from system boot. */
   readonly startMs: number;
   readonly wallMs: number;
-  /** What the processor spent on it, ms: a machine that is busy with others makes it no longer. */
+  /** CPU time in milliseconds, which does not grow on a busy machine. */
   readonly cpuMs: number;
-  /** Its longest parts, for people: `FunctionCall 41 ms session.worker-….js:12`. */
+  /** Descriptions of the task's longest parts, such as `FunctionCall 41 ms session.worker-….js:12`. */
   readonly parts: readonly string[];
 }
 
 export interface MainThread {
   readonly tasks: readonly Task[];
-  /** When each animation frame began, in the clock of the tasks. */
+  /** The start time of each animation frame, on the same clock as the tasks. */
   readonly frameStartsMs: readonly number[];
 }
 
-/** What the page's main thread does while `work` lasts, by the browser's own trace. */
+/** Records the activity of the page's main thread during `work`, using the browser's tracing. */
 export async function mainThreadWhile(
   browser: Browser,
   page: Page,
@@ -35,7 +35,7 @@ export async function mainThreadWhile(
   return readMainThread(traceEvents);
 }
 
-/** What the trace says of an event; times in µs, `tdur` of the thread's own clock. */
+/** A Chrome trace event. Times are in microseconds, and `tdur` is measured on the thread's CPU clock. */
 interface TraceEvent {
   readonly name: string;
   readonly ph: string;

@@ -11,7 +11,7 @@ import { escape, clickAtOnce, clock, opened, stands, until } from "./lab-steps.t
 const name = "known-bad/causal-no-dependencies";
 const WORDS = { valid: "holds", invalid: "violated" };
 
-test("the verdicts' panel leads to the map, lit as the checkers judge the same run in Node", async ({
+test("the verdict panel links to the consistency map, which shows the same verdicts as Node", async ({
   visit,
 }) => {
   const { page, problems } = await visit(`#/run/${name}`);
@@ -28,7 +28,7 @@ test("the verdicts' panel leads to the map, lit as the checkers judge the same r
   expect(problems).toEqual([]);
 });
 
-test("arrows lead from model to model, Enter chooses, and the panel tells of the chosen one", async ({
+test("arrow keys move between models, and Enter shows the selected model in the panel", async ({
   visit,
 }) => {
   const { page, problems } = await visit(`#/run/${name}?models=linearizable`);
@@ -44,7 +44,7 @@ test("arrows lead from model to model, Enter chooses, and the panel tells of the
   expect(problems).toEqual([]);
 });
 
-test("the smallest witness is drawn, can be copied, and leads to its moment and back", async ({ visit }) => {
+test("draws and copies the smallest witness, and navigates to it in the run and back", async ({ visit }) => {
   const { page, problems } = await visit(`#/run/${name}?models=writes-follow-reads`);
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await judged(page);
@@ -73,7 +73,7 @@ test("the smallest witness is drawn, can be copied, and leads to its moment and 
   expect(problems).toEqual([]);
 });
 
-test("Escape and the browser's Back lead to the laboratory as it was left", async ({ visit }) => {
+test("Escape and the browser's Back button restore the run page", async ({ visit }) => {
   const { page, problems } = await visit(`#/run/${name}?at=0.2s`);
   await opened(page);
   await stands(page, 0.2);
@@ -88,7 +88,7 @@ test("Escape and the browser's Back lead to the laboratory as it was left", asyn
   expect(problems).toEqual([]);
 });
 
-test("nothing is lit before the reader has predicted", async ({ visit }) => {
+test("hides verdicts until the user has made a prediction", async ({ visit }) => {
   const { page } = await visit("#/run/consensus/leader-partition?models=");
   await page.getByRole("button", { name: "Show them now" }).waitFor();
   expect(await page.locator(".map-model.holds, .map-model.violated").count()).toBe(0);
@@ -96,7 +96,7 @@ test("nothing is lit before the reader has predicted", async ({ visit }) => {
   await until("it is lit", async () => (await page.locator(".map-model.holds").count()) > 0);
 });
 
-test("judging a long history says how far it is, and ends when it is cancelled", async ({ visit }) => {
+test("shows progress while checking a long history, and stops when canceled", async ({ visit }) => {
   const set = "set=workload.rate=4000/s&set=cluster.options.reads=local";
   const { page, problems } = await visit(`#/run/consensus/minority-partition?${set}&models=`);
   const progress = page.locator(".map-progress");
@@ -110,7 +110,7 @@ test("judging a long history says how far it is, and ends when it is cancelled",
   expect(problems).toEqual([]);
 });
 
-test("on a phone the models are a list, and the chosen one tells of itself in its place", async ({
+test("on a phone, the models form a list and the selected one expands in place", async ({
   visit,
 }) => {
   const { page, problems } = await visit(`#/run/${name}?models=causal`, {
@@ -137,7 +137,7 @@ async function openMap(page: Page): Promise<void> {
 const heading = (page: Page): Locator =>
   page.getByRole("heading", { name: "Consistency models that this run satisfies" });
 
-/** Waits until all models of the run's family are judged. */
+/** Waits until all consistency models that apply to the run are checked. */
 function judged(page: Page): Promise<void> {
   return until("the models are judged", async () => {
     const text =
@@ -166,7 +166,7 @@ async function expectLit(page: Page, title: string, words: string): Promise<void
 const focused = (page: Page): Promise<string | undefined> =>
   page.evaluate(() => (document.activeElement as HTMLElement).dataset["model"]);
 
-/** What the engine itself knows of the scenario, title by title. */
+/** Returns the title and verdict of each consistency model, as computed in Node. */
 function verdictsInNode(): [string, string][] {
   const file = `scenarios/${name}.yaml`;
   const parsed = parseScenario(readFileSync(file, "utf8"), file);

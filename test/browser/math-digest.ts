@@ -3,8 +3,8 @@ import { createDigest, exp, formatDigest, ln, mixValue, pow } from "../../src/ba
 const ARGUMENTS = 20_000;
 
 /**
- * All bits of what the engine's logarithm, exponential and power give for many arguments: 16 hexadecimal digits. A
- * scenario's times are whole µs, so its fingerprint seldom shows a last bit that differs.
+ * Returns a 16-digit hexadecimal digest of the exact results of the engine's `ln`, `exp` and `pow` for many arguments.
+ * Scenario times are whole microseconds, so a fingerprint rarely reveals a difference in the last bit.
  */
 export function mathDigest(): string {
   const digest = createDigest();

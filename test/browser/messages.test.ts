@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { clock, computed, inspector, opened } from "./lab-steps.ts";
 
-browserTest("a message is followed from its client to each place where it took effect", async ({ visit }) => {
+browserTest("traces a message from its client to every node that processed it", async ({ visit }) => {
   const { page, problems } = await visit("#/run/messages/duplicate-delivery?at=7.2s");
   await opened(page);
   await computed(page);
@@ -24,7 +24,7 @@ browserTest("a message is followed from its client to each place where it took e
   ]);
   await hops.nth(3).click();
   expect(await clock(page)).toBeGreaterThan(7);
-  // The list stays for the next one.
+  // The list stays open so that another hop can be selected.
   expect(await hops.nth(3).getAttribute("aria-current")).toBe("true");
   await inspector(page).getByText("Requests for k2 until then").click();
   await inspector(page).getByRole("list", { name: "Requests for k2" }).getByRole("button").first().waitFor();

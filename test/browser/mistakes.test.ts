@@ -8,7 +8,7 @@ const address = "#/mistake/database-1";
 const panelOf = (page: Page): Locator => page.getByRole("complementary", { name: "Find the bug" });
 
 browserTest(
-  "on a phone the task comes first, and a violated check leads back to the question",
+  "on a phone, the exercise is shown first, and a violated check links back to the question",
   async ({ visit }) => {
     const { page, problems } = await visit(address, { viewport: { width: 390, height: 844 } });
     await panelOf(page).getByText("No check is violated").waitFor();
@@ -23,7 +23,7 @@ browserTest(
 );
 
 browserTest(
-  "a mistake is found: faults violate a check, the page asks, explains, and ticks it in the gallery",
+  "completes an exercise: injects faults, answers the question and marks it as solved in the gallery",
   async ({ visit }) => {
     const { page, problems } = await visit(address);
     const panel = panelOf(page);
@@ -54,7 +54,7 @@ browserTest(
   },
 );
 
-/** Between the client's answer and the end of the disk's sync. */
+/** Crashes n1 after its response to the client but before its fsync completes, then restarts it. */
 async function losePower(page: Page): Promise<void> {
   await opened(page);
   const first = await computed(page);

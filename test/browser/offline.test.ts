@@ -11,7 +11,10 @@ const pageFolder = inject("pageFolder");
 
 const worker = readFileSync(`${pageFolder}/sw.js`, "utf8");
 
-/** The service worker, which keeps these scenarios of the gallery: all of them are two hundred files, and take a browser long. */
+/**
+ * Returns a service worker that precaches only the given gallery scenarios. Caching all of them, about 200 files, is
+ * slow.
+ */
 function workerWith(scenarios: readonly string[]): string {
   const names = readdirSync("scenarios", { recursive: true, encoding: "utf8" }).map(
     (file) => parse(file).name,
@@ -23,7 +26,7 @@ function workerWith(scenarios: readonly string[]): string {
   );
 }
 
-/** The folder under a path that it knows nothing of, as on a host that it shares with others. */
+/** Serves the directory under an arbitrary base path, as on a shared host. */
 async function served(folder: string): Promise<StaticServer> {
   const server = await serveStatic(folder, "/some/deep/path/");
   onTestFinished(() => server.close());
@@ -38,13 +41,13 @@ function kept(page: Page): Promise<void> {
   );
 }
 
-test("whatever the page may load is kept for use without a network", () => {
+test("precaches every asset for offline use", () => {
   const loaded = readdirSync(`${pageFolder}/assets`).filter((file) => /\.(js|css|woff2)$/.test(file));
   expect(loaded.filter((file) => !worker.includes(`"assets/${file}"`))).toEqual([]);
 });
 
 browserTest(
-  "a newer version waits until the reader wants it; then everything works without a network, below any path",
+  "a new version waits for the user to reload, and the app then works offline under any base path",
   async ({ browser }) => {
     const folder = `${pageFolder}-newer`;
     cpSync(pageFolder, folder, { recursive: true });
@@ -97,14 +100,14 @@ browserTest(
     await escape(page);
     const lesson = page.locator(".lesson");
     await until("the lesson is there", async () => ((await lesson.textContent()) ?? "").length > 100);
-    // An address with `?embed=1` is the same page.
+    // A URL with `?embed=1` must resolve to the same cached page.
     await page.goto(`${url}?embed=1`);
     await page.locator("#root main").waitFor();
     expect(exceptions).toEqual([]);
   },
 );
 
-/** The web manifest and its pictures are there, whatever the path. */
+/** Asserts that the web manifest and its icons load under the base path. */
 async function expectManifest(page: Page): Promise<void> {
   const manifest = await page.evaluate(async () => {
     const link = document.querySelector<HTMLLinkElement>("link[rel=manifest]");

@@ -4,7 +4,7 @@ import { escape, clock, computed, goBehind, opened, openShare, until } from "./l
 import { fingerprintInNode, pageAsFile } from "./page-as-file.ts";
 
 browserTest(
-  "the page as a file has lessons, pictures, tables, the editor's help, and no link",
+  "the single-file app has lessons, previews, the matrix and editor completions, but no share link",
   async ({ openPage }) => {
     const address = await pageAsFile();
     const { page, problems } = await openPage(address, { reducedMotion: "reduce" });

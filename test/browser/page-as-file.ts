@@ -5,11 +5,14 @@ import { inject } from "vitest";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { asProduction } from "./as-production.ts";
 
-/** The address of the page as one file. `npm test` has built it beside the page; elsewhere whoever asks first builds it. */
+/**
+ * Returns the URL of the single-file build of the web app. `npm test` builds it in advance; otherwise the first caller
+ * does.
+ */
 export async function pageAsFile(): Promise<string> {
   const file = `${inject("pageFolder")}/lightcone.html`;
   if (!existsSync(file)) {
-    // Whole at once: another worker may ask meanwhile.
+    // Build elsewhere and rename atomically, because another worker may look for the file concurrently.
     const outDir = `${inject("pageFolder")}-${process.pid}`;
     await asProduction(() => build({ mode: "one-file", logLevel: "warn", build: { outDir } }));
     renameSync(`${outDir}/lightcone.html`, file);
@@ -18,7 +21,7 @@ export async function pageAsFile(): Promise<string> {
   return pathToFileURL(file).href;
 }
 
-/** Of the first lesson, which the page opens with. */
+/** Returns the fingerprint of the app's first lesson, computed in Node. */
 export function fingerprintInNode(): string {
   const file = "scenarios/consensus/leader-partition.yaml";
   const scenario = parseScenario(readFileSync(file, "utf8"), file);

@@ -18,7 +18,7 @@ import {
   landing,
 } from "./lab-steps.ts";
 
-/** What somebody who used the page stumbled over, each held by a test. */
+/** Regression tests for usability problems found in the web app. */
 
 const calm = { reducedMotion: "reduce" } as const;
 const phone = { ...calm, viewport: { width: 360, height: 740 } };
@@ -28,7 +28,7 @@ async function openText(page: Page, name: string, text: string): Promise<void> {
   await page.locator("input[type=file]").first().setInputFiles(file);
 }
 
-browserTest("the timeline is outlined for the keyboard, not for a click", async ({ visit }) => {
+browserTest("the timeline shows a focus outline for the keyboard but not for a click", async ({ visit }) => {
   const { page } = await visit(landing);
   await opened(page);
   const timeline = page.getByRole("slider", { name: "Time in the run" });
@@ -41,11 +41,11 @@ browserTest("the timeline is outlined for the keyboard, not for a click", async 
   await scrubTo(page, 0.3);
   expect(await outline()).toMatch(/^none/);
   await page.keyboard.press("ArrowRight");
-  // 2.5 px, which a screen of whole pixels rounds down.
+  // The outline is 2.5 px, which is rounded down to whole device pixels.
   expect(await outline()).toMatch(/^solid 2/);
 });
 
-browserTest("a disk's cell is told in words", async ({ visit }) => {
+browserTest("shows a value stored on disk as text rather than JSON", async ({ visit }) => {
   const { page } = await visit(landing);
   await opened(page);
   await scrubTo(page, 0.3);
@@ -57,7 +57,7 @@ browserTest("a disk's cell is told in words", async ({ visit }) => {
   expect(await panel.textContent()).not.toContain("{");
 });
 
-browserTest("an edited scenario is saved under the name that the command has", async ({ visit }) => {
+browserTest("downloads an edited scenario under the name that the reproduction command uses", async ({ visit }) => {
   const { page, problems } = await visit("#/run/consensus/first-election?seed=9");
   await opened(page);
   await scrubTo(page, 0.5);
@@ -82,7 +82,7 @@ browserTest("an edited scenario is saved under the name that the command has", a
   await escape(page);
   const text = readFileSync(await saved.path(), "utf8");
   expect(text).toContain("crash: n1");
-  // It would have to lie beside the file, or the command would not read it.
+  // The lesson is omitted, because the command would require its file next to the scenario.
   expect(text).not.toContain("lesson:");
   expect(text).toMatch(/^seed: 9\b/m);
   expect(await sharedFacts(page)).toContain(saved.suggestedFilename());
@@ -90,7 +90,7 @@ browserTest("an edited scenario is saved under the name that the command has", a
 });
 
 browserTest(
-  "another value of a parameter keeps time and faults, says what it was, and can be undone",
+  "changing a parameter preserves the time and faults, shows the old value, and can be undone",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await opened(page);
@@ -116,7 +116,7 @@ browserTest(
   },
 );
 
-browserTest("a title of the gallery is never cut at 1280 px", async ({ visit }) => {
+browserTest("gallery titles are not truncated at 1280 px", async ({ visit }) => {
   const { page } = await visit("#/gallery");
   const titleOf = (file: string): string =>
     /^title: (.*)/m.exec(readFileSync(`scenarios/consensus/${file}`, "utf8"))![1]!;
@@ -136,7 +136,7 @@ browserTest("a title of the gallery is never cut at 1280 px", async ({ visit }) 
 });
 
 browserTest(
-  "in a crowd only links in use are drawn, and nobody's name covers another's",
+  "draws only active links in a large cluster",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await opened(page);
@@ -153,7 +153,7 @@ browserTest(
 );
 
 browserTest(
-  "a phone shows all tabs, what clients asked, and what the header has no room for",
+  "a phone shows all tabs, client operations, and the links that do not fit in the header",
   async ({ visit }) => {
     const { page } = await visit(landing, phone);
     await opened(page);
@@ -170,7 +170,7 @@ browserTest(
   },
 );
 
-browserTest("a phone sets the speed by touch and by key", async ({ visit }) => {
+browserTest("sets the playback speed on a phone by touch and by keyboard", async ({ visit }) => {
   const { page } = await visit(landing, phone);
   await opened(page);
   const now = page.getByRole("button", { name: "Speed:" });
@@ -187,7 +187,7 @@ browserTest("a phone sets the speed by touch and by key", async ({ visit }) => {
   await slider.waitFor({ state: "hidden" });
 });
 
-thoroughTest("a phone compares with all tabs, a diagram to zoom, and fields that fit", async ({ visit }) => {
+thoroughTest("a comparison on a phone shows all tabs, a zoomable diagram and fields that fit", async ({ visit }) => {
   const { page } = await visit(landing, phone);
   await opened(page);
   await page.getByRole("tab", { name: "Run" }).click();
@@ -208,7 +208,7 @@ thoroughTest("a phone compares with all tabs, a diagram to zoom, and fields that
   }
 });
 
-browserTest("the stage steps aside for a view, and comes back", async ({ visit }) => {
+browserTest("hides and restores the topology view", async ({ visit }) => {
   const { page } = await visit(landing);
   await opened(page);
   const drawing = page.locator(".stage-drawing");
@@ -218,7 +218,7 @@ browserTest("the stage steps aside for a view, and comes back", async ({ visit }
   await drawing.waitFor();
 });
 
-browserTest("help that cannot be loaded is told, and the run stays", async ({ openPage }) => {
+browserTest("reports a failure to load the help and keeps the run open", async ({ openPage }) => {
   const { page } = await openPage(landing, calm);
   await opened(page);
   await page.route("**/help*.js", (route) => route.abort());
@@ -227,8 +227,8 @@ browserTest("help that cannot be loaded is told, and the run stays", async ({ op
   expect(await page.locator(".stage .node").count()).toBe(5);
 });
 
-// The last ones change how the shared page looks.
-browserTest("in the header words stand on what is used most, the rest is behind one", async ({ visit }) => {
+// These tests must come last, because they change the appearance of the shared page.
+browserTest("the header shows the most common actions and puts the rest in a menu", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   const nav = page.getByRole("navigation", { name: "Page" });
@@ -244,7 +244,7 @@ browserTest("in the header words stand on what is used most, the rest is behind 
   expect(problems).toEqual([]);
 });
 
-browserTest("a projector shows whole keys, the speed, and the diagram on demand", async ({ visit }) => {
+browserTest("projector mode shows untruncated shortcuts, the speed control, and the diagram on request", async ({ visit }) => {
   const { page } = await visit(landing);
   await opened(page);
   expect(await page.locator(".projected-keys").count()).toBe(0);

@@ -13,18 +13,21 @@ import { asProduction } from "./as-production.ts";
 
 declare module "vitest" {
   export interface ProvidedContext {
-    /** The folder of the built page. */
+    /** The directory of the built web app. */
     pageFolder: string;
-    /** Where it is served, with a slash at the end. */
+    /** The URL at which it is served, with a trailing slash. */
     pageUrl: string;
-    /** Null when the browser was not found; then its tests are skipped. */
+    /** Launch options, or null if the browser was not found, in which case its tests are skipped. */
     chromium: ChromiumLaunch | null;
     firefox: FirefoxLaunch | null;
     webkit: WebkitLaunch | null;
   }
 }
 
-/** Before the browser tests: builds the page as users get it, serves it on a free port, finds the browsers. */
+/**
+ * Global setup for the browser tests: finds the browsers, builds the web app for production and serves it on a free
+ * port.
+ */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   project.provide("chromium", (await findChromium()) ?? null);
   project.provide("firefox", findFirefox() ?? null);
@@ -32,7 +35,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
 
   const pageFolder = `dist/test/page-${process.pid}`;
   const config = { logLevel: "warn", build: { outDir: pageFolder, emptyOutDir: true } } as const;
-  // `npm test` has built it for all that need it.
+  // `npm test` has already built the app.
   if (process.env["LIGHTCONE_BUILT"] === "1") cpSync("dist/page", pageFolder, { recursive: true });
   else await asProduction(() => build(config));
   const server = await preview({ ...config, preview: { host: "127.0.0.1", port: 0 } });

@@ -16,7 +16,7 @@ import {
 } from "./lab-steps.ts";
 
 browserTest(
-  "a stranger sees two leaders and a wall, and is asked before anything is explained",
+  "a first-time visitor sees two leaders and a partition, and makes a prediction before the explanation",
   async ({ openPage }) => {
     const { page, problems } = await openPage("", { reducedMotion: "reduce" });
     const opening = page.getByRole("region", { name: "What this is" });
@@ -24,7 +24,7 @@ browserTest(
     await answer.waitFor();
     const panels = page.getByRole("complementary");
     expect(await panels.count()).toBe(0);
-    // Nothing moves: the line on what this is stands beside the question.
+    // With reduced motion, the tagline is shown next to the question.
     expect(await opening.textContent()).toContain("See what happens when the network splits");
     await until("two lead", async () => (await page.locator(".node-leader").count()) === 2);
     await page.locator(".wall-edge").first().waitFor();
@@ -45,7 +45,7 @@ browserTest(
   },
 );
 
-browserTest("the page computes the very run that Node computes", async ({ visit }) => {
+browserTest("the web app computes the same fingerprint as Node", async ({ visit }) => {
   const { page } = await visit("#/run/consensus/leader-partition?seed=7");
   await opened(page);
   const shown = await computed(page);
@@ -57,7 +57,7 @@ browserTest("the page computes the very run that Node computes", async ({ visit 
   expect(shown).toBe(run.result().fingerprint);
 });
 
-browserTest("pause, step and step back move by one event; the page says what happened", async ({ visit }) => {
+browserTest("steps forward and back by one event, and announces the event", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await scrubTo(page, 0.05);
@@ -74,9 +74,9 @@ browserTest("pause, step and step back move by one event; the page says what hap
   expect(problems).toEqual([]);
 });
 
-browserTest("a reader who wants no motion gets no autoplay", async ({ visit }) => {
+browserTest("does not autoplay with reduced motion", async ({ visit }) => {
   const { page } = await visit("");
-  // The opening begins at its question.
+  // The intro starts at its question.
   await page.getByRole("button", { name: /the new leader/ }).waitFor();
   const at = await clock(page);
   await page.waitForTimeout(400);
@@ -84,7 +84,7 @@ browserTest("a reader who wants no motion gets no autoplay", async ({ visit }) =
   expect(await page.getByRole("button", { name: "Play", exact: true }).count()).toBe(1);
 });
 
-browserTest("a click on a node crashes it at the playhead; undo takes it back", async ({ visit }) => {
+browserTest("crashes a node at the playhead from its menu, and undoes the crash", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await scrubTo(page, 0.1);
@@ -105,7 +105,7 @@ browserTest("a click on a node crashes it at the playhead; undo takes it back", 
 });
 
 browserTest(
-  "the history has outcomes, the verdicts words; a click on an operation goes there",
+  "shows the history and verdicts, and navigates to an operation on click",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await opened(page);
@@ -131,11 +131,11 @@ browserTest(
   },
 );
 
-browserTest("the keyboard reaches nodes, faults, time and help", async ({ visit }) => {
+browserTest("nodes, faults, the timeline and help are reachable by keyboard", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await page.getByRole("slider", { name: "Time in the run" }).focus();
-  // The first moment may be the very start.
+  // The first key event may be at time 0.
   await page.keyboard.press("PageDown");
   await page.keyboard.press("PageDown");
   const moment = await clock(page);
@@ -153,7 +153,7 @@ browserTest("the keyboard reaches nodes, faults, time and help", async ({ visit 
   expect(problems).toEqual([]);
 });
 
-browserTest("the arrows go round among the views, which are one stop", async ({ visit }) => {
+browserTest("the view tabs are a single tab stop, and arrow keys cycle through them", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   const chosen = page.getByRole("tablist", { name: "Views of this run" }).locator("[aria-selected=true]");
@@ -174,7 +174,7 @@ browserTest("the arrows go round among the views, which are one stop", async ({ 
   expect(problems).toEqual([]);
 });
 
-browserTest("a document that cannot be used is explained, and the run stays", async ({ visit }) => {
+browserTest("reports an invalid scenario and keeps the current run", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   const file = {
@@ -191,7 +191,7 @@ browserTest("a document that cannot be used is explained, and the run stays", as
   expect(problems).toEqual([]);
 });
 
-browserTest("an engine that dies is said in words, and can be started again", async ({ openPage }) => {
+browserTest("reports an engine crash and offers a restart", async ({ openPage }) => {
   const { page } = await openPage("#/gallery", { reducedMotion: "reduce" });
   await page.getByRole("link", { name: "Run it" }).waitFor();
   await page.route("**/session.worker*", (route) => route.abort());
@@ -204,14 +204,14 @@ browserTest("an engine that dies is said in words, and can be started again", as
   await opened(page);
 });
 
-browserTest("an address that leads nowhere offers ways on", async ({ visit }) => {
+browserTest("an unknown URL links to the gallery", async ({ visit }) => {
   const { page, problems } = await visit("#/run/consensus/nothing-like-it");
   await page.getByRole("link", { name: "See all scenarios" }).click();
   await page.getByRole("main").getByRole("heading", { level: 1 }).waitFor();
   expect(problems).toEqual([]);
 });
 
-browserTest("from the gallery to a running scenario in one click", async ({ visit }) => {
+browserTest("opens a scenario from the gallery in one click", async ({ visit }) => {
   const { page, problems } = await visit("#/gallery");
   await until("pictures are drawn from runs", async () => (await page.locator(".preview.drawn").count()) > 0);
   await screenshot(page, "page-gallery");

@@ -3,7 +3,7 @@ import { axeFindings, browserTest } from "./browser.ts";
 import { escape, opened, predict, until } from "./lab-steps.ts";
 
 browserTest(
-  "a path leads from the gallery from lesson to lesson, and remembers which were read",
+  "a course leads from lesson to lesson and remembers which ones were read",
   async ({ visit }) => {
     const { page, problems } = await visit("#/gallery");
     const path = page.getByRole("region", { name: "Start here" });
@@ -33,7 +33,7 @@ browserTest(
 );
 
 browserTest(
-  "a term of a lesson is explained at a click, with a run in which it matters",
+  "clicking a term in a lesson shows its definition and an example run",
   async ({ visit }) => {
     const { page, problems } = await visit("#/run/replication/quorum-overlap");
     await opened(page);
@@ -53,7 +53,7 @@ browserTest(
   },
 );
 
-browserTest("two runs stand beside each other after one click in the gallery", async ({ visit }) => {
+browserTest("opens a comparison of two runs from the gallery in one click", async ({ visit }) => {
   const { page, problems } = await visit("#/gallery");
   await page.getByRole("button", { name: /^Fencing/ }).click();
   await page.getByRole("region", { name: "Topologies of two runs" }).waitFor();

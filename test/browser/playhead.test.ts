@@ -20,7 +20,7 @@ const button = (page: Page, name: string): Locator => page.getByRole("button", {
 const announced = (page: Page): Promise<string | null> => page.locator("output.announcer").textContent();
 const searchField = (page: Page): Locator => page.getByRole("combobox", { name: /^Find a command/ });
 
-browserTest("playing backwards goes back in time, to the start and no further", async ({ visit }) => {
+browserTest("reverse playback stops at the start of the run", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await predict(page);
@@ -37,7 +37,7 @@ browserTest("playing backwards goes back in time, to the start and no further", 
     ((await nodeButton(page, "n4").getAttribute("aria-label")) ?? "").includes("leader"),
   );
 
-  // At a thousand times the speed of the run its start is not far.
+  // At 1000× speed, playback reaches the start quickly.
   await page.getByRole("slider", { name: "Speed" }).press("End");
   expect(await page.locator(".speed output").textContent()).toBe("1000×");
   await timeline(page).focus();
@@ -48,7 +48,7 @@ browserTest("playing backwards goes back in time, to the start and no further", 
   expect(problems).toEqual([]);
 });
 
-browserTest("a thousandth of the speed is shown, and is as slow as it says", async ({ visit }) => {
+browserTest("plays no faster than the displayed speed of 1/1000×", async ({ visit }) => {
   const { page } = await visit(landing);
   await opened(page);
   await scrubTo(page, 0.1);
@@ -60,11 +60,11 @@ browserTest("a thousandth of the speed is shown, and is as slow as it says", asy
   await until("it plays", async () => (await clock(page)) > from);
   await button(page, "Pause").click();
   const elapsedS = (performance.now() - startMs) / 1_000;
-  // The clock tells whole microseconds.
+  // Allow for the clock's resolution of one microsecond.
   expect((await clock(page)) - from).toBeLessThan(elapsedS / 1_000 + 0.000_002);
 });
 
-browserTest("moments are stepped to and stopped at, those that the reader chose", async ({ visit }) => {
+browserTest("steps to and stops at the selected kinds of key events", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await predict(page);
@@ -95,7 +95,7 @@ browserTest("moments are stepped to and stopped at, those that the reader chose"
 });
 
 browserTest(
-  "a moment's words lead there when clicked, and are dragged from like the line",
+  "a key event's label seeks to it on click and scrubs on drag",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await opened(page);
@@ -116,7 +116,7 @@ browserTest(
   },
 );
 
-browserTest("Ctrl+K finds what the run and the page have, and goes there", async ({ visit }) => {
+browserTest("Ctrl+K finds and opens events, times, nodes, operations, views and scenarios", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await predict(page);
@@ -161,7 +161,7 @@ browserTest("Ctrl+K finds what the run and the page have, and goes there", async
   expect(problems).toEqual([]);
 });
 
-browserTest("M marks the moment: it is listed, named, found again and forgotten", async ({ visit }) => {
+browserTest("M adds a bookmark that can be named, revisited and deleted", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);
   await scrubTo(page, 0.35);
@@ -171,7 +171,7 @@ browserTest("M marks the moment: it is listed, named, found again and forgotten"
   const name = marks.getByRole("textbox");
   await name.fill("my moment");
   const at = await clock(page);
-  // Letters in a field are text.
+  // Typing in a field must not trigger the shortcut.
   await name.press("m");
   expect(await marks.getByRole("listitem").count()).toBe(1);
   await scrubTo(page, 0.1);
@@ -183,7 +183,7 @@ browserTest("M marks the moment: it is listed, named, found again and forgotten"
   await marks.getByRole("button", { name: "Delete my moment" }).click();
   expect(await page.locator(".mark-flag").count()).toBe(0);
 
-  // Switched off, a letter does nothing.
+  // With single-key shortcuts disabled, the key does nothing.
   await timeline(page).focus();
   await page.keyboard.press("?");
   await page.getByRole("checkbox", { name: /Enable single-key shortcuts/ }).uncheck();
@@ -195,7 +195,7 @@ browserTest("M marks the moment: it is listed, named, found again and forgotten"
 });
 
 browserTest(
-  "the note about a stale frame does not overprint the captions of a partition",
+  "the note about a stale frame does not overlap the captions of a partition",
   async ({ openPage }) => {
     const { page } = await openPage(landing);
     await opened(page);
@@ -203,7 +203,7 @@ browserTest(
     await scrubTo(page, 0.3);
     const caption = page.locator(".walls > text").first();
     await caption.waitFor();
-    // The worker receives no further request, so the frame stays stale.
+    // Drop all further requests to the worker, so that the frame stays stale.
     await page.evaluate(() => void (Worker.prototype.postMessage = () => undefined));
     await scrubTo(page, 0.4);
     const note = page.locator(".stage-drawing > text", { hasText: "Updating…" });

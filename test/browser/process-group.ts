@@ -1,9 +1,8 @@
 import { spawn, type ChildProcess } from "node:child_process";
 
 /**
- * Starts a command whose whole family ends with this process, however this process ends: a shell at the head of their
- * process group waits for its input to close, or for the command to end, then ends the group. Descriptor 3 is a pipe to
- * here.
+ * Starts a command in a process group that is killed when this process exits, for any reason. A shell leads the group
+ * and kills it when its stdin closes or the command ends. File descriptor 3 is a pipe to this process.
  */
 export function startGroup(command: string, args: readonly string[], env = process.env): ChildProcess {
   const script = '("$@"; kill 0) & cat >/dev/null; kill 0';
@@ -14,7 +13,7 @@ export function startGroup(command: string, args: readonly string[], env = proce
   });
 }
 
-/** Ends groups, and what else is started with them; undefined and ended ones are passed over. */
+/** Terminates process groups and waits for them to exit. Skips entries that are undefined or have already exited. */
 export async function endGroups(groups: readonly (ChildProcess | undefined)[]): Promise<void> {
   for (const group of groups) {
     if (group === undefined || hasEnded(group)) continue;
@@ -24,7 +23,10 @@ export async function endGroups(groups: readonly (ChildProcess | undefined)[]): 
   }
 }
 
-/** Ends a process that somebody else started when this process ends, however it ends; or with `endGroups`. */
+/**
+ * Starts a watchdog that kills an existing process when this process exits, for any reason, or when `endGroups` is
+ * called on it.
+ */
 export function endWithUs(pid: number): ChildProcess {
   const script = 'cat >/dev/null; kill "$1" 2>/dev/null';
   return spawn("/bin/sh", ["-c", script, "sh", String(pid)], {

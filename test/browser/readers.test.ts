@@ -3,7 +3,7 @@ import { axeFindings, browserTest } from "./browser.ts";
 import { clock, opened, predict, timeline, until } from "./lab-steps.ts";
 
 browserTest(
-  "the story is told while it plays, and a remote works after the speed was set",
+  "narrates the run during playback, and accepts remote keys after the speed is set",
   async ({ visit }) => {
     const { page, problems } = await visit("#/run/consensus/leader-partition?select=n1&at=1.9s");
     await opened(page);
@@ -21,7 +21,7 @@ browserTest(
 );
 
 browserTest(
-  "a text's documents are on the stage, and what the lesson says to try is a button",
+  "shows replicated text in the topology view, and turns the lesson's suggested settings into buttons",
   async ({ visit }) => {
     const { page, problems } = await visit("#/run/replication/text-merge?at=1.95s");
     await opened(page);

@@ -8,7 +8,7 @@ const LEASE_READ = "#/run/consensus/lease-read";
 const RESULT = "Result: Not linearizable (expected)";
 
 browserTest(
-  "the header states the result in words after the prediction, also when projected",
+  "the header states the result after the prediction, also in projector mode",
   async ({ visit }) => {
     const { page, problems } = await visit(LEASE_READ);
     await opened(page);
@@ -58,7 +58,7 @@ browserTest("a projector shows the whole result", async ({ openPage }) => {
 
 const WIDTHS = [390, 600, 768, 999, 1000, 1024, 1100, 1280, 1366, 1440, 1920];
 
-/** Describes how the header fails to show its main result in at most two lines. */
+/** Returns the layout defects that keep the header from showing its main result in at most two lines. */
 function headerDefects(page: Page): Promise<string[]> {
   return page.locator(".head").evaluate((head) => {
     const words = head.querySelector(".run-result .verdict > span")!;
@@ -91,7 +91,7 @@ for (const [kind, query] of [
   ["class link", "?class=7b&hide=changes"],
 ] as const)
   browserTest(
-    `the main result of a ${kind} is readable at every width, also projected`,
+    `the main result of a ${kind} is readable at every width, also in projector mode`,
     async ({ openPage }) => {
       const defects: string[] = [];
       for (const [name, hasQuestion] of [
@@ -122,7 +122,7 @@ for (const [kind, query] of [
     },
   );
 
-browserTest("a handout states the result only with its answers", async ({ visit }) => {
+browserTest("a handout states the result only when answers are included", async ({ visit }) => {
   const { page, problems } = await visit("#/handout/consensus/lease-read");
   const answers = page.getByRole("checkbox", { name: "With answers" });
   await answers.check();
@@ -142,7 +142,7 @@ checks: [linearizable]
 claims: [{ description: "Two are three.", expect: "1 == 1 and 2 == 3" }]
 `;
 
-browserTest("recovery stays visible beside a passed check, and a false claim says why", async ({ visit }) => {
+browserTest("shows recovery next to a passed check, and explains a false claim", async ({ visit }) => {
   const { page, problems } = await visit(await documentAddress("pause.yaml", PAUSED_STORE));
   await opened(page);
   await computed(page);
@@ -188,7 +188,7 @@ faults: [{ at: 10s, pause: db, for: 5s }]
 run: { until: 40s }
 `;
 
-browserTest("seeking leaves no stale timers, and the stage states its sample's time", async ({ visit }) => {
+browserTest("seeking leaves no stale timers, and the topology view shows the time of its sample", async ({ visit }) => {
   const { page, problems } = await visit(await documentAddress("drain.yaml", DRAIN));
   await opened(page);
   await computed(page);
@@ -197,7 +197,7 @@ browserTest("seeking leaves no stale timers, and the stage states its sample's t
   const timers = inspector(page).locator("h3:has-text('Timers and clock') + ul > li");
   for (const share of [0.411, 0.4375, 0.424]) {
     await scrubTo(page, share);
-    // One timer for each busy slot.
+    // Expect one timer per request in service.
     await until("four timers are listed", async () => (await timers.count()) === 4);
   }
   await page

@@ -1,15 +1,18 @@
 import type { RunResult } from "../../src/scenario/index.ts";
 
-/** What must be equal wherever a scenario runs: plain data, whose numbers are text, so that no transport rounds them. */
+/**
+ * The results that must be identical wherever a scenario runs. Numbers are encoded as text so that no transport can
+ * round them.
+ */
 export interface RunSummary {
   readonly fingerprint: string;
   readonly events: number;
   readonly metrics: Readonly<Record<string, string>>;
-  /** By name of the check or words of the claim. */
+  /** Verdicts, keyed by check name or claim description. */
   readonly verdicts: Readonly<Record<string, string>>;
 }
 
-/** What both a run's result and a session's judgement have. */
+/** The fields common to a run's result and a session's report. */
 interface Judged extends Pick<RunResult, "checks" | "claims"> {
   readonly metrics: Iterable<readonly [name: string, value: number | null, unit?: string]>;
 }
@@ -28,12 +31,12 @@ export function toSummary(fingerprint: string, events: number, judged: Judged): 
   };
 }
 
-/** Every engine writes the shortest text that gives the same double again; only −0 has none of its own. */
+/** Formats a number losslessly. Every engine prints the shortest text that round-trips, except for −0. */
 function exactText(value: number | null): string {
   return Object.is(value, -0) ? "-0" : String(value);
 }
 
-/** Every difference between two summaries, in words; empty when they are equal. */
+/** Describes every difference between two summaries. Returns an empty list if they are equal. */
 export function differences(here: RunSummary, there: RunSummary): string[] {
   const pairs = [
     ["fingerprint", here.fingerprint, there.fingerprint],

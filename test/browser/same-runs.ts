@@ -14,7 +14,7 @@ export const gallery = readdirSync("scenarios", { recursive: true, encoding: "ut
   .map((file) => file.replaceAll("\\", "/"))
   .sort();
 
-/** A short run of each program; `npm run test:all` runs the whole gallery. */
+/** One short run per program. `npm run test:all` runs the whole gallery. */
 export const sample = [
   "known-bad/forget-vote-on-restart.yaml",
   "replication/text-merge.yaml",
@@ -36,30 +36,36 @@ export const sample = [
   "validation/sentinel-failover.yaml",
 ];
 
-/** V8 is tested twice: browsers bring other builds of it than Node does. A few runs show whether that matters. */
+/**
+ * Returns the scenarios to run in a browser. Chromium and Node both use V8, so a few runs suffice to detect differences
+ * between their builds.
+ */
 const filesOf = (name: BrowserName): readonly string[] => {
   if (isThorough) return gallery;
   return name === "chromium" ? sample.slice(0, 4) : sample;
 };
 
-/** The text of a document; the longest run of the sample ends before its question. */
+/**
+ * Returns the text of a scenario. Outside the full test suite, shortens the longest run and removes the question that
+ * would follow its end.
+ */
 function textOf(file: string): string {
   const text = readFileSync(`scenarios/${file}`, "utf8");
   return isThorough ? text : text.replace("until: 120s", "until: 25s").replace(/^predict:[^]*/m, "");
 }
 
-/** Scenarios in a browser, whose tab is `page`, as in Node: in the worker that the page delivers. */
+/** Defines tests that run scenarios in the production worker of a browser and compare the results with Node. */
 export function testSameRuns(name: BrowserName, page: () => DrivenPage): void {
   beforeAll(async () => {
     await pageWithSession();
     await page().goto(`${inject("pageUrl")}${folder}/`);
   });
 
-  test("every bit of the engine's mathematics", async () => {
+  test("computes bit-identical math results", async () => {
     expect(await page().evaluate("mathDigest()")).toBe(mathDigest());
   });
 
-  test.each(filesOf(name))("%s runs as in Node", async (file) => {
+  test.each(filesOf(name))("%s gives the same result as in Node", async (file) => {
     const source = { file: `scenarios/${file}`, text: textOf(file) };
     const call = `runScenario(${JSON.stringify(deliveredWorker())}, ${JSON.stringify(source)})`;
     const there = (await page().evaluate(call)) as RunSummary;
@@ -67,7 +73,7 @@ export function testSameRuns(name: BrowserName, page: () => DrivenPage): void {
   });
 }
 
-/** Builds the page that runs scenarios, for the first browser that needs it. */
+/** Builds the page that runs scenarios, unless it was already built for another browser. */
 async function pageWithSession(): Promise<void> {
   const outDir = `${inject("pageFolder")}/${folder}`;
   if (existsSync(`${outDir}/index.html`)) return;
@@ -89,7 +95,7 @@ async function pageWithSession(): Promise<void> {
 
 const inNode = new Map<string, RunSummary>();
 
-/** Every browser is compared with the same run. */
+/** Returns the result from Node, cached so that every browser is compared with the same run. */
 function runInNode(source: ScenarioSource): RunSummary {
   const summary = inNode.get(source.file) ?? computeInNode(source);
   inNode.set(source.file, summary);
@@ -109,7 +115,7 @@ function computeInNode({ file, text }: ScenarioSource): RunSummary {
   });
 }
 
-/** The worker that the built page starts. */
+/** Returns the URL of the built app's session worker. */
 function deliveredWorker(): string {
   const assets = readdirSync(`${inject("pageFolder")}/assets`);
   const worker = assets.find((file) => /^session\.worker-.*\.js$/.test(file));

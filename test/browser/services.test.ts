@@ -4,7 +4,9 @@ import { axeFindings, browserTest, screenshot, type Look, type OpenedPage, type 
 import { documentAddress } from "./document-address.ts";
 import { computed, inspector, nodeButton, scrubTo, stands, timeline } from "./lab-steps.ts";
 
-/** Ten requests a second more than a healthy service needs to go on for ever once its callers retry. */
+/**
+ * A scenario with 10 requests per second more than the load at which client retries sustain an overload indefinitely.
+ */
 const text = `lightcone: 2
 title: A store loses its leader
 clients:
@@ -17,7 +19,7 @@ faults:
 run: { until: 20s }
 `;
 
-/** Opens it, and waits until it is computed. */
+/** Opens the scenario and waits until it is computed. */
 async function openServices(visit: Visit, look?: Look): Promise<OpenedPage> {
   const opened = await visit(await documentAddress("services.yaml", text), look);
   await mark(opened.page, "orders").waitFor();
@@ -25,11 +27,11 @@ async function openServices(visit: Visit, look?: Look): Promise<OpenedPage> {
   return opened;
 }
 
-/** A system or a group of clients on the stage. */
+/** Locates a service or client group in the topology view. */
 const mark = (page: Page, name: string) =>
   page.locator(".call-drawing").getByRole("button", { name: `${name}, ` });
 
-browserTest("shows a crashed replica on the stage and in the inspector", async ({ visit }) => {
+browserTest("shows a crashed replica in the topology view and in the inspector", async ({ visit }) => {
   const source = `lightcone: 2
 title: Crash
 services: { api: { replicas: 3, serviceTime: 5ms } }
@@ -65,7 +67,7 @@ run: { until: 61s }
   expect(problems).toEqual([]);
 });
 
-browserTest("counts requests in flight apart, and says why a metric has no value", async ({ visit }) => {
+browserTest("counts in-flight requests separately, and explains why a metric has no value", async ({ visit }) => {
   const source = `lightcone: 2
 title: Paused at the end
 services: { api: { serviceTime: 5ms } }
@@ -83,7 +85,7 @@ metrics: [recovery-time]
   expect(problems).toEqual([]);
 });
 
-browserTest("a run with services says that it does not come back, and why", async ({ visit }) => {
+browserTest("reports that a run with services does not recover, and why", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
   await scrubTo(page, 0.15);
   expect(await page.locator(".outcome").getByText("No recovery within").count()).toBe(0);
@@ -102,7 +104,7 @@ browserTest("a run with services says that it does not come back, and why", asyn
   expect(problems).toEqual([]);
 });
 
-browserTest("charts are read and followed by keyboard, a store can be opened", async ({ visit }) => {
+browserTest("navigates the charts by keyboard and expands a store", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
   await scrubTo(page, 0.9);
   const charts = page.getByRole("slider", { name: "orders over time" });
@@ -136,7 +138,7 @@ browserTest("charts are read and followed by keyboard, a store can be opened", a
 });
 
 browserTest(
-  "less load is a fault in the plan and a branch, and the service comes back",
+  "reducing the load adds a fault on a new branch, and the service recovers",
   async ({ visit }) => {
     const { page, problems } = await openServices(visit);
     await scrubTo(page, 0.4);
@@ -158,13 +160,13 @@ browserTest(
   },
 );
 
-browserTest("a document that names settings of a policy opens", async ({ visit }) => {
+browserTest("opens a scenario that sets policy options", async ({ visit }) => {
   const { page, problems } = await visit("#/run/overload/retry-storm-mitigations");
   await mark(page, "gateway").waitFor();
   expect(problems).toEqual([]);
 });
 
-browserTest("each service of a chain tells its queue on the stage", async ({ visit }) => {
+browserTest("shows the queue of each service in a call chain in the topology view", async ({ visit }) => {
   const { page, problems } = await visit("#/run/overload/deadline-propagation?at=12s");
   await page.getByRole("button", { name: /^stock, \d+ queued, 5 of 5 busy/ }).waitFor();
   await mark(page, "orders").waitFor();
@@ -174,7 +176,7 @@ browserTest("each service of a chain tells its queue on the stage", async ({ vis
   expect(problems).toEqual([]);
 });
 
-browserTest("a phone has the same stage without the words that it has no room for", async ({ visit }) => {
+browserTest("shows the same topology view on a phone without horizontal overflow", async ({ visit }) => {
   const { page, problems } = await openServices(visit, { viewport: { width: 390, height: 844 } });
   await scrubTo(page, 0.8);
   await page.locator(".outcome").getByText("No recovery within").waitFor();
@@ -220,7 +222,7 @@ run: { until: 10s }
   await computed(page);
   await row("attempts").locator("circle").nth(7).waitFor();
   expect(await row("attempts").locator("circle").count()).toBe(8);
-  // One for each of p50 and p99.
+  // Each wave has one point for p50 and one for p99.
   expect(await row("latency").locator("circle").count()).toBe(16);
   expect(problems).toEqual([]);
 });

@@ -4,8 +4,8 @@ import { mathDigest } from "./math-digest.ts";
 import { toSummary, type RunSummary } from "./run-summary.ts";
 
 /**
- * In a browser's page, beside the delivered page: runs scenarios in the delivered worker, as the page does.
- * Built by the test that uses it, which calls what is put on `window`.
+ * Runs a scenario in the production worker, as the web app does. The test that uses this file builds it into a separate
+ * page and calls the functions that it exposes on `window`.
  */
 async function runScenario(workerUrl: string, source: ScenarioSource): Promise<RunSummary> {
   engine ??= startEngine(workerUrl);
@@ -26,7 +26,7 @@ interface Engine {
   readonly death: Promise<never>;
 }
 
-/** One worker runs one scenario after another, until one fails: starting it takes longer than most runs. */
+/** The worker is reused until a scenario fails, because starting it takes longer than most runs. */
 let engine: Engine | undefined;
 
 function startEngine(workerUrl: string): Engine {

@@ -1,17 +1,17 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 
-/** Opened in no time: text, without the page's scripts. */
+/** A static file that loads quickly because it runs none of the app's scripts. */
 const PLAIN = "scenario.schema.json";
 
-browserTest("the page mounts without a complaint", async ({ openPage }) => {
+browserTest("the web app mounts without errors", async ({ openPage }) => {
   const { page, problems } = await openPage();
   await page.waitForSelector("#root main");
   await screenshot(page, "smoke");
   expect(problems).toEqual([]);
 });
 
-browserTest("axe would find something", async ({ openPage }) => {
+browserTest("axe detects a planted violation", async ({ openPage }) => {
   const { page } = await openPage(PLAIN);
   await page.setContent(
     "<html lang='en'><title>planted</title><main><h1>planted</h1><img src='data:,'></main>",
@@ -19,7 +19,7 @@ browserTest("axe would find something", async ({ openPage }) => {
   expect(await axeFindings(page)).toEqual([expect.stringContaining("image-alt")]);
 });
 
-browserTest("complaints are collected", async ({ openPage }) => {
+browserTest("collects console errors, exceptions and failed requests", async ({ openPage }) => {
   const { page, problems } = await openPage(PLAIN);
   await page.evaluate(() => {
     console.error("planted error");

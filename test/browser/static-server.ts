@@ -2,9 +2,9 @@ import { readFile } from "node:fs/promises";
 import { createServer, type ServerResponse } from "node:http";
 import { extname, join, normalize } from "node:path";
 
-/** What serves a folder of files and nothing more, as a web host does. */
+/** A server for static files only, like a plain web host. */
 export interface StaticServer {
-  /** Where the folder is, with a slash at the end. */
+  /** The URL of the served directory, with a trailing slash. */
   readonly url: string;
   close(): Promise<void>;
 }
@@ -20,7 +20,7 @@ const types: Readonly<Record<string, string>> = {
   ".woff2": "font/woff2",
 };
 
-/** Serves `folder` below `base` (`/some/path/`) on a free port; `extra` are pages beside it, by path. */
+/** Serves `folder` under `base` (`/some/path/`) on a free port. `extra` maps additional paths to HTML pages. */
 export async function serveStatic(
   folder: string,
   base: string,
@@ -48,7 +48,7 @@ export async function serveStatic(
 
 async function sendFile(folder: string, path: string, response: ServerResponse): Promise<void> {
   const file = path === "" || path.endsWith("/") ? `${path}index.html` : normalize(path);
-  // Frames without an origin may read it, as on the common hosts of static pages.
+  // Allow access from frames with an opaque origin, as common static hosts do.
   const headers = { "access-control-allow-origin": "*", "cache-control": "no-store" };
   try {
     if (file.startsWith("..")) throw new Error("outside of the folder");

@@ -3,7 +3,7 @@ import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { documentAddress } from "./document-address.ts";
 import { clock, opened } from "./lab-steps.ts";
 
-/** Runs of a few milliseconds. */
+/** A scenario whose runs take a few milliseconds. */
 const text = `lightcone: 2
 title: A small cluster
 cluster: { nodes: 3, program: raft }
@@ -16,7 +16,7 @@ metrics: [time-to-leader, elections]
 `;
 
 browserTest(
-  "a slider leads to its sweep, and a number there to the runs that it is made of",
+  "opens a sweep from a parameter, and the individual runs from a result cell",
   async ({ visit }) => {
     const { page, problems } = await visit(await documentAddress("small-cluster.yaml", text));
     await opened(page);
@@ -45,14 +45,14 @@ browserTest(
     await opened(page);
     expect(await clock(page)).toBeCloseTo(at, 2);
     await page.goBack();
-    // Kept, and not computed again.
+    // The result is cached, so it is not computed again.
     await page.getByText("45 runs", { exact: true }).waitFor();
     await page.getByText("Runs with latency 7ms, nodes 5").waitFor();
     expect(problems).toEqual([]);
   },
 );
 
-browserTest("the facts of a sweep keep the thousands separator of a count", async ({ visit }) => {
+browserTest("a sweep summary formats counts with a thousands separator", async ({ visit }) => {
   const { page } = await visit(await documentAddress("small-cluster.yaml", text));
   await opened(page);
   await page.getByRole("button", { name: "Vary nodes" }).click();
@@ -61,7 +61,7 @@ browserTest("the facts of a sweep keep the thousands separator of a count", asyn
   await page.getByText("1 to 1,001", { exact: true }).waitFor();
 });
 
-browserTest("a sensitivity analysis names its method and says what it did not detect", async ({ visit }) => {
+browserTest("a sensitivity analysis names its method and reports undetected effects", async ({ visit }) => {
   const service = `lightcone: 2
 title: One service
 services: { s: { concurrency: 9, serviceTime: 10ms } }
@@ -89,7 +89,7 @@ metrics: [latency mean]
 });
 
 browserTest("all three experiment pages warn that utilization ignores cores", async ({ visit }) => {
-  // Only a varied value has more slots than cores.
+  // Concurrency exceeds the number of cores only for a varied value.
   const service = `lightcone: 2
 title: Two cores
 services: { s: { concurrency: 2, cores: 2, serviceTime: 10ms } }
@@ -110,7 +110,7 @@ metrics: [utilization]
 });
 
 browserTest(
-  "no chart label is clipped or overlaps another, with or without Projector mode",
+  "no chart label is clipped or overlaps another, with or without projector mode",
   async ({ openPage }) => {
     // Latencies reach six digits in milliseconds.
     const service = `lightcone: 2
@@ -165,7 +165,7 @@ function unreadableLabels(): string[] {
   });
 }
 
-browserTest("a sweep labels a log axis and says why a run has no recovery time", async ({ visit }) => {
+browserTest("a sweep labels a log axis and explains why a run has no recovery time", async ({ visit }) => {
   const { page, problems } = await visit(
     "#/sweep/overload/outlier-ejection?vary=services.shop.serviceTime=5ms,2s&seeds=1&show=recovery-time&cell=1",
   );

@@ -4,7 +4,7 @@ import { axeFindings, browserTest, screenshot, type OpenedPage, type Visit } fro
 import { documentAddress } from "./document-address.ts";
 import { nodeButton, scrubTo, until } from "./lab-steps.ts";
 
-/** A run of a Raft of three and a primary with its backup, each with clients of its own. */
+/** A scenario with a three-node Raft cluster and a primary-backup pair, each with its own clients. */
 
 const text = `lightcone: 2
 title: A store and its backup
@@ -26,7 +26,7 @@ async function openSystems(visit: Visit): Promise<OpenedPage> {
   return opened;
 }
 
-/** Distances of marks from the left, by the beginning of their names. */
+/** Returns the x coordinates of the elements in the topology view whose names start with `group`. */
 function placesOf(page: Page, group: string): Promise<number[]> {
   return page
     .locator(`.stage-drawing [role=button][aria-label^="${group}"]:not([aria-haspopup=menu])`)
@@ -34,7 +34,7 @@ function placesOf(page: Page, group: string): Promise<number[]> {
 }
 
 browserTest(
-  "systems stand apart with their clients, and a partition's wall between them",
+  "groups each system with its clients, and draws a partition between the groups",
   async ({ visit }) => {
     const { page, problems } = await openSystems(visit);
     await scrubTo(page, 0.6);
@@ -54,7 +54,7 @@ browserTest(
   },
 );
 
-browserTest("a system has faults of its own, and one node more", async ({ visit }) => {
+browserTest("injects a fault into one system and adds a node to it", async ({ visit }) => {
   const { page, problems } = await openSystems(visit);
   await scrubTo(page, 0.4);
   await page.getByRole("button", { name: "store: faults" }).click();
@@ -68,7 +68,7 @@ browserTest("a system has faults of its own, and one node more", async ({ visit 
   expect(problems).toEqual([]);
 });
 
-browserTest("the map of consistency models says why several systems have none", async ({ visit }) => {
+browserTest("the consistency map explains why it does not apply to a run with several systems", async ({ visit }) => {
   const { page, problems } = await openSystems(visit);
   await page.getByRole("button", { name: "Models" }).click();
   await page.getByText("the clients of this run call several").waitFor();

@@ -11,7 +11,7 @@ faults: [{ at: 500ms, heal: all }]
 run: { until: 1s }
 `;
 
-browserTest("shows settings and faults without effect in a notice", async ({ visit }) => {
+browserTest("shows a notice for settings and faults that have no effect", async ({ visit }) => {
   const { page, problems } = await visit(await documentAddress("a.yaml", SOURCE));
   await opened(page);
   const text = await page.locator(".notice", { hasText: "Warning:" }).innerText();

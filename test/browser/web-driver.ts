@@ -1,7 +1,7 @@
-/** Longest time that a page may take to load, or an expression to come to its value. */
+/** Timeout for loading a page or evaluating an expression. */
 const PAGE_MS = 180_000;
 
-/** One browser session over W3C WebDriver: the few commands that tests need. */
+/** A minimal W3C WebDriver client for one browser session. */
 export class WebDriver {
   readonly #session: string;
 
@@ -21,7 +21,7 @@ export class WebDriver {
     return new WebDriver(`${address}/session/${(session as { sessionId: string }).sessionId}`);
   }
 
-  /** The page's own size; the window is larger by its bars. */
+  /** Sets the viewport size, compensating for the window's toolbars. */
   async resize(page: { readonly width: number; readonly height: number }): Promise<void> {
     await this.#post("window/rect", page);
     const [width, height] = (await this.evaluate("[innerWidth, innerHeight]")) as [number, number];
@@ -35,7 +35,7 @@ export class WebDriver {
     await this.#post("url", { url });
   }
 
-  /** What an expression comes to, awaited. */
+  /** Evaluates an expression in the page and awaits its result. */
   async evaluate(expression: string): Promise<unknown> {
     const script = `
       const answer = arguments[arguments.length - 1];
@@ -51,7 +51,7 @@ export class WebDriver {
     return answer.value;
   }
 
-  /** Moves the mouse to the middle of the first element that a CSS selector finds, and clicks there. */
+  /** Clicks the center of the first element that matches a CSS selector. */
   async click(selector: string): Promise<void> {
     const [x, y] = (await this.evaluate(`(() => {
       const box = document.querySelector(${JSON.stringify(selector)}).getBoundingClientRect();

@@ -5,15 +5,15 @@ import type { WebkitLaunch } from "../setup/programs.ts";
 import { endGroups, hasEnded, startGroup } from "./process-group.ts";
 import { WebDriver } from "./web-driver.ts";
 
-/** A guard against waiting for ever: a busy machine takes its time. */
+/** Startup timeout. It is generous because a busy machine can be very slow. */
 const START_MS = 120_000;
 
 /**
- * WebKitGTK's small browser:
+ * Opens a page in WebKitGTK's MiniBrowser:
  *
- *   this process ── W3C WebDriver over HTTP ──▶ WebKitWebDriver ──▶ MiniBrowser ──▶ Xvfb, a display without a screen
+ *   this process ── W3C WebDriver over HTTP ──▶ WebKitWebDriver ──▶ MiniBrowser ──▶ Xvfb (virtual display)
  *
- * `WEBKIT_DISABLE_*` of the environment is not passed on: with some of them pictures never come.
+ * `WEBKIT_DISABLE_*` environment variables are removed, because some of them make screenshots hang.
  */
 export async function openWebkit(
   launch: WebkitLaunch,
@@ -70,7 +70,7 @@ async function openSession(address: string, browser: string, driver: ChildProces
 }
 
 async function closeAll(page: WebDriver, groups: readonly ChildProcess[]): Promise<void> {
-  // A browser that does not end by itself is ended with its group.
+  // If the browser does not quit, it is killed with its process group.
   await page.close().catch(() => undefined);
   await endGroups(groups);
 }
@@ -79,7 +79,7 @@ function withoutWebkitSettings(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith("WEBKIT_DISABLE_")));
 }
 
-/** What a group writes to its descriptor 3 first: Xvfb tells there which display it has taken. */
+/** Returns the first output on the group's file descriptor 3, where Xvfb reports its display number. */
 function firstLine(group: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
     const tooLate = setTimeout(() => reject(new Error("Xvfb does not start")), START_MS);

@@ -23,7 +23,7 @@ function judge(
 }
 
 describe("bounded staleness", () => {
-  it("is invalid beyond the bound, with the writes that a read was behind", () => {
+  it("is invalid beyond the bound, and the witness lists the writes that the read missed", () => {
     const { verdict, why, witness } = judge(OLD, { versions: 1 }, 1000);
     expect(verdict).toBe("invalid");
     expect(why).toBe(
@@ -39,17 +39,17 @@ describe("bounded staleness", () => {
     expect(judge(OLD, { us: 2999 }, 1000).verdict).toBe("invalid");
   });
 
-  it("counts versions without times, and says that it cannot tell the rest", () => {
+  it("checks a version bound without timestamps, but reports a time bound as unknown", () => {
     expect(judge(OLD, { versions: 1 }).verdict).toBe("invalid");
     expect(judge(OLD, { us: 1 }).verdict).toBe("unknown");
   });
 
-  it("cannot be told where values do not tell their write", () => {
+  it("is unknown if values do not identify their writes", () => {
     const appended = `0 invoke write "a"\n0 ok write "a"\n0 invoke append "b"\n0 ok append "b"\n1 invoke read\n1 ok read "a"`;
     expect(judge(appended, { versions: 0 }).verdict).toBe("unknown");
   });
 
-  it("is unknown if the age of one read cannot be told, unless another exceeds the bound", () => {
+  it("is unknown if the age of one read cannot be determined, unless another exceeds the bound", () => {
     const unwritten = `${OLD}\n2 invoke read\n2 ok read 9`;
     for (const text of [unwritten, `${unwritten}\n0 invoke write 9\n0 ok write 9`]) {
       expect(judge(text, { versions: 2 }).verdict).toBe("unknown");
@@ -57,7 +57,7 @@ describe("bounded staleness", () => {
     }
   });
 
-  it("is valid where nothing was read", () => {
+  it("is valid if there are no reads", () => {
     expect(judge("", { versions: 0 }).verdict).toBe("valid");
   });
 });

@@ -1,8 +1,8 @@
 import type { HistoryEntry, Value } from "../../src/history/index.ts";
 
 /**
- * Linearizability by the definition and nothing else: every order of the calls that respects real time is tried on
- * a naive object. Shares no code with the checkers; for a dozen calls at most.
+ * Checks linearizability directly from its definition, by trying every order of the calls that respects real time on a
+ * naive model. Shares no code with the checkers. Feasible for about a dozen calls.
  */
 export function isLinearizable(model: string, entries: readonly HistoryEntry[]): boolean {
   const byKey = new Map<string | undefined, Call[]>();
@@ -14,9 +14,9 @@ interface Call {
   readonly key: string | undefined;
   readonly f: string;
   readonly input: Value;
-  /** Undefined: nobody knows. */
+  /** The result, or undefined if it is unknown. */
   readonly output: Value | undefined;
-  /** `mismatch`: a cas that was told no. */
+  /** `mismatch` is a cas whose comparison failed. */
   readonly outcome: "ok" | "mismatch" | "unknown";
   readonly start: number;
   readonly end: number;
@@ -50,7 +50,7 @@ function canOrder(model: string, calls: readonly Call[], state: readonly Value[]
   });
 }
 
-/** An unordered queue may give out any of its elements. */
+/** Returns the possible states after a call. An unordered queue may return any of its elements. */
 function outcomes(model: string, state: readonly Value[], call: Call): (readonly Value[])[] {
   const isAny = model === "unordered-queue" && call.f === "dequeue" && state.length > 0;
   if (!isAny) return [apply(model, state, call) ?? []].slice(apply(model, state, call) === undefined ? 1 : 0);
@@ -65,7 +65,10 @@ function initial(model: string): readonly Value[] {
   return model.endsWith("register") ? [null] : model === "kv" ? [""] : [];
 }
 
-/** The state is a list of values: one for a register, the elements otherwise. */
+/**
+ * Applies a call and returns the new state, or undefined if the call is not allowed. The state is a list: one value for
+ * a register, and the elements otherwise.
+ */
 function apply(model: string, state: readonly Value[], call: Call): readonly Value[] | undefined {
   const { f, input, output } = call;
   if (model === "counter") return applyToCounter(state[0] as number, call);
@@ -103,7 +106,7 @@ function applyToCounter(held: number, { f, input, output }: Call): readonly Valu
   return [held + (f === "dec" ? -1 : 1) * ((input as number | null) ?? 1)];
 }
 
-/** Registers x and y. */
+/** Applies a call to the registers x and y. */
 function applyToRegisters(
   [x, y]: readonly Value[],
   { f, input, output }: Call,
@@ -120,7 +123,7 @@ function applyToRegisters(
   return seen === undefined || (seen["x"] === x && seen["y"] === y) ? [x!, y!] : undefined;
 }
 
-/** What is appended to a value that is no text makes one that nobody can read. */
+/** Appends text to a value. Appending to a non-string produces a value that no read can match. */
 function appended(held: Value, text: Value): Value {
   return typeof (held ?? "") === "string"
     ? `${(held ?? "") as string}${text as string}`

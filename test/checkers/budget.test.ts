@@ -3,7 +3,10 @@ import { checkLinearizable, models, type AnyModel } from "../../src/checkers/ind
 import { toOperations, type HistoryEntry } from "../../src/history/index.ts";
 import { entriesOf } from "./entries.ts";
 
-/** Eight enqueues at once, then dequeues of which the last repeats the first: every order has to be tried. */
+/**
+ * Returns eight concurrent enqueues, followed by dequeues of which the last duplicates the first. This forces the
+ * search to try every order.
+ */
 function hardHistory(key: string): HistoryEntry[] {
   const clients = [0, 1, 2, 3, 4, 5, 6, 7];
   const text = [
@@ -16,10 +19,10 @@ function hardHistory(key: string): HistoryEntry[] {
 }
 
 const hard = toOperations(hardHistory("x"));
-/** A queue's quick decision would need no search. */
+/** Disable the queue's fast path, which would decide the history without a search. */
 const model: AnyModel = { ...models["queue"]!, decide: () => undefined };
 
-describe("a budget that runs out gives unknown and its name", () => {
+describe("an exhausted budget gives unknown and names the limit", () => {
   it("steps", () => {
     const result = checkLinearizable(hard, model, { maxSteps: 50 });
     expect(result).toMatchObject({ verdict: "unknown", budget: { kind: "steps", limit: 50 } });
@@ -33,18 +36,18 @@ describe("a budget that runs out gives unknown and its name", () => {
     });
   });
 
-  it("the wish to stop", () => {
+  it("stop request", () => {
     let asked = 0;
     const result = checkLinearizable(hard, model, { shouldStop: () => ++asked > 0 });
     expect(result).toMatchObject({ verdict: "unknown", budget: { kind: "stopped" } });
   });
 
-  it("and with enough of all it is invalid", () => {
+  it("the same history is invalid with a sufficient budget", () => {
     expect(checkLinearizable(hard, model).verdict).toBe("invalid");
   });
 });
 
-it("one bad key ends the check before a hard one has eaten the budget", () => {
+it("an invalid key ends the check before a hard key exhausts the budget", () => {
   const bad = entriesOf("50 invoke dequeue\n50 ok dequeue 1", "y");
   const operations = toOperations([...hardHistory("x"), ...bad]);
   const result = checkLinearizable(operations, model, { maxSteps: 200 });

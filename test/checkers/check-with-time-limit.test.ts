@@ -7,7 +7,7 @@ import { randomTransactions } from "./transactions/random-transactions.ts";
 const SHAPE = { style: "rw-register", transactions: 200, processes: 5, keys: 5, length: 3 } as const;
 const SOUND = { stale: 0, torn: 0, wild: 0, info: 0, fail: 0 } as const;
 
-it("a check with more time takes more steps than usual, and one without ends as unknown", () => {
+it("a time-limited check may exceed the step budget, and is unknown if time runs out", () => {
   const operations = toOperations(randomTransactions({ ...SHAPE, ...SOUND }, createDraw(1)));
   const model = models["rw-register"]!;
   const names = ["snapshot-isolation"];
@@ -23,7 +23,7 @@ it("a check with more time takes more steps than usual, and one without ends as 
   ).toBe("unknown");
 });
 
-it("stops at any point of a check, and names no anomaly that it has not identified", () => {
+it("stops at any point of a check without reporting an unidentified anomaly", () => {
   // One session writes and reads 1 to 150 in turn, and then reads 1 again.
   const steps = Array.from({ length: 150 }, (_, index) => [
     ["w", 1, index + 1],
@@ -42,7 +42,7 @@ it("stops at any point of a check, and names no anomaly that it has not identifi
     });
     verdicts.add(results[level]!.verdict);
     expect(anomalies).not.toContain("no-order");
-    // Each nested budget polls once more at most.
+    // Each nested budget polls at most once more.
     expect(polls - allowed).toBeLessThanOrEqual(4);
   }
   expect([...verdicts].filter((verdict) => verdict !== "unknown")).toEqual(["invalid"]);

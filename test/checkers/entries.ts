@@ -1,8 +1,8 @@
 import type { HistoryEntry, Value } from "../../src/history/index.ts";
 
 /**
- * A history in short: one entry a line, `process type f value error`, the value as JSON without spaces.
- * `key` is given to all of them.
+ * Parses a compact history with one entry per line: `process type f value error`, where the value is JSON without
+ * spaces. `key` is applied to every entry.
  */
 export function entriesOf(text: string, key?: string): HistoryEntry[] {
   const lines = text.split("\n").filter((line) => line.trim() !== "");

@@ -28,7 +28,7 @@ function modelWith(name: string, value: Value, operations: readonly Operation[])
   return started.value;
 }
 
-describe("an initial value for each key", () => {
+describe("a per-key initial value", () => {
   const registers = operationsOf(
     ["read", "x", 1],
     ["read", "y", 2],
@@ -37,7 +37,7 @@ describe("an initial value for each key", () => {
     ["read", "z", 0],
   );
 
-  it.each(["linearizable", "sequential", "causal", "pram"])("counts for registers under %s", (level) => {
+  it.each(["linearizable", "sequential", "causal", "pram"])("applies to registers under %s", (level) => {
     const verdict = (value: Value): string =>
       checkLevels(registers, modelWith("register", value, registers), [level]).results[level]!.verdict;
     expect(verdict({ x: 1, y: 2, "*": 0 })).toBe("valid");
@@ -45,7 +45,7 @@ describe("an initial value for each key", () => {
     expect(verdict({ x: 1, y: 2 })).toBe("invalid");
   });
 
-  it("counts for registers in transactions", () => {
+  it("applies to registers in transactions", () => {
     const transactions = operationsOf(
       [
         "txn",
@@ -73,7 +73,7 @@ describe("an initial value for each key", () => {
     expect(suggestInitial(transactions)).toEqual({ x: 1, y: 2 });
   });
 
-  it("is the value of all where its names are no keys, and an error where only some are", () => {
+  it("is a single value for all keys if none of its names is a key, and an error if only some are", () => {
     const whole = resolveInitialValue({ a: 1 }, registers, models["register"]!);
     expect(whole).toEqual({ ok: true, value: { a: 1 } });
     const strange = resolveInitialValue({ x: 1, u: 1 }, registers, models["register"]!);
@@ -84,7 +84,7 @@ describe("an initial value for each key", () => {
     });
   });
 
-  it("is suggested where each key has one value that nobody wrote", () => {
+  it("is suggested if each key has exactly one value that was read but never written", () => {
     expect(suggestInitial(registers)).toEqual({ x: 1, y: 2, z: 0 });
     expect(suggestInitial(operationsOf(["read", "x", 0], ["read", "y", 0]))).toBe(0);
     expect(suggestInitial(operationsOf(["read", "x", 0], ["read", "x", 1]))).toBeUndefined();

@@ -26,7 +26,7 @@ function registerKind(model: string, hasCas: boolean): Kind {
   };
 }
 
-/** A register in which no value is written twice. */
+/** Returns a register workload that never writes the same value twice. */
 function uniqueRegisterKind(): Kind {
   let next = 0;
   return {
@@ -55,7 +55,7 @@ const kvKind: Kind = {
     draw(2) === 0 ? (output as string).slice(0, -1) : `${output as string}${"ab"[draw(2)]!}`,
 };
 
-/** Values of all forms, nothing among them, that are compared and set and appended to. */
+/** A key-value workload that uses cas and append on values of every type, including null. */
 const mixedKvKind: Kind = {
   model: "kv",
   about: "values of all forms",
@@ -121,7 +121,7 @@ const queueKind: Kind = {
   corrupt: (_, draw) => [null, 0, 1, 2, 3][draw(5)]!,
 };
 
-/** A queue into which no value is put twice. */
+/** Returns a queue workload that never enqueues the same value twice. */
 function uniqueQueueKind(): Kind {
   let next = 0;
   return {
@@ -133,7 +133,7 @@ function uniqueQueueKind(): Kind {
   };
 }
 
-/** Elements come out in any order. */
+/** A queue that returns elements in any order. */
 const unorderedQueueKind: Kind = {
   ...queueKind,
   model: "unordered-queue",
@@ -165,7 +165,7 @@ const counterKind: Kind = {
   corrupt: (output, draw) => (output as number) + draw(5) - 2,
 };
 
-/** Its clients take and give back a lock in turn, and some forget. */
+/** Returns a mutex workload that alternates acquire and release, but occasionally repeats one. */
 function mutexKind(): Kind {
   let isHeld = false;
   return {
@@ -211,7 +211,7 @@ const multiRegisterKind: Kind = {
       : { ...(output as Record<string, Value>), x: draw(3) },
 };
 
-/** A text of which every part that is put or appended can be told from every other. */
+/** Returns a key-value workload in which every put or appended string is unique. */
 function uniqueKvKind(): Kind {
   let count = 0;
   return {
@@ -225,7 +225,10 @@ function uniqueKvKind(): Kind {
   };
 }
 
-/** One kind of client for each model, and those whose values are unique. Created anew for each history. */
+/**
+ * Returns a workload for each model, plus variants with unique values. Some are stateful, so call this once per
+ * history.
+ */
 export function createKinds(): Kind[] {
   const registers = [
     registerKind("register", false),

@@ -1,4 +1,4 @@
-// Whole history files, from bytes to verdict: third-party recordings, and generated ones in the same formats.
+// End-to-end tests from file bytes to verdict, on third-party histories and on generated ones in the same formats.
 import { describe, expect, it } from "vitest";
 import { checkLinearizable, findModel, validateHistoryForModel } from "../../src/checkers/index.ts";
 import { readHistory, toOperations, type HistoryEntry, type Value } from "../../src/history/index.ts";
@@ -57,7 +57,7 @@ describe.each(formats)(
     const check = (entries: readonly HistoryEntry[]): string =>
       checkFile(file, Buffer.from(entries.map(formatEntry).join("\n")), model);
 
-    it("gets the verdict of a brute-force search", () => {
+    it("agrees with a brute-force search", () => {
       const small = { ...shape, operations: 9, processes: 3, keys: Math.min(shape.keys, 2), corrupted: 25 };
       const histories = Array.from({ length: 200 }, (_, seed) => generate(small, seed));
       const expected = histories.map((entries) => (isLinearizable(model, entries) ? "valid" : "invalid"));
@@ -93,7 +93,7 @@ function call(process: number, f: string, input: Value, output: Value = input): 
   ];
 }
 
-/** Jepsen's text log has the error in place of the value. */
+/** Formats an entry as a line of Jepsen's text log, which puts the error in place of the value. */
 function toLogLine({ process, type, f, value, error }: HistoryEntry): string {
   return `INFO  jepsen.util - ${process}\t:${type}\t:${f}\t${error === undefined ? toEdn(value) : ":timed-out"}`;
 }

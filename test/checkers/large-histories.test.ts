@@ -15,7 +15,7 @@ function verdictOf(entries: readonly HistoryEntry[], model: string): string {
   return checkLinearizable(toOperations(entries), models[model]!, { maxSteps: 2_000_000 }).verdict;
 }
 
-/** Changes the last answer to which `change` gives another. */
+/** Corrupts the first read in the last 30% of the history whose result `change` alters. */
 function corruptLate(entries: readonly HistoryEntry[], change: (value: Value) => Value): HistoryEntry[] {
   const from = Math.floor(entries.length * 0.7);
   const at = entries.findIndex(
@@ -26,14 +26,14 @@ function corruptLate(entries: readonly HistoryEntry[], change: (value: Value) =>
   return entries.map((entry, index) => (index === at ? { ...entry, value: change(entry.value) } : entry));
 }
 
-describe.each([1, 10, 50])("1,700 operations of %s kv clients", (processes) => {
+describe.each([1, 10, 50])("1,700 operations by %s kv clients", (processes) => {
   const entries = randomHistory(
     findKind("kv", "unique values"),
     { operations: 1700, processes, keys: 10, ...QUIET },
     createDraw(processes),
   );
 
-  it("are valid as they are, and invalid with one append missing or two exchanged", () => {
+  it("are valid unmodified, and invalid with one append missing or two swapped", () => {
     expect(verdictOf(entries, "kv")).toBe("valid");
     const parts = (value: Value): string[] => (value as string).match(/x \d+ \d+ y/g) ?? [];
     const missing = corruptLate(entries, (value) =>
@@ -61,13 +61,13 @@ it.each([
   ["set", "few values", { operations: 3000, processes: 20, keys: 2, info: 2, fail: 5, corrupted: 0 }],
   ["queue", "unique values", { operations: 1500, processes: 10, keys: 3, info: 1, fail: 5, corrupted: 0 }],
 ] as [string, string, Shape][])(
-  "many operations of a %s, %s, are valid within the budget",
+  "a large %s history with %s is valid within the budget",
   (model, about, shape) => {
     expect(verdictOf(randomHistory(findKind(model, about), shape, createDraw(7)), model)).toBe("valid");
   },
 );
 
-it("a register with thousands of operations and unique values is decided at once, with a flipped read too", () => {
+it("decides a large register history with unique values within the budget, with or without a stale read", () => {
   const operations = isThorough ? 10_000 : 3_000;
   const shape = { operations, processes: 100, keys: 0, ...QUIET };
   const entries = randomHistory(findKind("register", "unique values"), shape, createDraw(1));

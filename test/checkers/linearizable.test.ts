@@ -8,7 +8,10 @@ import { tries } from "../thorough.ts";
 
 const HISTORIES = tries(700);
 
-/** Every check below is against the definition, on the same small random histories; a failure prints the seed. */
+/**
+ * Each test compares the checker with a brute-force search on the same small random histories. A failure prints the
+ * seed.
+ */
 describe.each(createKinds().map((kind) => [`${kind.model}, ${kind.about}`, kind] as const))(
   "%s",
   (_, kind) => {
@@ -18,7 +21,7 @@ describe.each(createKinds().map((kind) => [`${kind.model}, ${kind.about}`, kind]
     });
     const model = models[kind.model]!;
 
-    it("agrees with brute force, with and without the quick decision", () => {
+    it("agrees with brute force, with and without the fast path", () => {
       for (const { seed, entries, isValid } of histories) {
         const verdicts = [model, withoutQuickDecision(model)].map((variant) => verdictOf(entries, variant));
         const expected = isValid ? "valid" : "invalid";
@@ -28,7 +31,7 @@ describe.each(createKinds().map((kind) => [`${kind.model}, ${kind.about}`, kind]
       expect(Math.min(valid, HISTORIES - valid)).toBeGreaterThanOrEqual(HISTORIES / 70);
     });
 
-    it("gives the shortest bad prefix: one entry less can be explained", () => {
+    it("reports the shortest invalid prefix", () => {
       for (const { seed, entries, isValid } of histories) {
         if (isValid) continue;
         for (const variant of [model, withoutQuickDecision(model)]) {
@@ -46,7 +49,7 @@ describe.each(createKinds().map((kind) => [`${kind.model}, ${kind.about}`, kind]
       }
     });
 
-    it("gives an order that the model allows and that keeps to real time", () => {
+    it("returns a linearization that the model allows and that respects real time", () => {
       for (const { seed, entries, isValid } of histories) {
         if (!isValid) continue;
         const { orders } = checkLinearizable(toOperations(entries), model, { wantsOrder: true });

@@ -12,14 +12,14 @@ function verdictsOf(
   return Object.fromEntries(Object.entries(results).map(([name, { verdict }]) => [name, verdict]));
 }
 
-it("decides thousands of refused cas beside a stale read within few steps", () => {
+it("decides a history with thousands of failed cas operations and a stale read within the step budget", () => {
   expect(verdictsOf(failedCasHistory(20_000), "cas-register", ["linearizable", "sequential"])).toEqual({
     linearizable: "invalid",
     sequential: "valid",
   });
 });
 
-it("decides a register on which few values were written hundreds of times within few steps", () => {
+it("decides a register history that writes a few values hundreds of times within the step budget", () => {
   expect(verdictsOf(repeatingHistory(600), "register", ["sequential", "causal"])).toEqual({
     sequential: "valid",
     causal: "valid",

@@ -12,7 +12,7 @@ import { readHistory, toOperations } from "../../src/history/index.ts";
 import { entriesOf } from "./entries.ts";
 
 describe("names", () => {
-  it("are found, and a misspelt one is answered with the nearest", () => {
+  it("are resolved, and a misspelled one gets a suggestion", () => {
     expect(modelNames.every((name) => findModel(name).ok)).toBe(true);
     expect(parseLevelList("all", "objects")).toMatchObject({ value: { length: 10 } });
     expect(parseLevelList("causal, linearizable", "objects")).toMatchObject({
@@ -41,7 +41,7 @@ describe("names", () => {
   });
 });
 
-/** One sequential caller: what each model answers, step by step, and one answer that it does not give. */
+/** For each model, a valid sequential history and a continuation that makes it invalid. */
 describe.each([
   [
     "register",
@@ -134,13 +134,13 @@ describe.each([
   const verdict = (text: string): string =>
     checkLinearizable(toOperations(entriesOf(text)), models[model]!).verdict;
 
-  it("allows what it should and nothing else", () => {
+  it("accepts the valid history and rejects the invalid one", () => {
     expect(verdict(good)).toBe("valid");
     expect(verdict(`${good}\n${bad}`)).toBe("invalid");
   });
 });
 
-/** What a failed or unknown operation allows, in the words of a Jepsen history. */
+/** Semantics of failed and indeterminate operations, as in Jepsen histories. */
 it.each([
   [
     "a read that timed out constrains nothing",
@@ -189,7 +189,7 @@ it.each([
   expect(checkLinearizable(toOperations(entriesOf(text)), models["cas-register"]!).verdict).toBe(verdict);
 });
 
-it("an unknown append may follow an unknown put, though others explain as much without either", () => {
+it("an indeterminate append may follow an indeterminate put, even if neither is needed to explain earlier operations", () => {
   const text = `0 invoke put "b"
     1 invoke append "b"
     1 ok append "b"
@@ -199,7 +199,7 @@ it("an unknown append may follow an unknown put, though others explain as much w
   expect(checkLinearizable(toOperations(entriesOf(text)), models["kv"]!).verdict).toBe("valid");
 });
 
-/** A history read from a file that is not for the model. */
+/** Histories that do not match the model. */
 it.each([
   [
     "register",
@@ -254,7 +254,7 @@ it.each([
     "{:process 0 :type :invoke :f :write :value 5}",
     /a write takes a map of registers to values/,
   ],
-])("%s does not take %s", (model, text, report) => {
+])("%s rejects %s", (model, text, report) => {
   const entries = readHistory(text, "h");
   if (!entries.ok) throw new Error(formatInputError(entries.error[0]!));
   const errors = validateHistoryForModel("h", entries.value, toOperations(entries.value), models[model]!);

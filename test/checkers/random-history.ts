@@ -1,9 +1,9 @@
 import type { HistoryEntry, Value } from "../../src/history/index.ts";
 
-/** A small generator of our own, so that a seed printed by a failing test gives the same history again. */
+/** A small seeded generator, so that the seed printed by a failing test reproduces its history. */
 export type Draw = (bound: number) => number;
 
-/** Integers 0 ≤ n < bound, by xorshift. */
+/** Returns a xorshift generator of integers n with 0 ≤ n < bound. */
 export function createDraw(seed: number): Draw {
   let word = (Math.imul(seed + 1, 0x9e3779b1) ^ 0x5bd1e995) | 1;
   return (bound) => {
@@ -14,16 +14,19 @@ export function createDraw(seed: number): Draw {
   };
 }
 
-/** What a client may ask of one model, and a correct object that answers. */
+/** A workload for one model, with a correct reference implementation. */
 export interface Kind {
   readonly model: string;
-  /** What is special about it, for the name of a test. */
+  /** A description of the workload, for test titles. */
   readonly about: string;
-  /** Draws a question. */
+  /** Generates a request. */
   ask(draw: Draw): { f: string; input: Value };
-  /** A fresh object: answers a question and changes. `undefined`: a cas that found another value. */
+  /**
+   * Creates a reference object as a function that applies a request and returns its result. The result is `undefined`
+   * for a cas whose comparison fails.
+   */
   create(): (f: string, input: Value) => Value | undefined;
-  /** A wrong answer in place of a right one. */
+  /** Replaces a correct result with a wrong one. */
   corrupt(output: Value, draw: Draw): Value;
 }
 
@@ -31,7 +34,7 @@ export interface Shape {
   readonly operations: number;
   readonly processes: number;
   readonly keys: number;
-  /** Of 100 completions so many are unknown, so many fail, so many are corrupted. */
+  /** Percentages of completions that are indeterminate, failed and corrupted. */
   readonly info: number;
   readonly fail: number;
   readonly corrupted: number;
@@ -47,8 +50,8 @@ interface Call {
 }
 
 /**
- * A history of clients that call a correct object: each call takes effect at one moment between its invocation and
- * its completion, so without corruption the history is linearizable.
+ * Generates a history of clients that call a correct object. Each call takes effect at one point between its invocation
+ * and completion, so the history is linearizable unless results are corrupted.
  */
 export function randomHistory(kind: Kind, shape: Shape, draw: Draw): HistoryEntry[] {
   const entries: HistoryEntry[] = [];

@@ -10,13 +10,16 @@ import {
 } from "../../src/checkers/index.ts";
 import { readHistory, toOperations, type Value } from "../../src/history/index.ts";
 
-/** Histories as other people's recorders write them. Each was once misread, and then judged with confidence. */
+/**
+ * Regression fixtures in the formats of third-party recorders. Each was once misparsed and then given a definite
+ * verdict.
+ */
 const folder = new URL("fixtures/recorded/", import.meta.url);
 
 interface Expected {
   readonly model: string;
   readonly initial?: Value;
-  /** Levels with their verdicts. */
+  /** Expected verdicts, by consistency model. */
   readonly [level: string]: Value | undefined;
 }
 
@@ -49,7 +52,7 @@ it.each(Object.entries(expected))("%s", (file, asked) => {
   );
 });
 
-it("names no write cycle where read uncommitted holds", () => {
+it("reports no write cycle if read uncommitted holds", () => {
   const file = "write-cycle-in-name-only.jsonl";
   expect(check(file, modelOf(expected[file]!), ["read-uncommitted", "read-committed"]).anomalies).toEqual([
     "G1c",

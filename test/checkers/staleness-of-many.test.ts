@@ -4,7 +4,7 @@ import { toOperations, type Operation } from "../../src/history/index.ts";
 import { createKinds } from "./kinds.ts";
 import { createDraw, randomHistory } from "./random-history.ts";
 
-/** Versions behind by the definition: every write is looked at for every read. */
+/** Counts the versions that a read is behind, by scanning every write. */
 function countBehind(read: Operation, since: number, operations: readonly Operation[]): number {
   return operations.filter(
     ({ key, f, type, invokeEntry, completeEntry }) =>
@@ -16,7 +16,7 @@ function countBehind(read: Operation, since: number, operations: readonly Operat
   ).length;
 }
 
-it("agrees with the definition on drawn histories with wrong answers", () => {
+it("agrees with the definition on random histories with corrupted results", () => {
   const kind = createKinds().find(({ model, about }) => model === "register" && about === "unique values")!;
   let stale = 0;
   for (let seed = 1; seed <= 60; seed++) {

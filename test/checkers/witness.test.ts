@@ -9,7 +9,7 @@ function witnessOf(model: string, text: string, key?: string): Witness {
   return result.witness!;
 }
 
-it("says which operation cannot be placed, beside what, after what", () => {
+it("names the operation that cannot be linearized, the concurrent operations and the preceding order", () => {
   const witness = witnessOf(
     "cas-register",
     `0 invoke write 3
@@ -36,18 +36,18 @@ it("says which operation cannot be placed, beside what, after what", () => {
   ]);
 });
 
-it("says so when nothing came before", () => {
+it("reports the initial value if no operation precedes the violation", () => {
   const { because } = witnessOf("register", "0 invoke read\n0 ok read 1");
   expect(because).toBe("read = 1 by process 0 cannot be linearized: the register is initially null");
 });
 
-it("names who called, by the words that it is given", () => {
+it("uses the supplied caller names", () => {
   const operations = toOperations(entriesOf("0 invoke read\n0 ok read 1"));
   const { witness } = checkLinearizable(operations, models["register"]!, { callerOf: () => "c1" });
   expect(witness!.because).toBe("read = 1 by c1 cannot be linearized: the register is initially null");
 });
 
-it("holds a failed cas against the register", () => {
+it("checks a failed cas against the register's value", () => {
   const { because } = witnessOf(
     "cas-register",
     "0 invoke write 1\n0 ok write 1\n1 invoke cas [1,2]\n1 fail cas [1,2]",
@@ -57,7 +57,7 @@ it("holds a failed cas against the register", () => {
   );
 });
 
-it("blames the entry that says a write failed when its value was read", () => {
+it("blames the failure entry of a write whose value was read", () => {
   const witness = witnessOf(
     "register",
     "0 invoke write 1\n1 invoke read\n1 ok read 1\n0 fail write 1 no-leader",
@@ -66,7 +66,7 @@ it("blames the entry that says a write failed when its value was read", () => {
   expect(witness.because).toMatch(/^write 1: fail by process 0 definitely failed/);
 });
 
-it("is that of the key that fails first", () => {
+it("reports the key that fails first", () => {
   const late = entriesOf("0 invoke read\n0 ok read 1", "late");
   const early = entriesOf(
     "1 invoke read\n1 ok read 1\n1 invoke read\n1 ok read null\n1 invoke write 9\n1 ok write 9",
@@ -76,7 +76,7 @@ it("is that of the key that fails first", () => {
   expect(result.witness).toMatchObject({ key: "early", entries: 2 });
 });
 
-it("shows the end of a long order only", () => {
+it("includes only the end of a long order", () => {
   const text = Array.from({ length: 150 }, (_, index) => `0 invoke write ${index}\n0 ok write ${index}`).join(
     "\n",
   );
@@ -85,7 +85,7 @@ it("shows the end of a long order only", () => {
   expect(witness.order.at(-1)!.state).toBe("149");
 });
 
-it("names the elements that a read of a set lacks, or that nobody had added", () => {
+it("names the elements that a set read lacks, or that were never added", () => {
   const added = "0 invoke add 10\n0 ok add 10\n0 invoke add 9\n0 ok add 9\n1 invoke add 8\n";
   expect(witnessOf("set", `${added}0 invoke read\n0 ok read [10]`).because).toBe(
     "read = [10] by process 0 lacks 9, which was added before it began",
@@ -95,7 +95,7 @@ it("names the elements that a read of a set lacks, or that nobody had added", ()
   );
 });
 
-it("adds up the accounts of a bank", () => {
+it("reports the total of a bank's accounts", () => {
   const { because } = witnessOf(
     "bank",
     '0 invoke read\n0 ok read {"a":10,"b":20}\n0 invoke read\n0 ok read {"a":12,"b":20}',

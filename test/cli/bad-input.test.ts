@@ -4,7 +4,10 @@ import { workplace } from "./command.ts";
 
 const { run, write, mkdir, link, files } = workplace();
 
-/** What is wrong, how the document is changed, and what the error must say: its place first. */
+/**
+ * Test cases: a description, the invalid scenario, and the strings that the error must contain, starting with its
+ * location.
+ */
 const cases: readonly (readonly [what: string, document: string | Uint8Array, says: readonly string[]])[] = [
   ["an unknown key", small.replace("loss: 0 }", "los: 0 }"), ["bad.yaml:5:", "los", 'did you mean "loss"']],
   [
@@ -46,9 +49,9 @@ function bomb(): string {
   return `${levels.join("\n")}\n${small}`;
 }
 
-describe("a wrong scenario", () => {
-  // One process reads them all: starting one takes longer than reading a document.
-  it("is told with its place, whatever is wrong", async () => {
+describe("an invalid scenario", () => {
+  // Validate all files in one process, because starting a process takes longer than parsing a scenario.
+  it("is reported with its location for every kind of error", async () => {
     const paths = cases.map(([, document], index) => {
       mkdir(`case-${index}`);
       return write(`case-${index}/bad.yaml`, document);
@@ -63,7 +66,7 @@ describe("a wrong scenario", () => {
     }
   });
 
-  it("answers 3, runs and writes nothing", async () => {
+  it("exits with 3 without running or writing anything", async () => {
     write("bad.yaml", small.replace("loss: 0 }", "los: 0 }"));
     const before = files();
     const { code, out, err } = await run("run", "bad.yaml", "--trace", "never.ndjson");
@@ -73,7 +76,7 @@ describe("a wrong scenario", () => {
     expect(files()).toEqual(before);
   });
 
-  it("is refused by validate, verify and sweep alike", async () => {
+  it("is rejected by validate, check-determinism and sweep", async () => {
     write("bad.yaml", small.replace("program: raft", "program: rafd"));
     write("good.yaml", small);
     expect((await run("validate", "good.yaml", "bad.yaml")).code).toBe(3);
@@ -84,7 +87,7 @@ describe("a wrong scenario", () => {
   });
 });
 
-it("what run warns of, validate tells before", async () => {
+it("validate prints the same warnings as run", async () => {
   write("idle.yaml", small.replace(/program: raft.*/, "program: abd }").replace(", raft/*", ""));
   const warning = 'cas, which the program "abd" does not support';
   const { code, out } = await run("validate", "idle.yaml");
@@ -101,7 +104,7 @@ it("what run warns of, validate tells before", async () => {
 
 describe("a lesson", () => {
   it.each(["./nothere.md", "../../../../../../etc/hostname", "/etc/hostname", "in/../../../../etc/hostname"])(
-    "%s is refused by validate, run and sweep",
+    "%s is rejected by validate, run and sweep",
     async (lesson) => {
       write("bad.yaml", `${small}lesson: ${lesson}\n`);
       for (const command of ["validate", "run", "sweep"]) {
@@ -113,20 +116,20 @@ describe("a lesson", () => {
     },
   );
 
-  it("beside the document is read", async () => {
+  it("is read from the scenario's directory", async () => {
     write("lesson.md", "# A lesson\n");
     write("good.yaml", `${small}lesson: ./lesson.md\n`);
     expect(await run("validate", "good.yaml")).toMatchObject({ code: 0, err: "" });
   });
 
-  it("is not read through a link that leaves the folder", async () => {
+  it("is not read through a symbolic link that leaves the directory", async () => {
     link("/etc/hostname", "link.md");
     write("bad.yaml", `${small}lesson: ./link.md\n`);
     expect((await run("validate", "bad.yaml")).code).toBe(3);
   });
 });
 
-describe("a wrong command line", () => {
+describe("an invalid command line", () => {
   it.each<[string[], string[]]>([
     [
       ["run", "good.yaml", "--set", "los=0.1"],
@@ -248,14 +251,14 @@ describe("a wrong command line", () => {
     ],
     [["check", "nothing.jsonl", "--model", "registre"], ['did you mean "register"']],
     [["check", "nothing.jsonl", "--model", "register", "--consistency", "linear"], ["linearizable"]],
-  ])("%j: says what is accepted and answers 3", async (args, says) => {
+  ])("%j: lists the accepted values and exits with 3", async (args, says) => {
     write("good.yaml", small);
     const { code, err } = await run(...args);
     expect(code).toBe(3);
     for (const text of says) expect(err).toContain(text);
   });
 
-  it("refuses a folder as target and leaves nothing behind", async () => {
+  it("rejects a directory as output and leaves no files behind", async () => {
     write("good.yaml", small);
     mkdir("folder.csv");
     mkdir("folder.json");
@@ -272,7 +275,7 @@ describe("a wrong command line", () => {
   });
 });
 
-it("a misspelt option is told as JSON too where JSON is asked for", async () => {
+it("reports a misspelled option as JSON with --json", async () => {
   const { code, out, err } = await run("run", "small.yaml", "--sede", "3", "--json");
   expect(code).toBe(3);
   expect(err).toContain("Did you mean --seed?");
@@ -282,7 +285,7 @@ it("a misspelt option is told as JSON too where JSON is asked for", async () => 
   expect((await run("run", "small.yaml", "--sede", "3")).out).toBe("");
 });
 
-it.each(["run", "sweep"])("%s names the option of a misspelt metric", async (command) => {
+it.each(["run", "sweep"])("%s attributes a misspelled metric to --metric", async (command) => {
   const { code, err } = await run(command, write("small.yaml", small), "--metric", "lost update");
   expect(code).toBe(3);
   expect(err).toMatch(/^--metric: unknown metric "lost update"\n {2}did you mean "lost-updates"/);

@@ -5,8 +5,8 @@ const rowsOf = ({ from, until }: Batch, most = Infinity): number[] =>
   Array.from({ length: Math.min(most, until - from) }, (_, index) => from + index);
 
 describe("batches of a sweep", () => {
-  it("give every result once and in order, whoever answers first and however few at a time", () => {
-    // A small generator of its own, so that a failure can be repeated.
+  it("return every result once and in order, for any completion order and partial results", () => {
+    // Use a seeded generator, so that failures are reproducible.
     let state = 7;
     const draw = (below: number): number => (state = (state * 48_271) % 2_147_483_647) % below;
     const batches = new Batches<number>(5_000);
@@ -22,10 +22,10 @@ describe("batches of a sweep", () => {
     expect(given).toEqual(rowsOf({ from: 0, until: 5_000 }));
   });
 
-  it("keep two workers busy with sixty long runs: nobody is left with more than one run at the end", () => {
+  it("divide 60 long runs evenly between two workers", () => {
     const batches = new Batches<number>(60);
     const loads = [0, 0];
-    // Both answer after each run, as they do when a run takes long.
+    // Both workers return after each run, as they do when runs are slow.
     for (;;) {
       const taken = loads.map(() => batches.take(2));
       if (taken[0] === undefined) break;
@@ -38,7 +38,7 @@ describe("batches of a sweep", () => {
     expect(loads).toEqual([30, 30]);
   });
 
-  it("do not run ahead of the first unfinished job without end", () => {
+  it("limit how far they run ahead of the first unfinished job", () => {
     const batches = new Batches<number>(10_000_000);
     const first = batches.take(1)!;
     let ahead = 0;

@@ -9,7 +9,7 @@ const rate = "workload.rate=10/s..200/s";
 const condition = "metric(operations) < 200";
 
 describe("lightcone threshold", () => {
-  it("finds the value up to which a condition holds, the same for any number of workers", async () => {
+  it("finds the same threshold with any number of workers", async () => {
     write("small.yaml", small);
     const args = [
       "threshold",
@@ -35,17 +35,17 @@ describe("lightcone threshold", () => {
       scenario: expect.stringMatching(/^[0-9a-f]{16}$/) as string,
       command: `npx lightcone threshold small.yaml --vary ${rate} --condition '${condition}' --precision 5%`,
     });
-    // Two seconds of 100 operations a second.
+    // The condition fails at about 100 operations per second over two seconds.
     expect(found["low"]).toBeGreaterThan(85);
     expect(found["high"]).toBeLessThan(115);
-    // P(Poisson(2λ) < 200) ≥ 95% needs λ ≤ 88.7.
+    // P(Poisson(2λ) < 200) ≥ 95% requires λ ≤ 88.7.
     expect((found["safe"] as { value: number }).value).toBeLessThan(88.7);
     const again = JSON.parse(two.out) as Record<string, unknown>;
     expect({ ...again, wallMs: 0, workers: 0 }).toEqual({ ...found, wallMs: 0, workers: 0 });
     expect(files()).toContain("trials.csv");
   });
 
-  it("says what is known when a budget ends it, and ends with 2", async () => {
+  it("prints partial results and exits with 2 when the run limit is reached", async () => {
     const args = [
       "--vary",
       rate,
@@ -68,7 +68,7 @@ describe("lightcone threshold", () => {
     expect(out).toContain("--probability 90%");
   });
 
-  it("replaces only a partial table with a partial table", async () => {
+  it("overwrites only a partial table with a partial table", async () => {
     const args = [
       "threshold",
       write("small.yaml", small),
@@ -90,7 +90,7 @@ describe("lightcone threshold", () => {
     expect(table()).toBe(complete);
   });
 
-  it("says that a range has no boundary, and ends with 2", async () => {
+  it("reports that a range has no threshold, and exits with 2", async () => {
     const { code, out } = await run(
       "threshold",
       "small.yaml",
@@ -119,7 +119,7 @@ describe("lightcone threshold", () => {
     ],
     [["--vary", "workload.rat=1/s..9/s", "--condition", condition], "--vary: "],
     [["--vary", rate, "--condition", condition, "--out", "r.txt"], "a name that ends in .csv"],
-  ])("refuses %j", async (flags, problem) => {
+  ])("rejects %j", async (flags, problem) => {
     const { code, err } = await run("threshold", "small.yaml", ...flags);
     expect(code).toBe(3);
     expect(err).toContain(problem);

@@ -1,8 +1,8 @@
 import { build } from "vite";
 
-/** The command is tested as users get it: built, and run as a process of its own. */
+/** Builds the CLI, so that tests run it as users do: from the bundle, in its own process. */
 export async function setup(): Promise<void> {
-  // `npm test` has built it for all that need it.
+  // `npm test` has already built it.
   if (process.env["LIGHTCONE_BUILT"] === "1") return;
   await build({ build: { ssr: true }, logLevel: "warn" });
 }

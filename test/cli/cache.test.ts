@@ -6,7 +6,7 @@ import { workplace } from "./command.ts";
 const { run, write, path } = workplace();
 
 describe("lightcone cache-replay", () => {
-  it("counts the hits of each policy and size", async () => {
+  it("counts the hits for each policy and capacity", async () => {
     write("trace.txt", "a\nb\r\n*\na\n\nc\na\n");
     const { code, out } = await run(
       "cache-replay",
@@ -31,7 +31,7 @@ describe("lightcone cache-replay", () => {
     );
   });
 
-  it("takes sizes up to the number of keys unless some are given, and draws them", async () => {
+  it("defaults to capacities up to the number of keys, and writes a chart", async () => {
     write("trace.txt", Array.from({ length: 400 }, (_, index) => `key ${(index * index) % 101}`).join("\n"));
     const { code, out } = await run(
       "cache-replay",
@@ -57,7 +57,7 @@ describe("lightcone cache-replay", () => {
     expect(svg).not.toContain("NaN");
   });
 
-  it("finds the keys in a column of a table", async () => {
+  it("reads keys from a column of a table", async () => {
     write("table.csv", "time,key\n1,a\n2,b\n3,a\n");
     const byNumber = await run("cache-replay", "table.csv", "--column", "2", "--capacity", "9", "--json");
     expect(JSON.parse(byNumber.out)).toMatchObject({ requests: 4, keys: 3 });
@@ -83,7 +83,7 @@ describe("lightcone cache-replay", () => {
       ["--svg", "output directory does not exist"],
     ],
     ["a rate without a unit", ["trace.txt", "--rate", "24000"], ["24000/s"]],
-  ])("tells of %s", async (_, words, parts) => {
+  ])("reports an error for %s", async (_, words, parts) => {
     write("trace.txt", "a");
     write("binary", "a\n\0\0b");
     write("trace.gz", new Uint8Array([0x1f, 0x8b, 8]));

@@ -13,7 +13,7 @@ const history = (answer: number): string =>
     `{"type":"ok","process":1,"f":"read","value":${answer}}`,
   ].join("\n");
 
-test("--report writes one page with all judged histories", async () => {
+test("--report writes one HTML page with all checked histories", async () => {
   write("good.jsonl", history(1));
   write("bad.jsonl", history(2));
   const { code } = await run("check", "good.jsonl", "bad.jsonl", "--report", "report.html");
@@ -39,7 +39,7 @@ test("--report writes nothing if no history was checked", async () => {
   expect(readFileSync(join(path(), "earlier.html"), "utf8")).toBe("earlier");
 });
 
-test("--report replaces an earlier report in the folder of the history", async () => {
+test("--report replaces an earlier report in the history's directory", async () => {
   mkdir("store");
   write(
     "store/history.edn",

@@ -15,7 +15,7 @@ const lines = (entries: readonly object[]): string =>
 const stale = [...good.slice(0, 3), { ...good[3]!, value: null }];
 
 describe("lightcone check", () => {
-  it("tells valid from invalid, with a witness, and answers the worst", async () => {
+  it("distinguishes valid from invalid histories, prints a witness, and exits with the worst verdict", async () => {
     write("good.jsonl", lines(good));
     write("stale.jsonl", lines(stale));
     expect((await run("check", "good.jsonl", "--model", "register")).code).toBe(0);
@@ -42,7 +42,7 @@ describe("lightcone check", () => {
     ],
     [["missing.jsonl", "good.jsonl"], 3, "2 files: 1 valid, 0 invalid, 0 unknown, 1 input error"],
     [["good.jsonl", "good.jsonl"], 0, "2 files: 2 valid, 0 invalid, 0 unknown, 0 input errors"],
-  ])("ends with a tally, and lets no input error hide a violation: %j", async (files, code, tally) => {
+  ])("prints a tally, and does not let an input error hide a violation: %j", async (files, code, tally) => {
     write("good.jsonl", lines(good));
     write("stale.jsonl", lines(stale));
     const checked = await run("check", ...files, "--model", "register");
@@ -61,7 +61,7 @@ describe("lightcone check", () => {
     expect(checked.out).toContain(message ?? "cut.txt");
   });
 
-  it("reads Jepsen's EDN and text log too", async () => {
+  it("reads Jepsen's EDN and text log formats", async () => {
     write(
       "h.edn",
       "[{:process 0 :type :invoke :f :write :value 3}\n {:process 0 :type :ok :f :write :value 3}]\n",
@@ -86,7 +86,7 @@ describe("lightcone check", () => {
       ["h.jsonl:1:", "txn is not an operation of the model register"],
     ],
     ["no text", new Uint8Array([0xc3, 0x28]), ["h.jsonl:1:1", "UTF-8"]],
-  ])("refuses %s and says where", async (_what, text, says) => {
+  ])("rejects %s and reports its location", async (_what, text, says) => {
     write("h.jsonl", text);
     const { code, out, err } = await run("check", "h.jsonl", "--model", "register");
     expect(code).toBe(3);
@@ -99,7 +99,7 @@ describe("lightcone check", () => {
     ["an empty vector", "h.edn", "[]\n"],
     ["the nemesis alone", "h.edn", "{:process :nemesis, :type :info, :f :start}\n"],
     ["failures alone", "h.jsonl", lines([good[2]!, { ...good[3]!, type: "fail" }])],
-  ])("has no verdict on a history of %s, and says so", async (_what, file, text) => {
+  ])("reports that there is nothing to check in a history of %s", async (_what, file, text) => {
     write(file, text);
     const one = await run("check", file, "--model", "register");
     expect(one.code).toBe(2);
@@ -109,7 +109,7 @@ describe("lightcone check", () => {
     expect(JSON.parse(all.out)).toMatchObject({ verdict: "unknown", verdicts: { causal: "unknown" } });
   });
 
-  it("tells how the file was read, and on which lines a witness stands", async () => {
+  it("prints a parse summary and the line numbers of a witness", async () => {
     const named = stale.map((entry) => ({ ...entry, process: ["alice", "bob"][entry.process] }));
     write("named.jsonl", lines([{ process: "nemesis", type: "info", f: "cut" }, ...named]));
     const { out } = await run("check", "named.jsonl", "--model", "register");
@@ -121,7 +121,7 @@ describe("lightcone check", () => {
     expect(out).toContain("bob: read = null  (lines 4 and 5)");
   });
 
-  it("takes an initial value, and suggests it", async () => {
+  it("accepts and suggests an initial value", async () => {
     const row = [good[2]!, { ...good[3]!, value: 0 }, ...good.slice(0, 2)];
     write("row.jsonl", lines(row));
     const without = await run("check", "row.jsonl", "--model", "register");
@@ -133,7 +133,7 @@ describe("lightcone check", () => {
     expect(empty.err).toContain("set always starts empty");
   });
 
-  it("takes an initial value for each key", async () => {
+  it("accepts an initial value per key", async () => {
     const rows = ["x", "y"].flatMap((key, value) => [
       { type: "invoke", process: value, f: "read", key, value: null },
       { type: "ok", process: value, f: "read", key, value },
@@ -150,7 +150,7 @@ describe("lightcone check", () => {
     expect(strange.err).toMatch(/--initial: unknown key "z"/);
   });
 
-  it("says when a verdict rests on a cas that failed without an error", async () => {
+  it("warns when a verdict depends on a cas that failed without an error", async () => {
     const refused = [
       { ...good[2]!, f: "cas", value: [1, 2] },
       { ...good[3]!, f: "cas", type: "fail", value: [1, 2] },
@@ -161,14 +161,14 @@ describe("lightcone check", () => {
     expect(out).toContain("hint: The verdict depends on 1 cas that failed without an error");
   });
 
-  it("names a level that does not exist once", async () => {
+  it("reports an unknown consistency model only once", async () => {
     write("h.jsonl", "");
     const { code, err } = await run("check", "h.jsonl", "--model", "register", "--consistency", ",");
     expect(code).toBe(3);
     expect(err.match(/--consistency/g)).toHaveLength(1);
   });
 
-  it("holds a history against several levels, or all", async () => {
+  it("checks a history against several consistency models, or all of them", async () => {
     write("stale.jsonl", lines(stale));
     write("good.jsonl", lines(good));
     const all = await run(
@@ -204,7 +204,7 @@ describe("lightcone check", () => {
     expect(few.out).toMatch(/✓ valid {4}causal\n[^]*✓ valid {4}pram/);
   });
 
-  it("tells people the witness of each level that does not hold", async () => {
+  it("prints the witness for each violated consistency model", async () => {
     const own = [...good.slice(0, 2), { ...good[2]!, process: 0 }, { ...good[3]!, process: 0, value: null }];
     write("own.jsonl", lines(own));
     const { code, out } = await run(
@@ -222,7 +222,7 @@ describe("lightcone check", () => {
     expect(out).toContain("pattern: WriteCOInitRead");
   });
 
-  it("answers a misspelt level with the nearest, and with those of the history's family", async () => {
+  it("suggests the nearest consistency model, and lists only those that apply to the history", async () => {
     write("good.jsonl", lines(good));
     const misspelt = await run("check", "good.jsonl", "--model", "register", "--consistency", "casual");
     expect(misspelt.code).toBe(3);
@@ -233,7 +233,7 @@ describe("lightcone check", () => {
     expect(other.err).not.toContain("snapshot-isolation");
   });
 
-  it("measures how old reads were, and holds them to a bound", async () => {
+  it("measures the staleness of reads and checks it against a bound", async () => {
     const writes = [0, 1, 2].flatMap((value) => [
       { type: "invoke", process: 0, f: "write", value, time: value * 2_000_000 },
       { type: "ok", process: 0, f: "write", value, time: value * 2_000_000 + 1_000_000 },
@@ -270,7 +270,7 @@ describe("lightcone check", () => {
     expect((await check("--max-staleness", "soon")).code).toBe(3);
   });
 
-  it("shows a dozen operations of a witness and counts the others", async () => {
+  it("prints 12 operations of a witness and counts the rest", async () => {
     const appends = Array.from({ length: 18 }, (_, index) => [
       { type: "invoke", process: 0, f: "append", value: index },
       { type: "ok", process: 0, f: "append", value: index },
@@ -284,7 +284,7 @@ describe("lightcone check", () => {
     expect(out).toContain("process 1: read = [1,2,");
   });
 
-  it("answers unknown, with the budget, when time is up", async () => {
+  it("reports unknown and names the limit when time runs out", async () => {
     const entries: object[] = [];
     for (let process = 0; process < 40; process++)
       entries.push({ type: "invoke", process, f: "cas", value: [process % 5, (process * 7) % 5] });
@@ -300,14 +300,14 @@ describe("lightcone check", () => {
     if (code === 2) expect(out).toContain("--time-limit");
   });
 
-  it("answers the example in docs/checking-histories.md as it says there", async () => {
+  it("prints the output shown for the example in docs/checking-histories.md", async () => {
     const page = readFileSync(new URL("../../docs/checking-histories.md", import.meta.url), "utf8");
     const [, history, answer] = /```clojure\n([^]*?)```[^]*?```text\n([^]*?)```/.exec(page)!;
     write("history.edn", history!);
     expect((await run("check", "history.edn", "--model", "register")).out).toBe(answer);
   });
 
-  it("tells a reason once for all levels that have it", async () => {
+  it("prints a reason once for all consistency models that share it", async () => {
     const steps = ["x", "y"].map((key, process) => {
       const other = key === "x" ? "y" : "x";
       return {
@@ -332,7 +332,7 @@ describe("lightcone check", () => {
     expect(out).toContain("expected x = 1, after w x 1 by process 1 (line 4)");
   });
 
-  it("guesses the model, and says so", async () => {
+  it("infers the model and reports that it did", async () => {
     write("good.jsonl", lines(good));
     const { code, out } = await run("check", "good.jsonl");
     expect(code).toBe(0);
@@ -345,7 +345,7 @@ describe("lightcone check", () => {
     expect(JSON.parse(out)).toMatchObject({ file: "-", verdict: "invalid" });
   });
 
-  it("tells whether two histories violate the same", async () => {
+  it("compares the violations of two histories", async () => {
     write("good.jsonl", lines(good));
     write("stale.jsonl", lines(stale));
     write("other.jsonl", lines(stale.map((entry) => ({ ...entry, process: entry.process + 5 }))));

@@ -4,7 +4,7 @@ import { small } from "./documents.ts";
 
 const { run, write } = workplace();
 
-it("lightcone compare runs each setting that a claim names, and judges it there", async () => {
+it("lightcone compare runs each variant and checks its claims", async () => {
   const claims = `  - { description: "A message in three is lost", with: { loss: 30% }, expect: "metric(network-dropped loss) > 100" }
   - { description: "None is lost", with: { loss: 1% }, expect: "metric(network-dropped loss) == 0" }
 `;
@@ -41,7 +41,7 @@ faults: [{ at: 1s, isolate: n1, for: 3s }]
 run: { until: 8s }
 `;
 
-it("an expected violation is not required of a variant, and results lead the output", async () => {
+it("does not require an expected violation of a variant, and prints the results first", async () => {
   write(
     "cure.yaml",
     `${OUTAGE}checks: [linearizable: invalid]
@@ -75,7 +75,7 @@ claims: [{ description: Cured, with: { cluster.options.failover: manual }, expec
   );
 });
 
-it("a check that fails in a variant is named, although every claim holds", async () => {
+it("reports a check that fails in a variant, even if every claim holds", async () => {
   write(
     "broken.yaml",
     `${OUTAGE.replace("fencing: false", "fencing: false, failover: manual")}claims:
@@ -87,7 +87,7 @@ it("a check that fails in a variant is named, although every claim holds", async
   expect(code).toBe(1);
 });
 
-it("shows the coverage of a latency, and keeps the seed that a claim names", async () => {
+it("shows the coverage of a latency metric, and uses the seed that a claim sets", async () => {
   write(
     "seeded.yaml",
     `lightcone: 2

@@ -13,25 +13,25 @@ export interface Answer {
   readonly err: string;
 }
 
-/** A folder for one test file, and `lightcone` run in it. */
+/** A temporary directory for one test file, with ways to run `lightcone` in it. */
 export interface Workplace {
-  /** In this process: starting one takes many times longer than most commands. */
+  /** Runs the command in this process, because starting a process takes much longer than most commands. */
   readonly run: (...args: readonly string[]) => Promise<Answer>;
-  /** As users do: the built command in a process of its own, with its threads. */
+  /** Runs the built command in its own process with real worker threads, as users do. */
   readonly runAlone: (...args: readonly string[]) => Answer;
-  /** As `runAlone`, with a text as its standard input. */
+  /** Runs the command like `runAlone`, with the given standard input. */
   readonly runOn: (input: string, ...args: readonly string[]) => Answer;
-  /** As `runAlone`, with a piece of JavaScript executed first in every thread. */
+  /** Runs the command like `runAlone`, preloading a script in every thread. */
   readonly runAfter: (script: string, ...args: readonly string[]) => Answer;
   readonly write: (name: string, content: string | Uint8Array) => string;
   readonly mkdir: (name: string) => void;
   readonly link: (to: string, name: string) => void;
-  /** Starts it and does not wait. */
+  /** Starts the command without waiting for it. */
   readonly start: (...args: readonly string[]) => ChildProcess;
-  /** As `runAlone`, with Ctrl+C pressed after the command has listened for it for `afterMs` of CPU time. */
+  /** Runs the command like `runAlone`, and sends SIGINT `afterMs` of CPU time after it starts listening for signals. */
   readonly interrupt: (afterMs: number, ...args: readonly string[]) => Answer;
   readonly files: () => string[];
-  /** The folder itself. */
+  /** Returns the path of the directory. */
   readonly path: () => string;
 }
 
@@ -74,8 +74,8 @@ export function workplace(): Workplace {
 }
 
 /**
- * A script that sends SIGINT from another thread, because the main thread may be busy. The time counts from the second
- * listener: the first is installed before the commands are loaded.
+ * Returns a script that sends SIGINT from another thread, because the main thread may be busy. The delay starts at the
+ * second listener, because the first is installed before the commands are loaded.
  */
 function interrupter(afterMs: number): string {
   const watch = `
@@ -97,7 +97,7 @@ function interrupter(afterMs: number): string {
     }`;
 }
 
-/** What would have been printed is caught; one command at a time. */
+/** Runs a command in this process and captures its output. Not safe for concurrent calls. */
 async function runHere(folder: string, args: readonly string[]): Promise<Answer> {
   const before = process.cwd();
   const [out, err] = [catchText(process.stdout), catchText(process.stderr)];
@@ -112,7 +112,7 @@ async function runHere(folder: string, args: readonly string[]): Promise<Answer>
   }
 }
 
-/** What is written to a stream until `end`, which gives it. */
+/** Captures writes to a stream until `end` is called, which returns the text. */
 function catchText(stream: NodeJS.WriteStream): { readonly end: () => string } {
   let text = "";
   const spy = vi.spyOn(stream, "write").mockImplementation((part) => {

@@ -1,4 +1,4 @@
-/** A small scenario that all is well with: line numbers below count on it. */
+/** A small, valid scenario. Tests depend on its line numbers. */
 export const small = `lightcone: 2
 title: A small cluster
 concept: consensus

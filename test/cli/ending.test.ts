@@ -5,7 +5,7 @@ import { runJobs } from "../../src/cli/execution/run-jobs.ts";
 import type { SweepJob, SweepRow } from "../../src/experiments/index.ts";
 
 it.each(["SIGINT", "SIGTERM"] as const)(
-  "is reached at %s, which then does not end the process; afterwards it does again",
+  "%s cancels the work instead of terminating the process, until the listeners are removed",
   async (signal) => {
     const before = process.listenerCount(signal);
     const ending = new Ending();
@@ -18,13 +18,13 @@ it.each(["SIGINT", "SIGTERM"] as const)(
   },
 );
 
-it("leaves the rows that were there by then, in order", async () => {
+it("delivers the rows completed before cancellation, in order", async () => {
   let stop: () => void = () => undefined;
   const stopped = new Promise<undefined>((resolve) => {
     stop = () => resolve(undefined);
   });
   const rowsOf = (jobs: readonly SweepJob[]): SweepRow[] => jobs as unknown as SweepRow[];
-  // It answers for the first jobs only.
+  // Only the first batch ever completes.
   const executor: Executor = {
     width: 2,
     run: ({ jobs }) =>

@@ -18,7 +18,7 @@ modelCheck: { ${bounds} }
 `;
 
 describe("lightcone model-check", () => {
-  it("prints how many states there are and that every property holds, and ends with 0", async () => {
+  it("prints the number of states and exits with 0 if every property holds", async () => {
     write("two-phase.yaml", twoPhase);
     const { code, out } = await run("model-check", "two-phase.yaml", "--json");
     expect(code).toBe(0);
@@ -35,14 +35,14 @@ describe("lightcone model-check", () => {
     });
   });
 
-  it("writes a valid scenario if the initial state is the counter-example", async () => {
+  it("writes a valid scenario if the initial state is the counterexample", async () => {
     write("two-phase.yaml", twoPhase);
     const always = ["--set", "modelCheck.always=[working == 0]"];
     expect((await run("model-check", "two-phase.yaml", ...always, "--out", "initial.yaml")).code).toBe(1);
     expect((await run("run", "initial.yaml")).code).toBe(0);
   });
 
-  it("writes the shortest counter-example as a scenario that breaks the same invariant, and ends with 1", async () => {
+  it("writes the shortest counterexample as a scenario that violates the same invariant, and exits with 1", async () => {
     write("two-phase.yaml", twoPhase);
     const bug = ["--set", "cluster.options.bug=unilateral-abort"];
     const { code, out } = await run("model-check", "two-phase.yaml", ...bug, "--out", "found.yaml");
@@ -54,7 +54,7 @@ describe("lightcone model-check", () => {
     expect(again.out).toContain("✗ invalid  two-phase-commit/consistency");
   });
 
-  it("tells what ran out, and ends with 2", async () => {
+  it("names the limit that was reached, and exits with 2", async () => {
     write("two-phase.yaml", twoPhase);
     const { code, out } = await run("model-check", "two-phase.yaml", "--max-states", "100");
     expect(code).toBe(2);
@@ -69,7 +69,7 @@ describe("lightcone model-check", () => {
     expect(await run(...orders, "--out", "orders.yaml")).toMatchObject({ code: 3 });
   });
 
-  it("counts the orders that differ: one resource manager gives up, is told to abort first or last, or commits", async () => {
+  it("counts the distinct interleavings for one resource manager that aborts or commits", async () => {
     write("small.yaml", twoPhase.replace("nodes: 4", "nodes: 2").replace("messages: set", "messages: once"));
     const { code, out } = await run("model-check", "small.yaml", "--count-interleavings", "--json");
     expect({ code, ...(JSON.parse(out) as object) }).toMatchObject({
@@ -79,7 +79,7 @@ describe("lightcone model-check", () => {
     });
   });
 
-  it("gives no count of orders for a program that makes random choices", async () => {
+  it("does not count interleavings for a program that makes random choices", async () => {
     write("random.yaml", cluster("clocks", "maxTimeouts: 1"));
     const { code, out } = await run("model-check", "random.yaml", "--count-interleavings", "--json");
     expect(code).toBe(2);
@@ -98,7 +98,7 @@ describe("lightcone model-check", () => {
     expect([used.code, used.out]).toEqual([0, expect.stringContaining("holds     abd/monotonic-tags\n")]);
   });
 
-  it("says that an invariant was checked without client operations", async () => {
+  it("notes that an invariant was checked without client operations", async () => {
     const { code, out } = await run("model-check", write("raft.yaml", cluster("raft", "maxTimeouts: 1")));
     expect(code).toBe(0);
     expect(out).toContain("holds     raft/election-safety: checked without client operations");
@@ -115,7 +115,7 @@ describe("lightcone model-check", () => {
     }
   });
 
-  it("names an operation that the bounds keep from succeeding", async () => {
+  it("names an operation that cannot succeed within the bounds", async () => {
     // The leader's empty entry fills a log of one entry.
     write("full.yaml", cluster("raft", "maxTimeouts: 1, maxEntries: 1, operations: [{ write: [x, 1] }]"));
     expect((await run("model-check", "full.yaml")).out).toContain(
@@ -140,7 +140,7 @@ describe("lightcone model-check", () => {
     expect([code, out]).toEqual([2, expect.stringContaining("no property to check")]);
   });
 
-  it("names the roles there are when a condition has another, and ends with 3", async () => {
+  it("lists the known roles if a condition uses an unknown one, and exits with 3", async () => {
     write("two-phase.yaml", twoPhase.replace("committed == 3]", "comitted == 3]"));
     const { code, err } = await run("model-check", "two-phase.yaml");
     expect(code).toBe(3);

@@ -8,7 +8,7 @@ const { run, write, files, path } = workplace();
 const read = (name: string): string => readFileSync(join(path(), name), "utf8");
 
 describe("lightcone export", () => {
-  it("writes to stdout, or the same to a file", async () => {
+  it("writes the same output to stdout or to a file", async () => {
     write("small.yaml", small);
     const { code, out, err } = await run("export", "small.yaml", "--format", "csv");
     expect([code, err]).toEqual([0, ""]);
@@ -18,7 +18,7 @@ describe("lightcone export", () => {
     expect(files().some((file) => file.endsWith(".partial"))).toBe(false);
   });
 
-  it("writes the same bytes whatever path the file is given by, and no folder's name", async () => {
+  it("writes the same bytes for any path to the scenario, and omits the directory name", async () => {
     for (const format of ["perfetto", "run", "otlp"]) {
       const relative = (await run("export", "small.yaml", "--format", format)).out;
       expect((await run("export", join(path(), "small.yaml"), "--format", format)).out).toBe(relative);
@@ -27,7 +27,7 @@ describe("lightcone export", () => {
     }
   });
 
-  it("writes the run that seed, settings and --until give", async () => {
+  it("applies --seed, --set and --until", async () => {
     const csv = async (...args: string[]): Promise<string> =>
       (await run("export", "small.yaml", "--format", "csv", ...args)).out;
     const one = await csv();
@@ -39,7 +39,7 @@ describe("lightcone export", () => {
     expect(half.length).toBeLessThan(one.length);
   });
 
-  it("writes for Perfetto what `run --trace` writes", async () => {
+  it("writes the same Perfetto trace as `run --trace`", async () => {
     await run("export", "small.yaml", "--format", "perfetto", "--out", "a.json");
     await run("run", "small.yaml", "--trace", "b.json");
     expect(read("b.json")).toBe(read("a.json"));
@@ -55,7 +55,7 @@ describe("lightcone export", () => {
         .replace("keys: 2", "keys: 1, target: random")
         .replace("crash: n1, for: 300ms", "isolate: follower, for: 1s"),
     ],
-  ])("writes a Jepsen history that `check` judges as `run` did: %s", async (verdict, document) => {
+  ])("writes a Jepsen history that gets the same verdict from `check` as from `run`: %s", async (verdict, document) => {
     write("run.yaml", document);
     await run("export", "run.yaml", "--format", "jepsen", "--out", "history.edn");
     const checked = await run("check", "history.edn", "--model", "cas-register", "--json");
@@ -64,7 +64,7 @@ describe("lightcone export", () => {
   });
 
   it.each(["run", "perfetto", "shiviz", "otlp", "jepsen"])(
-    "writes what opens as the same run again: %s",
+    "writes a file that reopens as the same run: %s",
     async (format) => {
       const args = ["--seed", "another", "--set", "loss=0.1"];
       const fingerprint = async (...words: string[]): Promise<string> =>
@@ -89,7 +89,7 @@ describe("lightcone export", () => {
     expect((await run("export", write("store.yaml", small), "--format", "jepsen")).err).toBe("");
   });
 
-  it("says of a trace that it did not write what it is", async () => {
+  it("identifies a trace that Lightcone did not write", async () => {
     write("foreign.json", '{"traceEvents":[]}');
     const { code, err } = await run("run", "foreign.json");
     expect(code).toBe(3);
@@ -98,7 +98,7 @@ describe("lightcone export", () => {
     );
   });
 
-  it("names the nearest format, and runs and writes nothing", async () => {
+  it("suggests the nearest format without running or writing anything", async () => {
     const { code, err } = await run("export", "small.yaml", "--format", "perfeto", "--out", "never.json");
     expect(code).toBe(3);
     expect(err).toContain('did you mean "perfetto"');
@@ -106,13 +106,13 @@ describe("lightcone export", () => {
     expect(files()).not.toContain("never.json");
   });
 
-  it("says before the run that there is no folder to write to", async () => {
+  it("reports a missing output directory before the run", async () => {
     const { code, err } = await run("export", "small.yaml", "--format", "csv", "--out", "nowhere/a.csv");
     expect(code).toBe(3);
     expect(err).toContain("output directory does not exist");
   });
 
-  it("writes what a budget allowed, says so and answers 2", async () => {
+  it("writes the events within the budget, warns, and exits with 2", async () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     const { code, out, err } = await run("export", "budget.yaml", "--format", "csv");
     expect(code).toBe(2);

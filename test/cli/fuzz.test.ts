@@ -31,7 +31,7 @@ it("is inconclusive if a check gave no verdict in any run", async () => {
   expect([code, out]).toEqual([2, expect.stringContaining("no run gave a verdict on linearizable")]);
 });
 
-it("says what was tried when it finds nothing, and writes no file", async () => {
+it("reports its coverage and writes no file if it finds no failure", async () => {
   write("good.yaml", store(""));
   const { code, out } = await run("fuzz", "good.yaml", "--max-runs", "20", "--out", "nothing.yaml");
   expect(code).toBe(0);
@@ -42,7 +42,7 @@ it("says what was tried when it finds nothing, and writes no file", async () => 
   expect(files()).not.toContain("nothing.yaml");
 });
 
-it("says that an interrupted search is incomplete", async () => {
+it("reports that an interrupted search is incomplete", async () => {
   write("good.yaml", store(""));
   const { out } = await run("fuzz", "good.yaml", "--max-runs", "3", "--json");
   const result = JSON.parse(out) as Parameters<typeof describeFuzz>[0] & Parameters<typeof describeFuzz>[1];
@@ -51,7 +51,7 @@ it("says that an interrupted search is incomplete", async () => {
   );
 });
 
-it("refuses flags that make no sense, and a file without a failure to make small", async () => {
+it("rejects invalid arguments, and a scenario with no failure to shrink", async () => {
   write("good.yaml", store(""));
   expect(await run("fuzz", "good.yaml", "--time-limit", "soon")).toMatchObject({ code: 3 });
   expect(await run("fuzz", "missing.yaml")).toMatchObject({ code: 3 });
@@ -60,7 +60,7 @@ it("refuses flags that make no sense, and a file without a failure to make small
   expect(err).toContain("no check found a violation in its run, so there is nothing to shrink");
 });
 
-it("rejects settings that trials replace, and a scenario with nothing to judge", async () => {
+it("rejects settings that trials override, and a scenario with nothing to check", async () => {
   write("good.yaml", store(""));
   for (const setting of ["workload.rate=5/s", "faults=[]", "run.limits.events=5"])
     expect(await run("fuzz", "good.yaml", "--max-runs", "1", "--set", setting)).toMatchObject({
@@ -73,7 +73,7 @@ it("rejects settings that trials replace, and a scenario with nothing to judge",
   expect([code, err]).toEqual([3, expect.stringContaining("there is no property")]);
 });
 
-it("says when shrinking runs out of candidates", async () => {
+it("reports when shrinking reaches its candidate limit", async () => {
   const { code, out } = await run("shrink", "known-bad/abd-no-write-back", "--max-runs", "2");
   expect([code, out]).toEqual([2, expect.stringContaining("Shrinking did not finish")]);
 });
@@ -91,7 +91,7 @@ it.each([
 });
 
 it("is inconclusive if no run finishes", () => {
-  // The time is up before a real worker thread has started.
+  // The time limit expires before a real worker thread has started.
   const { code, out } = runAlone(
     "fuzz",
     write("good.yaml", store("")),

@@ -12,7 +12,7 @@ import { workplace } from "./command.ts";
 
 const { interrupt, run, runAfter, runAlone, write, files, path } = workplace();
 
-/** None of these commands would end within the test's time limit without the signal. */
+/** Without a signal, no command on this scenario would finish within the test timeout. */
 beforeAll(() => {
   write(
     "endless.yaml",
@@ -26,7 +26,10 @@ metrics: [latency p99]
   );
 });
 
-/** A script that sends `signal` between two slices of a run, once the run is longer than the prefix that an export falls back to. */
+/**
+ * Returns a script that sends `signal` between two slices of a run, once the run is longer than the prefix that an
+ * export falls back to.
+ */
 function signalDuringRun(signal = "SIGINT", afterSlices = 30): string {
   return `
     import timers from "node:timers/promises";
@@ -42,7 +45,10 @@ function signalDuringRun(signal = "SIGINT", afterSlices = 30): string {
     syncBuiltinESMExports();`;
 }
 
-/** A script that sends `signal` when a task has published `count` partial results. The task then never finishes. */
+/**
+ * Returns a script that sends `signal` after a task has published `count` partial results. The task then never
+ * finishes.
+ */
 function signalAfterUpdates(count: number, signal: string): string {
   return `
     import { isMainThread, MessagePort } from "node:worker_threads";
@@ -115,7 +121,7 @@ it("run reports the totals of all events if it has no time to evaluate them", ()
 it.each([
   ["stops", signalDuringRun()],
   ["reports its totals", signalDuringRun() + INTERRUPT_EVALUATION],
-])("run %s after few samples if its many clients are mostly idle", (_name, script) => {
+])("run %s within a few samples if it has many mostly idle clients", (_name, script) => {
   // Every 100 ms, a sample measures 500 clients. The first 4,000 events span several minutes.
   const settings = ["--set", "clients.users.count=500", "--set", "clients.users.rate=2/s"];
   const { out } = runAfter(script, "run", "endless.yaml", ...settings, "--json");
@@ -134,7 +140,7 @@ it.each([
   expect(result.virtualTimeUs).toBeLessThanOrEqual(200_000);
 });
 
-it("run notices a signal within a few events if each takes long", () => {
+it("run notices a signal within a few events if each event is slow", () => {
   const slowClock = "let nowMs = 0; performance.now = () => (nowMs += 100);";
   const { out } = runAfter(signalDuringRun("SIGINT", 1) + slowClock, "run", "endless.yaml", "--json");
   const result = JSON.parse(out) as RunResult;
@@ -142,7 +148,7 @@ it("run notices a signal within a few events if each takes long", () => {
   expect(result.events).toBeLessThan(50);
 });
 
-it.each(["SIGINT", "SIGTERM"])("verify reports the events that it has compared at %s", (signal) => {
+it.each(["SIGINT", "SIGTERM"])("check-determinism reports the events compared before %s", (signal) => {
   const { code, out } = runAfter(
     signalAfterUpdates(2, signal),
     "check-determinism",
@@ -153,7 +159,7 @@ it.each(["SIGINT", "SIGTERM"])("verify reports the events that it has compared a
   expect((JSON.parse(out) as { events: number }).events).toBeGreaterThan(0);
 });
 
-it("cache keeps the finished replays at SIGTERM", () => {
+it("cache-replay keeps the finished replays on SIGTERM", () => {
   const args = [
     "cache-replay",
     write("keys.txt", "a\nb\n".repeat(5)),
@@ -163,11 +169,11 @@ it("cache keeps the finished replays at SIGTERM", () => {
     "1,2",
   ];
   const { code, out } = runAfter(signalAfterUpdates(3, "SIGTERM"), ...args, "--json");
-  // Two alternating keys never hit in one entry, and miss only once each in two.
+  // Two alternating keys never hit with capacity 1, and miss only once each with capacity 2.
   expect([code, JSON.parse(out)]).toMatchObject([2, { policies: [{ hits: [0, 8] }, { hits: [0] }] }]);
 });
 
-it("export leaves a valid file and says which events it covers", () => {
+it("export leaves a valid file and reports which events it covers", () => {
   const { code, err } = runAfter(
     signalDuringRun(),
     "export",
@@ -185,7 +191,7 @@ it("export leaves a valid file and says which events it covers", () => {
   expect(JSON.parse(readFileSync(join(path(), "spans.json"), "utf8"))).toHaveProperty("resourceSpans");
 });
 
-it("export says how to reproduce a run that stops after few events", () => {
+it("export explains how to reproduce a run that stops after a few events", () => {
   const args = ["export", "endless.yaml", "--format", "otlp", "--out", "few.json"];
   const { code, err } = runAfter(signalDuringRun("SIGINT", 1), ...args);
   expect(code).toBe(2);
@@ -219,7 +225,8 @@ it.each(["SIGTERM", "SIGHUP"])(
   "%s terminates synchronous work and leaves the output file unchanged",
   (signal) => {
     const file = write(`${signal}.ndjson`, "earlier trace");
-    // The signal arrives in `Ending.attempt`, while the temporary file is open, and the work never finishes.
+    // The signal arrives in `Cancellation.runInterruptibly` while the temporary file is open, and the work never
+    // finishes.
     const script = `
     import { existsSync } from "node:fs";
     const stringify = JSON.stringify;
@@ -270,7 +277,7 @@ run: { until: 1000s }
   expect(JSON.parse(again.out)).toMatchObject({ events: cut.events, fingerprint: cut.fingerprint });
 });
 
-it("fuzz prints its summary although a file is open for --out", () => {
+it("fuzz prints its summary even while the --out file is open", () => {
   const { code, out } = interrupt(
     1000,
     "fuzz",
@@ -287,7 +294,7 @@ it("fuzz prints its summary although a file is open for --out", () => {
   expect(files().filter((file) => file.startsWith("found"))).toEqual([]);
 });
 
-it("shrink writes the smallest failing scenario so far at SIGTERM", async () => {
+it("shrink writes the smallest failing scenario so far on SIGTERM", async () => {
   write(
     "stale.yaml",
     `lightcone: 2
@@ -346,7 +353,7 @@ it("shrink stops while it parses a large scenario", () => {
   expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted" }]);
 });
 
-it("cheapest reports that too few runs finished in time", () => {
+it("optimize reports that too few runs finished in time", () => {
   const ask = [
     "--vary",
     "services.s.concurrency=1,2",
@@ -406,7 +413,7 @@ it.each(["SIGINT", "SIGTERM", "SIGHUP"])("check accounts for every file after %s
   ]);
 });
 
-it("check keeps a violation that it has found before the signal", () => {
+it("check keeps a violation that it found before the signal", () => {
   const writes = ["invoke", "ok"].flatMap((type) =>
     Array.from({ length: 20 }, (_, process) => ({ process, type, f: "write", value: process })),
   );
@@ -438,7 +445,10 @@ it("check keeps a violation that it has found before the signal", () => {
   expect(err).toContain("Stopped by Ctrl+C: the result for split.jsonl may be incomplete.");
 });
 
-/** A script that sends `signal` right after the first call of `fs[call]` on a file whose name ends with `suffix`. */
+/**
+ * Returns a script that sends `signal` right after the first call to `fs[call]` on a file whose name ends with
+ * `suffix`.
+ */
 function signalAt(call: string, suffix: string, signal: string, then = ""): string {
   return `
     import fs from "node:fs";
@@ -469,7 +479,7 @@ it.each([
   ["check", "SIGTERM", "a silent"],
   ["validate", "SIGTERM", "no"],
   ["cache-replay", "SIGINT", "a silent"],
-])("%s stops at %s on a pipe with %s writer", (command, signal, writer) => {
+])("%s stops on %s while reading a pipe with %s writer", (command, signal, writer) => {
   const pipe = makePipe(`${command}-${signal}.pipe`);
   const fd = writer === "no" ? undefined : openSync(pipe, "r+");
   const { code, out, err } = runAfter(signalAt("openSync", ".pipe", signal), command, pipe);
@@ -492,7 +502,7 @@ it("merge rejects a pipe", async () => {
   expect([code, err]).toEqual([3, expect.stringContaining("cannot be a pipe")]);
 });
 
-it("merge stops at SIGTERM and leaves no file", async () => {
+it("merge stops on SIGTERM and leaves no file", async () => {
   await run("sweep", write("quick.yaml", small), "--seeds", "2", "--shard", "1/1", "--out", "shard.json");
   const script = signalAt("openSync", "merged.csv.partial", "SIGTERM");
   const { code, err } = runAfter(script, "merge", "shard.json", "--out", "merged.csv");
@@ -503,7 +513,7 @@ it("merge stops at SIGTERM and leaves no file", async () => {
 it.each([
   ["SIGINT", "Ctrl+C"],
   ["SIGTERM", "SIGTERM"],
-])("validate keeps the results of earlier files at %s", (signal, name) => {
+])("validate keeps the results of earlier files on %s", (signal, name) => {
   const script = signalAt("readFileSync", "endless.yaml", signal, "for (;;);");
   const { code, out, err } = runAfter(script, "validate", write("quick.yaml", small), "endless.yaml");
   expect([code, err]).toEqual([2, `Stopped by ${name}: 1 file not validated.\n`]);
@@ -526,7 +536,8 @@ it("sweep abandons a large table after the grace period, and --resume writes it"
   const seeds = String(ROWS_PER_BATCH + 1);
   const tiny = ["--set", "run.until=20ms", "--seeds", seeds, "--workers", "1"];
   const args = ["sweep", "endless.yaml", ...tiny, "--out", "large.parquet"];
-  // The signal arrives when the table's rows are opened. Once it has been handled, the clock skips the grace period.
+  // The signal arrives when the rows are opened for the table. Once it has been handled, the clock jumps past the grace
+  // period.
   const slowClock = `
     const now = performance.now.bind(performance);
     process.once("SIGINT", () => (performance.now = () => now() + ${GRACE_MS + 1}));`;

@@ -24,10 +24,10 @@ beforeAll(async () => {
   whole = await run("sweep", "small.yaml", ...question, "--out", "whole.csv", "--json");
 });
 
-/** The summary without the time that it took, which `merge` does not know. */
+/** Removes the wall time from a summary, because `merge` does not report it. */
 const withoutTime = (text: string): string => text.replace(/,"wallMs":\d+/, "");
 
-/** Edits of the lines of a file with a header and at least 7 rows, and the number of the first wrong line. */
+/** Ways to corrupt a file with a header and at least 7 rows, each with the number of the first bad line. */
 const DAMAGES: [name: string, edit: (lines: string[]) => string[], line: number][] = [
   ["a missing row", (lines) => lines.toSpliced(3, 1), 4],
   ["a duplicate row", (lines) => lines.with(3, lines[2]!), 4],
@@ -38,22 +38,22 @@ const DAMAGES: [name: string, edit: (lines: string[]) => string[], line: number]
   ["a line that is not a row", (lines) => lines.with(3, ",null"), 4],
 ];
 
-describe("the parts of a sweep", () => {
-  it.each(DAMAGES)("are refused with %s", async (_, edit, line) => {
+describe("the shards of a sweep", () => {
+  it.each(DAMAGES)("are rejected if one has %s", async (_, edit, line) => {
     write("damaged.json", edit(read("part-1.json").split("\n")).join("\n"));
     const { code, out, err } = await run("merge", "damaged.json", ...parts.slice(1), "--rows");
     expect([code, out]).toEqual([3, ""]);
     expect(err).toContain(`damaged.json:${line}:1: the file is damaged`);
   });
 
-  it("give the table and the summary of one process", async () => {
+  it("merge into the same table and summary as an unsharded sweep", async () => {
     const merged = await run("merge", ...parts.toReversed(), "--out", "merged.csv", "--json");
     expect(merged).toEqual({ ...whole, out: withoutTime(whole.out) });
     expect(read("merged.csv")).toBe(read("whole.csv"));
     expect((await run("merge", ...parts, "--rows")).out).toBe(read("whole.csv"));
   });
 
-  it("may come twice where they are equal; where they differ, the run is named", async () => {
+  it("may be given twice if they are identical, and the first differing run is reported otherwise", async () => {
     write("again.json", read("part-2.json"));
     expect((await run("merge", ...parts, "again.json")).code).toBe(0);
     const lines = read("part-2.json").split("\n");
@@ -65,7 +65,7 @@ describe("the parts of a sweep", () => {
     );
   });
 
-  it("are named when one is missing, cut off, of another sweep, or no part at all", async () => {
+  it("are reported if missing, truncated, from another sweep or not a shard file", async () => {
     const problem = async (...names: string[]): Promise<string> => {
       const { code, err } = await run("merge", ...names, "--out", "never.csv");
       expect(code).toBe(3);
@@ -97,7 +97,7 @@ describe("the parts of a sweep", () => {
 });
 
 describe("a sweep with --resume", () => {
-  /** The rows of an interrupted sweep: the first so many bytes of all. */
+  /** Writes the checkpoint of an interrupted sweep, truncated to a fraction of its full size. */
   function leave(name: string, share: number): void {
     const shards = ShardFiles.open(parts.map((part) => join(path(), part)));
     if (!shards.ok) throw new Error("the parts are as they were");
@@ -112,7 +112,7 @@ describe("a sweep with --resume", () => {
   }
 
   it.each([0, 0.001, 0.7, 1])(
-    "goes on after the last whole row, and ends as if it had never ended: %d",
+    "continues after the last complete row and gives the same result as an uninterrupted sweep: %d",
     async (share) => {
       leave("cut.csv.resume", share);
       const resumed = await run("sweep", "small.yaml", ...question, "--out", "cut.csv", "--resume", "--json");
@@ -125,7 +125,7 @@ describe("a sweep with --resume", () => {
   it.each<(typeof DAMAGES)[number]>([
     ...DAMAGES,
     ["an extra row", (lines) => lines.toSpliced(22, 0, lines[21]!.replace(":20,", ":21,")), 23],
-  ])("refuses a file with %s, and leaves it unchanged", async (_, edit, line) => {
+  ])("rejects a file with %s, and leaves it unchanged", async (_, edit, line) => {
     leave("whole.resume", 1);
     const text = edit(read("whole.resume").split("\n")).join("\n");
     write("bad.csv.resume", text);
@@ -134,13 +134,13 @@ describe("a sweep with --resume", () => {
     expect(err).toContain(`bad.csv.resume:${line}:1: the file is damaged`);
   });
 
-  it("refuses the rows of another shard", async () => {
+  it("rejects the rows of another shard", async () => {
     write("second.json.resume", read("part-1.json"));
     const flags = ["--shard", "2/3", "--out", "second.json", "--resume"];
     expect((await run("sweep", "small.yaml", ...question, ...flags)).err).toContain("shard 1 instead of 2");
   });
 
-  it("leaves the files of a running sweep alone when it is refused", async () => {
+  it("does not touch the files of a running sweep when it is rejected", async () => {
     leave("busy.csv.resume", 0.5);
     const table = Target.open("--out", join(path(), "busy.csv"));
     if (!table.ok) throw new Error(table.error.problem);
@@ -156,7 +156,7 @@ describe("a sweep with --resume", () => {
     ["merge", "short.json", () => ["short.json", ...parts.slice(1)]],
   ])("%s writes no table if %s loses rows", (command, file, args) => {
     write("short.json", read(parts[0]!));
-    // Shortens the file just before it is read for the table.
+    // Truncate the file just before it is read for the table.
     const plant = `import fs from "node:fs";
       import { syncBuiltinESMExports } from "node:module";
       const { openSync, statSync, truncateSync } = fs;
@@ -172,7 +172,7 @@ describe("a sweep with --resume", () => {
     expect(err).toContain("but now ends after this line");
   });
 
-  it("keeps what fitted on the disk when that is full", () => {
+  it("preserves the rows already written when the disk fills up", () => {
     const plant = `import fs from "node:fs";
       import { syncBuiltinESMExports } from "node:module";
       const write = fs.writeFileSync;
@@ -198,7 +198,7 @@ describe("a sweep with --resume", () => {
     expect(files()).not.toContain("full.csv");
   });
 
-  it("refuses the rows of another sweep; without --resume they are not overwritten", async () => {
+  it("rejects the rows of another sweep, and does not overwrite them without --resume", async () => {
     leave("left.csv.resume", 0.5);
     const other = ["sweep", "small.yaml", "--seeds", "7", "--out", "left.csv"];
     expect((await run(...other, "--resume")).err).toContain(
@@ -208,7 +208,7 @@ describe("a sweep with --resume", () => {
     expect(files()).toContain("left.csv.resume");
   });
 
-  it("is not asked for where the time of --time-limit has ended the earlier one", async () => {
+  it("is not required if the earlier sweep ended at its --time-limit", async () => {
     leave("timely.csv.resume", 1);
     expect((await run("sweep", "small.yaml", "--seeds", "2", "--out", "timely.csv")).code).toBe(0);
     expect(read("timely.csv").trimEnd().split("\n")).toHaveLength(1 + 2);

@@ -6,6 +6,6 @@ it.each([
   ["availability from 5s", 0.29, "0.29"],
   ["availability", 0.9999, "0.9999"],
   ["utilization", 0.8729, "0.873"],
-])("rounds only an availability down, as the summary does: %s of %d", (name, value, text) => {
+])("rounds down only availability, as the summary does: %s of %d", (name, value, text) => {
   expect(metricText(name, value)).toBe(text);
 });

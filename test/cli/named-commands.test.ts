@@ -15,13 +15,16 @@ const NODE_FLAGS = [
   "--max-old-space-size",
 ];
 
-/** Returns the string literals of a source file. Comments may name the flags of other programs. */
+/**
+ * Returns the string literals of a source file. Comments are excluded because they may name the flags of other
+ * programs.
+ */
 function stringsIn(source: string): string {
   const code = source.replace(/^\s*(\/\/|\/?\*).*/gm, "");
   return (code.match(/"(\\.|[^"\\\n])*"|`(\\.|[^`\\\n])*`/g) ?? []).join(" ");
 }
 
-it("names only commands and flags that exist", async () => {
+it("source and docs mention only commands and flags that exist", async () => {
   const flags = new Map<string, readonly string[]>([["help", []]]);
   for (const { name: command } of COMMAND_GROUPS.flatMap(({ commands }) => commands)) {
     const { out } = await run("help", command);

@@ -14,7 +14,7 @@ async function expectRefusal(input: string, ...args: readonly string[]): Promise
   expect(read(input)).toBe(before);
 }
 
-it("merge keeps its input under any name", async () => {
+it("merge does not overwrite its input under any name", async () => {
   await run("sweep", write("small.yaml", small), "--seeds", "1", "--shard", "1/1", "--out", "part.json");
   link("part.json", "link.json");
   for (const out of ["part.json", "./part.json", "link.json"])
@@ -36,19 +36,19 @@ it.each([
   "threshold --vary loss=0..1 --condition elected --out",
   "cache-replay --svg",
   "check --report",
-])("%s keeps its input", async (words) => {
+])("%s does not overwrite its input", async (words) => {
   const [command, ...flags] = words.split(" ");
   await expectRefusal(write("input.json", small), command!, "input.json", ...flags, "input.json");
 });
 
-it("keeps the lesson that a scenario names", async () => {
+it("does not overwrite the lesson of a scenario", async () => {
   mkdir("course");
   const lesson = write("course/lesson.md", "# A lesson\n");
   const scenario = write("course/small.yaml", `${small}\nlesson: ./lesson.md\n`);
   await expectRefusal(lesson, "export", scenario, "--format", "perfetto", "--out", lesson);
 });
 
-it("check keeps the history in a folder", async () => {
+it("check does not overwrite a history in an input directory", async () => {
   mkdir("store");
   const history = write("store/history.edn", "{:type :invoke, :process 0, :f :write, :value 1}");
   await expectRefusal(history, "check", "store", "--report", history);

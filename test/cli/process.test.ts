@@ -5,7 +5,7 @@ import { isThorough } from "../thorough.ts";
 
 const { run, runAfter, runAlone, write } = workplace();
 
-/** Most tests call the command in their own process. This is what makes them tests of the built one as well. */
+/** Most tests run commands in the test process. Comparing these with the built CLI shows that both behave the same. */
 const commands = [
   ["run", "small.yaml", "--seed", "3"],
   ["run", "small.yaml", "--sede", "3", "--json"],
@@ -14,7 +14,7 @@ const commands = [
   ["--help"],
 ];
 it.each((isThorough ? commands : commands.slice(0, 3)).map((words) => [words]))(
-  "a process of its own prints and answers the same: %j",
+  "the built CLI gives the same output and exit code as an in-process run: %j",
   async (args) => {
     write("small.yaml", small);
     write(

@@ -12,7 +12,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it("a run whose virtual time stands still is measured by its budget of events", () => {
+it("measures progress by the event limit while virtual time is stalled", () => {
   const said: string[] = [];
   const clock = vi.spyOn(performance, "now").mockReturnValue(0);
   vi.spyOn(process.stderr, "write").mockImplementation((text) => said.push(String(text)) > 0);
@@ -31,7 +31,7 @@ it("a run whose virtual time stands still is measured by its budget of events", 
   ]);
 });
 
-it("nothing is said where stderr is no terminal", () => {
+it("prints nothing if stderr is not a terminal", () => {
   process.stderr.isTTY = false;
   const clock = vi.spyOn(performance, "now").mockReturnValue(0);
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
@@ -42,7 +42,7 @@ it("nothing is said where stderr is no terminal", () => {
   expect(write).not.toHaveBeenCalled();
 });
 
-it("work whose end nobody knows tells how long it has taken, and may take", () => {
+it("shows the elapsed time and the limit for work of unknown duration", () => {
   const said: string[] = [];
   const clock = vi.spyOn(performance, "now").mockReturnValue(0);
   vi.spyOn(process.stderr, "write").mockImplementation((text) => said.push(String(text)) > 0);

@@ -20,13 +20,13 @@ async function repeat(
 }
 
 describe("lightcone run with several seeds", () => {
-  it("does not judge the sentence of a claim that was written for other settings", async () => {
+  it("reports only the condition of a claim that was written for other settings", async () => {
     const args = ["--set", "load=90/s", "--seeds", "2", "--workers", "1"];
     const { out } = await run("run", "overload/utilization-and-latency", ...args);
     expect(out).toMatch(/^ {2}metric\(latency mean\) > 18ms .* written for other settings\) +0%/m);
   });
 
-  it("runs until the metric is as precise as asked, the same for any number of workers", async () => {
+  it("adds seeds until the requested precision is reached, with the same result for any number of workers", async () => {
     write("small.yaml", small);
     const args = ["--precision", "5%", "--metric", "time-to-leader"];
     const { code, found } = await repeat(...args, "--workers", "1");
@@ -44,7 +44,7 @@ describe("lightcone run with several seeds", () => {
     expect((await run("run", "small.yaml", ...args)).out).toContain("precision    not applicable");
   });
 
-  it("refuses a p99 of too few operations, in words with what would suffice", async () => {
+  it("reports that a p99 has too few samples, and how many are needed", async () => {
     expect((await repeat("--seeds", "10")).found.metrics["latency p99"]).toMatchObject({
       tooFew: { atLeast: 299 },
     });
@@ -59,14 +59,14 @@ describe("lightcone run with several seeds", () => {
     expect([count * (factor - 1) < 299, count * factor >= 299]).toEqual([true, true]);
   });
 
-  it("names failures, not the length of the run, as the reason for a small sample", async () => {
+  it("attributes a small sample to failures rather than to the length of the run", async () => {
     const faults = "faults=[{ at: 1s, crash: all }]";
     const { out } = await run("run", "small.yaml", "--seeds", "3", "--set", faults);
     expect(out).toMatch(/too few successful requests: .*; covers [\d.]+% of \d+ requests.*the others failed/);
     expect(out).not.toContain("times as many");
   });
 
-  it("ends with 2 when a budget ends it before, and says which", async () => {
+  it("exits with 2 and names the limit that stopped it early", async () => {
     const byRuns = await run("run", "small.yaml", "--precision", "0.1%", "--max-runs", "40");
     expect(byRuns.code).toBe(2);
     expect(byRuns.out).toContain("±0.1% not reached, stopped at --max-runs");
@@ -96,7 +96,7 @@ describe("lightcone run with several seeds", () => {
     [["--max-runs", "5"], "--max-runs: only limits the runs of --precision"],
     [["--seeds", "3", "--max-runs", "2"], "--max-runs: only limits the runs of --precision"],
     [["--precision", "5%", "--confidence", "99"], "such as 99%"],
-  ])("refuses %j", async (flags, problem) => {
+  ])("rejects %j", async (flags, problem) => {
     const { code, err } = await run("run", "small.yaml", ...flags);
     expect(code).toBe(3);
     expect(err).toContain(problem);

@@ -9,7 +9,7 @@ afterEach(() => {
 const row = { index: 0, set: [["a", "1"]], seed: "1", verdict: "valid", metrics: {} } as unknown as SweepRow;
 const problem = { file: "--set a=2", line: 0, column: 0, problem: "not with b" };
 
-it("JSON on stdout stays one object when an input error ends the sweep after the first rows", () => {
+it("JSON on stdout remains a single object when an input error stops the sweep after its first rows", () => {
   let out = "";
   vi.spyOn(process.stdout, "write").mockImplementation((text) => (out += String(text)) !== "");
   const sink = new RowSink(

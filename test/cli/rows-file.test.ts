@@ -22,7 +22,7 @@ const row: SweepRow = {
 };
 const SHARED = "another sweep is writing to this file";
 
-it("refuses a file that another sweep has begun", () => {
+it("rejects a file that another sweep is writing", () => {
   const file = join(path(), "begun.resume");
   const first = new RowsWriter(file, head);
   first.write([row]);
@@ -32,7 +32,7 @@ it("refuses a file that another sweep has begun", () => {
   expect(new RowsWriter(file, head).rows).toBe(0);
 });
 
-it("ends when another sweep continues its file", () => {
+it("fails when another sweep resumes its file", () => {
   const file = join(path(), "resumed.resume");
   const first = new RowsWriter(file, head);
   first.write(rows(0, 1));
@@ -54,7 +54,7 @@ it("does not resume a file that has grown since it was read", () => {
   expect(takeRows(open(file), Infinity)).toEqual(rows(0, 1, 2));
 });
 
-it("keeps the rows that a resumed sweep had no time to read", () => {
+it("keeps the rows that a resumed sweep has not read yet", () => {
   const file = join(path(), "unread.resume");
   new RowsWriter(file, head).write(rows(0, 1, 2));
   const reader = open(file);

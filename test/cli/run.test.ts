@@ -5,7 +5,7 @@ import { workplace } from "./command.ts";
 const { run, write, files } = workplace();
 
 describe("lightcone run", () => {
-  it("prints what the run gave, as one JSON object", async () => {
+  it("prints the result as one JSON object", async () => {
     write("small.yaml", small);
     const { code, out } = await run("run", "small.yaml", "--json");
     const result = JSON.parse(out) as Record<string, unknown>;
@@ -39,7 +39,7 @@ describe("lightcone run", () => {
     expect((await run("run", "small.yaml")).out).toMatch(/latency p99 +[\d.]+ ms \(covers /);
   });
 
-  it("tells discarded writes without being asked, and how a replayed outage becomes a regression test", async () => {
+  it("reports discarded writes by default, and suggests marking the violation as expected", async () => {
     const outage = `lightcone: 2
 title: Two primaries
 cluster: { nodes: [a, b], program: primary-backup, options: { mode: async, failover: manual, fencing: false } }
@@ -61,7 +61,7 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     expect(expecting.out).not.toContain(hint);
   });
 
-  it("gives the same fingerprint each time, as verify does, and another for another seed or setting", async () => {
+  it("gives the same fingerprint on every run and in check-determinism, and a different one for another seed or setting", async () => {
     const fingerprint = async (...args: string[]): Promise<string> =>
       (JSON.parse((await run(...args, "--json")).out) as { fingerprint: string }).fingerprint;
     const one = await fingerprint("run", "small.yaml");
@@ -74,11 +74,11 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     );
   });
 
-  it("counts operations instead of keeping them, with the same fingerprint", async () => {
+  it("gives the same fingerprint and operation counts with --record metrics", async () => {
     const full = JSON.parse((await run("run", "small.yaml", "--json")).out) as Record<string, unknown>;
     const { code, out } = await run("run", "small.yaml", "--json", "--record", "metrics");
     const { fingerprint, operations, checks } = JSON.parse(out) as Record<string, unknown>;
-    // Its claim is about the history, which is not there to be judged.
+    // The claim depends on the history, which was not recorded, so its verdict is unknown.
     expect({ code, fingerprint, operations }).toEqual({
       code: 2,
       fingerprint: full["fingerprint"],
@@ -87,12 +87,12 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     expect(checks).toContainEqual(expect.objectContaining({ name: "linearizable", verdict: "inapplicable" }));
   });
 
-  it("stops where it is told to", async () => {
+  it("stops at --until", async () => {
     const { out } = await run("run", "small.yaml", "--until", "1s", "--json");
     expect(JSON.parse(out)).toMatchObject({ virtualTimeUs: 1_000_000 });
   });
 
-  it("tells people the same in words", async () => {
+  it("prints the result as text", async () => {
     const { code, out } = await run("run", "small.yaml");
     expect(code).toBe(0);
     expect(out).toContain("A small cluster");
@@ -101,7 +101,7 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     expect(out).toMatch(/✓ valid +Nothing is lost/);
   });
 
-  it("answers 1 when a check fails, and says which event shows it", async () => {
+  it("exits with 1 and identifies the event when a check fails", async () => {
     const stale = small
       .replace("heartbeatInterval: 50ms", "heartbeatInterval: 50ms, reads: local")
       .replace("keys: 2", "keys: 1, target: random")
@@ -121,14 +121,14 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     expect(told).toMatch(/x = \d+ at n\d/);
   });
 
-  it("answers 2 and names the budget when that runs out", async () => {
+  it("exits with 2 and names the budget that ran out", async () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     const { code, out } = await run("run", "budget.yaml");
     expect(code).toBe(2);
     expect(out).toMatch(/300 events/);
   });
 
-  it("answers 2 and names wall time when --time-limit is up", async () => {
+  it("exits with 2 and names wall time when --time-limit expires", async () => {
     const endless =
       "lightcone: 2\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s }\n";
     write("endless.yaml", endless);
@@ -141,7 +141,7 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
   });
 
   it("exits with code 2 if --time-limit stops only the recovery analysis", async () => {
-    // The run has a few events. Its lookahead has many millions.
+    // The run has few events, but its lookahead has many millions.
     write(
       "late-load.yaml",
       `lightcone: 2
@@ -157,14 +157,14 @@ run: { until: 30s }
     expect(code).toBe(2);
   });
 
-  it("writes a trace line by line, and for Perfetto", async () => {
+  it("writes a trace as NDJSON or for Perfetto", async () => {
     await run("run", "small.yaml", "--trace", "t.ndjson");
     await run("run", "small.yaml", "--trace", "t.json");
     expect(files()).toEqual(expect.arrayContaining(["t.json", "t.ndjson"]));
     expect(files().some((file) => file.endsWith(".partial"))).toBe(false);
   });
 
-  it("runs what `list` names", async () => {
+  it("accepts the names that `list` prints", async () => {
     const listed = JSON.parse((await run("list", "--json")).out) as { name: string; title: string }[];
     expect(listed.map(({ name }) => name)).toContain("consensus/first-election");
     expect((await run("validate", "consensus/first-election")).code).toBe(0);
@@ -172,14 +172,14 @@ run: { until: 30s }
 });
 
 describe("lightcone check-determinism", () => {
-  it("answers 2 and names the budget when that runs out", async () => {
+  it("exits with 2 and names the exhausted budget", async () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     const { code, out } = await run("check-determinism", "budget.yaml");
     expect(code).toBe(2);
     expect(out).toMatch(/unknown.*300 events/);
   });
 
-  it("stops where it is told to, as run does", async () => {
+  it("stops at --until with the same fingerprint as run", async () => {
     write("small.yaml", small);
     const json = async (command: string): Promise<object> =>
       JSON.parse((await run(command, "small.yaml", "--until", "1s", "--json")).out) as object;
@@ -190,7 +190,7 @@ describe("lightcone check-determinism", () => {
   });
 });
 
-it("omits the found values of a false claim that has none", async () => {
+it("omits the actual values of a false claim that refers to none", async () => {
   write(
     "claim.yaml",
     "lightcone: 2\ntitle: A claim\ncluster: { nodes: 3, program: raft }\nclaims: [{ description: Never, expect: 1 > 2 }]\nrun: { until: 1s }",
@@ -198,7 +198,7 @@ it("omits the found values of a false claim that has none", async () => {
   expect((await run("run", "claim.yaml")).out).toContain("Never (1 > 2)\n");
 });
 
-it("run --steady-state tells the mean of a settled run with its interval, or that it is too short", async () => {
+it("run --steady-state reports the mean with its interval, or that the run is too short", async () => {
   const queue = (until: string): string => `lightcone: 2
 title: A queue
 services: { s: { serviceTime: exponential(10ms) } }

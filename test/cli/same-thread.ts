@@ -9,8 +9,8 @@ const workers: Readonly<Record<string, () => Promise<{ readonly default: (job: n
 };
 
 /**
- * In the place of `tinypool` where a test calls the command in its own process: starting a process and its threads, each of which
- * translates the engine again, takes many times longer than the runs of a test.
+ * A same-thread replacement for `tinypool`, for tests that run commands in the test process. Starting a process and
+ * threads that each compile the engine takes much longer than a test's runs.
  */
 export class Tinypool {
   readonly threads = [];
@@ -24,9 +24,9 @@ export class Tinypool {
 
   async run(job: unknown, { transferList = [] }: { transferList?: Transferable[] } = {}): Promise<unknown> {
     const { default: work } = await workers[this.#name]!();
-    // Answers come in another order than their jobs, as from threads, and the time of `--time-limit` may be up between two.
+    // Complete jobs out of order, as threads do, and let `--time-limit` expire between them.
     for (let turns = this.#jobs++ % 3; turns >= 0; turns--) await new Promise(setImmediate);
-    // What a thread is sent, and what it answers, is copied: a function would be refused.
+    // Clone the job and the result as a real thread would, so that values such as functions are rejected.
     if (this.#isOver) return new Promise(() => undefined);
     return structuredClone(await work(structuredClone(job as never, { transfer: transferList })));
   }

@@ -13,7 +13,7 @@ interface RunFile {
 
 const readJson = (name: string): RunFile => JSON.parse(readFileSync(join(path(), name), "utf8")) as RunFile;
 
-/** The saved run with something else in it. */
+/** Writes a copy of the saved run with some fields changed. */
 function spoil(change: Partial<RunFile>): string {
   return write("spoilt.run.json", JSON.stringify({ ...readJson("small.run.json"), ...change }));
 }
@@ -27,7 +27,7 @@ beforeAll(async () => {
 });
 
 describe("a saved run on the command line", () => {
-  it("is the run that was saved: nothing is said", async () => {
+  it("replays without warnings", async () => {
     const ran = await run("run", "small.run.json");
     expect([ran.code, ran.err]).toEqual([0, ""]);
     const verified = await run("check-determinism", "small.run.json");
@@ -45,7 +45,7 @@ describe("a saved run on the command line", () => {
     }
   });
 
-  it("of another fingerprint is warned of by run and export, and refused by verify", async () => {
+  it("with a different fingerprint causes a warning in run and export, and fails check-determinism", async () => {
     const file = spoil({ fingerprint: NONE });
     const ran = await run("run", file, "--json");
     expect([ran.code, ran.out.trim().split("\n").length]).toEqual([0, 1]);
@@ -62,7 +62,7 @@ describe("a saved run on the command line", () => {
     ]);
   });
 
-  it("by another engine may differ, which is said", async () => {
+  it("from another engine version may differ, which is reported as unknown", async () => {
     const file = spoil({ fingerprint: NONE, engine: "lightcone/0.0.1" });
     const verified = await run("check-determinism", file);
     expect(verified.code).toBe(2);
@@ -74,7 +74,7 @@ describe("a saved run on the command line", () => {
     ["--seed", "3"],
     ["--set", "loss=0.1"],
     ["--until", "1s"],
-  ])("is another run when it is asked for: %s %s", async (...flags) => {
+  ])("is not compared if a flag changes the run: %s %s", async (...flags) => {
     const file = spoil({ fingerprint: NONE });
     for (const command of ["run", "check-determinism"]) {
       const { code, out, err } = await run(command, file, ...flags);
@@ -83,7 +83,7 @@ describe("a saved run on the command line", () => {
     }
   });
 
-  it("that was stopped early has no fingerprint, for what reopens goes on to the end", async () => {
+  it("has no fingerprint if it stopped early, because a reopened run continues to the end", async () => {
     expect(readJson("small.run.json").fingerprint).toMatch(/^[0-9a-f]{16}$/);
     await run("export", "small.yaml", "--format", "run", "--until", "1s", "--out", "short.run.json");
     expect(readJson("short.run.json").fingerprint).toBeUndefined();
@@ -93,7 +93,7 @@ describe("a saved run on the command line", () => {
     expect((JSON.parse(whole.out) as RunFile).fingerprint).toBe(readJson("small.run.json").fingerprint);
   });
 
-  it("is known with its keys sorted", async () => {
+  it("is recognized with its keys sorted", async () => {
     const json = readJson("small.run.json");
     const sorted = Object.fromEntries(Object.entries(json).toSorted(([a], [b]) => (a < b ? -1 : 1)));
     write("sorted.run.json", JSON.stringify(sorted, undefined, 2));
@@ -102,7 +102,7 @@ describe("a saved run on the command line", () => {
 });
 
 describe("an exported scenario", () => {
-  it("runs from an empty folder, to the same fingerprint without a seed", async () => {
+  it("runs standalone with the same fingerprint and no --seed", async () => {
     const fingerprintOf = async (...args: string[]): Promise<unknown> =>
       (JSON.parse((await run("run", ...args, "--json")).out) as { fingerprint: string }).fingerprint;
     await run(

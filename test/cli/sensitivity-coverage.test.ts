@@ -7,7 +7,10 @@ import { workplace } from "./command.ts";
 
 const { run, write } = workplace();
 
-/** The first two only change which random numbers are drawn; the last changes nothing. */
+/**
+ * Settings that do not affect the mean. The first two change only which random numbers are drawn, and the last changes
+ * nothing.
+ */
 const INERT = ["clients.p.count=1..8", "services.noise.replicas=1,2,3", "services.front.concurrency=50..90"];
 
 /**

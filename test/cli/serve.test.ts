@@ -12,7 +12,7 @@ import { small } from "./documents.ts";
 const { link, path, run, write } = workplace();
 const INDEX = "<title>Lightcone</title>";
 
-// A copy of the built CLI, so that the tests control the content of `dist/page`.
+// Use a copy of the built CLI, so that the tests control the contents of `dist/page`.
 beforeAll(() => {
   for (const name of ["built", "unbuilt"])
     cpSync("dist/node", join(path(), name, "dist/node"), { recursive: true });
@@ -22,7 +22,7 @@ beforeAll(() => {
   write("built/dist/page/index.html", INDEX);
 });
 
-it("serves the web app, but no other files and no foreign host", async () => {
+it("serves only the web app's files, and rejects foreign hosts", async () => {
   const { url } = await serve();
   expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
   expect(await text(await request(url, "/"))).toBe(INDEX);

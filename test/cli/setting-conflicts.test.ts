@@ -99,7 +99,7 @@ it("rejects overlapping varied settings in the web app, too", () => {
   expect(prepared).toMatchObject({ error: { errors: [{ file: "--vary work" }] } });
 });
 
-it("leaves overridden settings out of a replay command", () => {
+it("omits overridden settings from a replay command", () => {
   const scenario = parseCombination({ file: "a.yaml", text, set: [["work", "1ms"]] }, [
     ["services.s.serviceTime", "2ms"],
   ]);

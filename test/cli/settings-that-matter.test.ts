@@ -6,7 +6,7 @@ import { small } from "./documents.ts";
 
 const { run, write, path } = workplace();
 
-it("tells which settings matter, and which do nothing", async () => {
+it("distinguishes influential settings from those with no effect", async () => {
   write("small.yaml", small);
   const vary = ["--vary", "workload.rate=10/s..100/s", "--vary", "run.limits.events=1000000..2000000"];
   const { code, out } = await run(
@@ -28,12 +28,12 @@ it("tells which settings matter, and which do nothing", async () => {
   const [rate, budget] = metrics.operations.effects;
   expect(code).toBe(0);
   expect(factors).toMatchObject([{ isWhole: false }, { isWhole: true }]);
-  // Two seconds of up to 100 operations a second.
+  // Each run lasts two seconds, at up to 100 operations per second.
   expect(rate!.size.value).toBeGreaterThan(140);
   expect(budget!.size.value).toBe(0);
 });
 
-it("finds the cheapest setting that keeps an objective", async () => {
+it("finds the cheapest setting that meets a constraint", async () => {
   write("small.yaml", small);
   const vary = ["--vary", "workload.rate=linear(10/s..100/s, 10)", "--minimize", "workload.rate"];
   const keep = ["--constraint", "metric(operations) > 100", "--probability", "80%"];
@@ -45,9 +45,9 @@ it("finds the cheapest setting that keeps an objective", async () => {
 it.each([
   [12, false],
   [20, true],
-])("fills the table of %i combinations, and says whether it omits any", async (count, isAbridged) => {
+])("prints a full table for %i combinations, and notes any omitted rows", async (count, isAbridged) => {
   write("small.yaml", small);
-  // Only the most expensive combination meets the objective, so all of them are tried.
+  // Only the most expensive combination meets the constraint, so all of them are tried.
   const rates = [...Array.from({ length: count - 1 }, (_, index) => `${index + 1}/s`), "100/s"];
   const vary = ["--vary", `workload.rate=${rates.join(",")}`, "--minimize", "workload.rate"];
   const { out } = await run(
@@ -63,7 +63,7 @@ it.each([
   expect(out.includes(`The table shows 12 of the ${count} combinations tried`)).toBe(isAbridged);
 });
 
-it("tells whether no setting keeps an objective, or whether there was no time to know", async () => {
+it("distinguishes an infeasible constraint from running out of time", async () => {
   write("small.yaml", small);
   const ask = ["--vary", "loss=0,0.1", "--minimize", "loss", "--constraint", "metric(operations) > 1000"];
   const none = await run("optimize", "small.yaml", ...ask);
@@ -123,7 +123,7 @@ it.each([
     ["optimize", "small.yaml", "--vary", "loss=0,1", "--minimize", "loss + los", "--constraint", "elected"],
     "did you mean loss?",
   ],
-])("refuses %j", async (args, problem) => {
+])("rejects %j", async (args, problem) => {
   write("small.yaml", small);
   const { code, err } = await run(...args);
   expect(code).toBe(3);
@@ -149,7 +149,7 @@ it.each([
     expect(await run(command!, "broken.yaml", ...flags)).toMatchObject({ code: 3, err });
 });
 
-it("estimates how long it takes until a queue is as long as it hardly ever is", async () => {
+it("estimates the mean time until a queue reaches a rare length", async () => {
   const queue = `lightcone: 2
 title: A queue
 services: { s: { serviceTime: exponential(1s) } }
@@ -179,7 +179,7 @@ claims: [{ description: Only the original run is this long., expect: "metric(ope
     "rare.yaml",
   );
   expect([code, err]).toEqual([0, ""]);
-  // 63 busy periods, of which one begins every four seconds.
+  // Expect about 63 busy periods, with one starting every four seconds.
   expect(out).toMatch(/first reaches 6 after about [\d.]+ minutes/);
   expect(out).toMatch(/it happens at \d+(\.\d{1,3})? s\n/);
   const again = await run("run", "rare.yaml", "--json");

@@ -22,7 +22,7 @@ const lightcone = (command: string, ...flags: string[]): ReturnType<typeof run> 
 describe("runs that stopped early", () => {
   const rates = ["--vary", "clients.p.rate=10/s,400/s", "--seeds", "2"];
 
-  it("are counted and left out of a sweep's means and differences", async () => {
+  it("are counted and excluded from a sweep's means and differences", async () => {
     const flags = [...rates, "--baseline", "clients.p.rate=10/s"];
     const { code, out } = await lightcone("sweep", ...flags, "--json");
     const { stoppedEarly, cells } = JSON.parse(out) as { stoppedEarly: number; cells: { metrics: object }[] };
@@ -93,7 +93,7 @@ describe("result tables", () => {
     };
   }
 
-  it("have the same column types whatever the values are", async () => {
+  it("have the same column types regardless of the values", async () => {
     const one = await parquet(
       "clients.p.rate=10/s",
       "network.loss=0.01",
@@ -116,7 +116,7 @@ describe("result tables", () => {
     ]);
   });
 
-  it("have each quantity as a number with a named unit", async () => {
+  it("store each quantity as a number with a named unit", async () => {
     const vary = "work=500us,2ms,1s";
     const units = { parameters: { work: "ms" }, metrics: { "latency mean": "ms" } };
     const { rows, metadata } = await parquet(vary);

@@ -21,7 +21,7 @@ interface Swept {
 }
 
 describe("means of a sweep", () => {
-  it("are told for each combination, with their difference from one of them", async () => {
+  it("are reported for each combination, with the difference from the baseline", async () => {
     write("small.yaml", small);
     const latency = "network.latency=1ms,20ms";
     const args = [
@@ -68,7 +68,7 @@ describe("means of a sweep", () => {
     expect(out).toContain("No verdict in 2 of 4 runs: no request was sent");
   });
 
-  it("are one line where every run has the same", async () => {
+  it("are collapsed to one line if every run has the same value", async () => {
     write("small.yaml", small);
     const args = ["--vary", "loss=0,0.01", "--seeds", "2", "--set", "faults=[]", "--metric", "elections"];
     expect((await run("sweep", "small.yaml", ...args)).out).toContain(
@@ -76,7 +76,7 @@ describe("means of a sweep", () => {
     );
   });
 
-  it("are as precise as asked, each combination with the runs that it needs", async () => {
+  it("reach the requested precision, with as many runs as each combination needs", async () => {
     const args = ["sweep", "small.yaml", "--vary", "loss=0,0.2", "--metric", "time-to-leader", "--json"];
     const { cells } = JSON.parse((await run(...args, "--precision", "10%")).out) as Swept;
     for (const { metrics, isPrecise } of cells) {
@@ -92,7 +92,7 @@ describe("means of a sweep", () => {
 });
 
 describe("lightcone sweep", () => {
-  it("gives one row a run, the same for any number of workers", async () => {
+  it("prints one row per run, identical for any number of workers", async () => {
     write("small.yaml", small);
     const args = [
       "sweep",
@@ -115,7 +115,7 @@ describe("lightcone sweep", () => {
     expect(new Set(lines.map((line) => line.split(",").slice(-20).join())).size).toBe(lines.length);
   });
 
-  it("gives the row that run gives", async () => {
+  it("gives the same fingerprint as run", async () => {
     const [row] = (
       JSON.parse(
         (await run("sweep", "small.yaml", "--vary", "loss=0.1", "--seeds", "1", "--rows", "--json")).out,
@@ -131,7 +131,7 @@ describe("lightcone sweep", () => {
     expect(row).toMatchObject({ fingerprint: single.fingerprint, parameters: { loss: "0.1" } });
   });
 
-  it("has a column for each claim, and for the metrics of --metric", async () => {
+  it("has a column for each claim and each --metric", async () => {
     const metric = "latency p50 of c1 from 1s to 2s";
     const { out } = await run("sweep", "small.yaml", "--rows", "--metric", metric);
     const [header, row] = out.trimEnd().split("\n");
@@ -141,7 +141,7 @@ describe("lightcone sweep", () => {
     expect(row).toMatch(/,valid,valid,$/);
   });
 
-  it("writes to a file only when all rows are there", async () => {
+  it("writes the output file and its sidecar, and leaves no temporary file", async () => {
     const before = files();
     const { code, out } = await run("sweep", "small.yaml", "--seeds", "3", "--out", "rows.csv");
     expect(code).toBe(0);
@@ -150,7 +150,7 @@ describe("lightcone sweep", () => {
     expect(read("rows.csv").split("\n")).toHaveLength(1 + 3 + 1);
   });
 
-  it("says of each run what run says: a budget that ran out is unknown, a false claim invalid", async () => {
+  it("gives the same verdicts as run: unknown for an exhausted budget, invalid for a false claim", async () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     write("claim.yaml", small.replace("== valid", "== invalid"));
     const budget = await run("sweep", "budget.yaml", "--seeds", "2", "--rows");
@@ -164,18 +164,18 @@ describe("lightcone sweep", () => {
     expect(rows[1]).not.toHaveProperty("budget");
   });
 
-  it("writes JSON to a file as well", async () => {
+  it("writes a JSON file", async () => {
     await run("sweep", "small.yaml", "--seeds", "2", "--out", "rows.json");
     expect(JSON.parse(read("rows.json"))).toMatchObject({ rows: [{ seed: "1" }, { seed: "2" }] });
   });
 
-  it("writes Parquet to a file as well", async () => {
+  it("writes a Parquet file", async () => {
     await run("sweep", "small.yaml", "--seeds", "2", "--out", "rows.parquet");
     const { buffer } = new Uint8Array(readFileSync(join(path(), "rows.parquet")));
     expect(await parquetReadObjects({ file: buffer })).toMatchObject([{ seed: 1 }, { seed: 2 }]);
   });
 
-  it("refuses values that are valid alone but not together, before any run", async () => {
+  it("rejects an invalid combination of valid values before any run", async () => {
     const [nodes, leader] = ["cluster.nodes=5,3", "cluster.options.initialLeader=n1,n5"];
     const args = ["sweep", "small.yaml", "--vary", nodes, "--vary", leader, "--seeds", "400"];
     const { code, out, err } = await run(...args, "--out", "mixed.csv");
@@ -186,7 +186,7 @@ describe("lightcone sweep", () => {
     expect(files().filter((file) => file.startsWith("mixed"))).toEqual([]);
   });
 
-  it("ends with 4 and a replay line when a worker fails, and leaves no file", () => {
+  it("exits with 4, prints a replay command and leaves no file when a worker fails", () => {
     const plant = `import { isMainThread } from "node:worker_threads";
       if (!isMainThread) Math.clz32 = () => { throw new Error("planted"); };`;
     const { code, err } = runAfter(

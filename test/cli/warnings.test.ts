@@ -29,7 +29,7 @@ it.each([
   expect([code, err.split(WARNING).length - 1]).toEqual([0, times]);
 });
 
-it("abridges long lists of warnings and faults without effect, except in JSON", async () => {
+it("abridges long lists of warnings and ineffective faults, except in JSON", async () => {
   const faults = Array.from(
     { length: 50 },
     (_, index) => `  - { at: ${index + 1}ms, disk-stall: s1, for: 100us }`,
@@ -72,14 +72,14 @@ it.each([
   ["1,2", 0],
   ["2,3", 1],
   ["4,3,2", 1],
-])("a sweep over the slots %s warns %i times that utilization ignores 2 cores", async (slots, times) => {
+])("a sweep over concurrency %s warns %i times that utilization ignores 2 cores", async (slots, times) => {
   const file = write("cores.yaml", SOURCE.replace("cancellable: true", "cores: 2"));
   const flags = `--seeds 1 --workers 1 --metric utilization --vary services.s.concurrency=${slots}`;
   const { err, code } = await run("sweep", file, ...flags.split(" "));
   expect([code, err.split('"utilization" counts slots').length - 1]).toEqual([0, times]);
 });
 
-it("cheapest warns that utilization ignores cores if it is the cost", async () => {
+it("optimize warns that utilization ignores cores if it is the cost", async () => {
   const file = write("cores.yaml", SOURCE.replace("cancellable: true", "cores: 2"));
   const flags =
     "--max-runs 100 --workers 1 --constraint metric(availability)>1 --minimize utilization --vary services.s.concurrency=2,3";
@@ -132,7 +132,7 @@ it.each([
   expect(err).toContain(`Warning: no fault had an effect in ${runs} of ${runs} runs`);
 });
 
-it("counts the same runs without effect in a sweep, in its merged shards and in single runs", async () => {
+it("counts the same runs with ineffective faults in a sweep, in its merged shards and in single runs", async () => {
   const file = write("pause.yaml", IDLE.replace("disk-stall", "pause").replace("1/s", "50/s"));
   let missed = 0;
   for (let seed = 1; seed <= 8; seed++)

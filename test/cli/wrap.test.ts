@@ -1,14 +1,14 @@
 import { expect, it } from "vitest";
 import { wrap } from "../../src/cli/output/wrap.ts";
 
-it("breaks long lines at spaces, and keeps their indentation", () => {
+it("wraps long lines at spaces and preserves their indentation", () => {
   const text = `short\n  causal: ${"word ".repeat(12).trim()}`;
   expect(wrap(text, 40)).toBe(
     `short\n  causal: ${"word ".repeat(6).trim()}\n    ${"word ".repeat(6).trim()}`,
   );
 });
 
-it("leaves a word whole that is longer than a line", () => {
+it("does not break a word that is longer than a line", () => {
   const path = "x".repeat(60);
   expect(wrap(`  see ${path} there`, 40)).toBe(`  see\n    ${path}\n    there`);
   expect(wrap(`  ${path}`, 40)).toBe(`  ${path}`);

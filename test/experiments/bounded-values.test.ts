@@ -38,7 +38,7 @@ function differenceOf(rows: readonly SweepRow[], metric: string) {
   return differencesBySeed(one, other, [metric], 0.95)[metric];
 }
 
-it("reports recovery times from coarse samples, and finds no effect of the time of the fault", () => {
+it("reports bounds for recovery times from coarse samples, and finds no effect of the fault time", () => {
   const rows = rowsOf("faults[0].at", ["11s", "611s"]);
   expect(warningsOf(rows)).toEqual([
     expect.stringContaining(

@@ -10,7 +10,7 @@ const plan: CellSweepPlan = {
   replication: { confidence: 0.95, mostRuns: 40 },
 };
 
-/** Carries out a sweep whose runs are computed by `measure`. */
+/** Runs a sweep in which `measure` computes the metric of each run. */
 function sweep(
   { changes = {}, metric = "wait" }: { changes?: Partial<CellSweepPlan>; metric?: string },
   measure: (set: Readonly<Record<string, string>>, luck: number) => number | null,
@@ -43,7 +43,7 @@ it("repeats every combination with the same seeds", () => {
   expect(cells[1]!.metrics["wait"]!.value! - cells[0]!.metrics["wait"]!.value!).toBeCloseTo(1);
 });
 
-it("compares each with the combination that differs in one value, where luck cancels out", () => {
+it("computes paired differences from the baseline, in which common random numbers cancel out", () => {
   const added = { a: 0, b: 0.1, c: 0.2 };
   const cells = sweep(
     { changes: { against: ["load", "b"] } },
@@ -62,7 +62,7 @@ it("compares each with the combination that differs in one value, where luck can
   expect(difference!["wait"]!.maxDifferingFraction).toBeCloseTo(1 - 0.025 ** (1 / 40));
 });
 
-it("pairs only seeds with which both gave a number", () => {
+it("pairs only seeds for which both combinations gave a value", () => {
   const changes = { points: combinationsOf([["load", ["a", "b"]]]), against: ["load", "a"] } as const;
   const cells = sweep({ changes }, ({ load }, luck) => (load === "a" && luck > 1 ? null : luck));
   const { runs } = cells[0]!.metrics["wait"]!;
@@ -70,7 +70,7 @@ it("pairs only seeds with which both gave a number", () => {
   expect(cells[1]!.difference!["wait"]).toMatchObject({ pairs: runs, value: 0 });
 });
 
-it("gives more runs to the combination that varies more", () => {
+it("gives more runs to the combination with the higher relative variance", () => {
   const changes = {
     points: combinationsOf([["load", ["a", "b"]]]),
     replication: { confidence: 0.95, precision: 0.1, mostRuns: 10_000 },
@@ -80,7 +80,7 @@ it("gives more runs to the combination that varies more", () => {
   expect(wild!.runs).toBeGreaterThan(300);
 });
 
-it("leaves room where every run came back: ten of ten are no certainty, nor is a difference of none", () => {
+it("keeps nonzero interval widths for the proportion and the difference when all ten runs recover", () => {
   const changes = {
     points: combinationsOf([["load", ["a", "b"]]]),
     against: ["load", "a"],
@@ -90,7 +90,7 @@ it("leaves room where every run came back: ten of ten are no certainty, nor is a
     unknown,
     ReturnType<typeof sweep>[0],
   ];
-  // 0.025^(1/10), by Clopper & Pearson.
+  // The Clopper-Pearson lower bound is 0.025^(1/10).
   expect(metrics["recovered"]!.low).toBeCloseTo(0.6915, 4);
   expect(difference!["recovered"]!.low).toBeLessThan(-0.3);
 });

@@ -7,7 +7,10 @@ import {
   runJobs,
 } from "../../src/experiments/index.ts";
 
-/** Searches among service times for a service that has no queue and gets a request every 10 ms, directly or from a `queue` with these options. */
+/**
+ * Optimizes over one service time and returns the formatted result. The service has no queue and receives a request
+ * every 10 ms, directly or through a `queue` with the given options.
+ */
 function answerFor(work: string, queue?: string): string {
   const condition = parseSearchCondition("metric(queue-length max) < 100");
   const text = `lightcone: 2
@@ -32,8 +35,8 @@ run: { until: 1s }`;
   return formatOptimizeResult(search.result(), () => work);
 }
 
-describe("the answer of a search", () => {
-  it("gives the fraction of failed requests", () => {
+describe("the result of a search", () => {
+  it("reports the fraction of failed requests", () => {
     // Every second request finds the service busy.
     expect(answerFor("15ms")).toMatch(/With 15ms, 50(\.\d)?% of the completed requests failed/);
   });
@@ -50,7 +53,7 @@ describe("the answer of a search", () => {
     },
   );
 
-  it("does not mention a queue that keeps its messages", () => {
+  it("does not mention a queue that drops no messages", () => {
     expect(answerFor("5ms", "maxLength: 1, overflow: drop-newest")).toMatch(/^The cheapest(?!.*dropped)/);
   });
 
@@ -59,7 +62,7 @@ describe("the answer of a search", () => {
   });
 });
 
-it("counts failed requests as covered by an availability in the evidence of a search", () => {
+it("counts failed requests toward the coverage of availability in a search's evidence", () => {
   const condition = parseSearchCondition("metric(availability) > 0.99");
   const text = `lightcone: 2
 title: T

@@ -8,7 +8,7 @@ import { isThorough, sample } from "../thorough.ts";
 const find = (holds: string, broken: string, maxOperations = 5): HistorySearchResult =>
   findHistory({ family: "objects", holds, broken }, { maxOperations });
 
-/** `c1 w x 1`, in order of time. */
+/** Formats the operations in time order, such as `c1 write x 1`. */
 function words(found: HistorySearchResult): string[] {
   if (found.kind !== "found") return [found.kind];
   return found.operations.map(
@@ -17,26 +17,26 @@ function words(found: HistorySearchResult): string[] {
 }
 
 describe("the smallest history that satisfies one model and violates another", () => {
-  it("is a read of the past for sequential and not linearizable", () => {
+  it("is a stale read for sequential but not linearizable", () => {
     expect(words(find("sequential", "linearizable"))).toEqual(["c1 write x 1", "c2 read x null"]);
   });
 
-  it("is a process that misses its own write for monotonic reads and not read your writes", () => {
+  it("is a process that misses its own write for monotonic reads but not read-your-writes", () => {
     expect(words(find("monotonic-reads", "read-your-writes"))).toEqual(["c1 write x 1", "c1 read x null"]);
   });
 
-  it.runIf(isThorough)("is a reply without its question for PRAM and not writes follow reads", () => {
+  it.runIf(isThorough)("involves three processes for PRAM but not writes-follow-reads", () => {
     const found = find("pram", "writes-follow-reads");
     expect(found.kind === "found" ? new Set(found.operations.map(({ process }) => process)).size : 0).toBe(3);
   });
 
-  it("has two writers that each see the other's write last for causal memory and not convergence", () => {
+  it("has two writers that each see the other's write last for causal memory but not causal convergence", () => {
     const found = find("causal-memory", "causal-convergence");
     expect(found.kind).toBe("found");
     expect(words(found)).toHaveLength(4);
   });
 
-  it("is write skew for snapshot isolation and not serializable, lost update for prefix and not snapshot isolation", () => {
+  it("is write skew for snapshot isolation but not serializable, and a lost update for prefix but not snapshot isolation", () => {
     const steps = (holds: string, broken: string): unknown[] => {
       const found = findHistory({ family: "transactions", holds, broken }, { maxOperations: 4 });
       return found.kind === "found" ? found.operations.map(({ output }) => output) : [found.kind];
@@ -64,7 +64,7 @@ describe("the smallest history that satisfies one model and violates another", (
     expect(steps("serializable", "strict-serializable")).toEqual([[["w", "x", 1]], [["r", "x", null]]]);
   });
 
-  it("is a process that reads what it writes only afterwards where a session tells transactional models apart", () => {
+  it("is a process that reads its own later write when session order separates transactional models", () => {
     const wanted = { family: "transactions", holds: "repeatable-read", broken: "causal" } as const;
     const found = findHistory(wanted, { maxOperations: 3 });
     if (found.kind !== "found") throw new Error(found.kind);
@@ -74,13 +74,13 @@ describe("the smallest history that satisfies one model and violates another", (
     ]);
   });
 
-  it("does not exist where the one implies the other", () => {
+  it("does not exist if the first model implies the second", () => {
     for (const { name } of OBJECT_LEVELS) {
       for (const weaker of weakerThan(OBJECT_LEVELS, name)) expect(find(name, weaker).kind).toBe("implied");
     }
   });
 
-  it("is judged as it says, whatever the pair", () => {
+  it("gets the expected verdicts from the checker for every pair of models", () => {
     for (const holds of sample(["causal", "pram", "monotonic-writes", "causal-convergence"])) {
       for (const broken of ["sequential", "monotonic-reads", "causal-memory"]) {
         const found = findHistory(
@@ -95,7 +95,7 @@ describe("the smallest history that satisfies one model and violates another", (
     }
   });
 
-  it("is given up when there is no time, and says how far it came", () => {
+  it("is reported as stopped when time runs out", () => {
     const found = findHistory(
       { family: "objects", holds: "causal-convergence", broken: "causal-memory" },
       { shouldStop: () => true },
@@ -107,8 +107,8 @@ describe("the smallest history that satisfies one model and violates another", (
 describe("shapes of small histories", () => {
   const all = (size: number, byClock: boolean): Shape[] => Array.from(shapesOf(size, byClock));
 
-  it("are all there, each once, and none is another one renamed", () => {
-    // One operation: a read of nothing. Two: see below, by hand.
+  it("are enumerated without duplicates, with canonical process and key names", () => {
+    // The only shape with one operation is a read of null.
     expect(all(1, true)).toEqual([[{ process: 0, f: "read", key: "x", value: null }]]);
     const texts = all(3, true).map((shape) => JSON.stringify(shape));
     expect(new Set(texts).size).toBe(texts.length);
@@ -118,7 +118,7 @@ describe("shapes of small histories", () => {
     }
   });
 
-  it("follow one another in time so that nobody reads what is not written yet", () => {
+  it("are ordered in time so that every read follows the write that it observes", () => {
     const write = { process: 1, f: "write", key: "x", value: 1 } as const;
     const read = { process: 0, f: "read", key: "x", value: 1 } as const;
     expect(toCausalOrder([read, write])).toEqual([write, read]);

@@ -16,7 +16,7 @@ const crash = "faults: [{ at: 3s, crash: shop1, for: 1s }]";
 const ask = (text: string, range?: string): ReturnType<typeof planLoadSearch> =>
   planLoadSearch({ file: "shop.yaml", text, set: [] }, range);
 
-test("a parameter of the load gives the range; the rest of the document is held", () => {
+test("takes the range from the load parameter and holds the rest of the scenario fixed", () => {
   const params = "params: { load: { path: clients.people.rate, range: [600/min, 90/s] } }";
   const read = ask(shop("rate: 60/s", `${crash}\n${params}`));
   expect(read.ok && read.value).toMatchObject({
@@ -30,7 +30,7 @@ test("a parameter of the load gives the range; the rest of the document is held"
   });
 });
 
-test("without a parameter the range lies around the document's load, unless one is given", () => {
+test("defaults to a range around the scenario's load if there is no parameter", () => {
   const text = shop("rate: 60/s", crash);
   const usual = ask(text);
   expect(usual.ok && usual.value.vary).toEqual(["clients.people.rate", { low: 15, high: 120, unit: "/s" }]);
@@ -38,7 +38,7 @@ test("without a parameter the range lies around the document's load, unless one 
   expect(given.ok && given.value.vary[1]).toEqual({ low: 50, high: 300, unit: "/s" });
 });
 
-test("what the lesson measures is no hindrance to other settings", () => {
+test("ignores the scenario's metrics if they conflict with other settings", () => {
   const text = shop("rate: 60/s", `${crash}\nmetrics: [goodput from 15s]`);
   const set = [["run.until", "9s"]] as const;
   const read = planLoadSearch({ file: "shop.yaml", text, set });
@@ -55,7 +55,7 @@ test.each([
     "no fault to recover",
   ],
   ["a document with an error", shop("rate: fast", crash), "shop.yaml:"],
-])("%s: it says why there is no such load", (_, text, why) => {
+])("explains why the search does not apply to %s", (_, text, why) => {
   const read = ask(text);
   expect(read.ok ? "a question" : read.error).toContain(why);
 });

@@ -49,7 +49,7 @@ function boundary(text: string, condition: string, changes: Partial<ThresholdPla
   return search.result();
 }
 
-/** The values are in order of cost. */
+/** Runs the optimizer over `values`, which must be in order of cost. */
 function cheapest(text: string, condition: string, path: string, values: string[]): OptimizeResult {
   const search = new Optimizer({
     points: combinationsOf([[path, values]]),
@@ -67,8 +67,8 @@ it.each([
   ["<= 1", "undecided"],
   ["<= 2", "holds"],
   ["< 1", "fails"],
-])("judges 1 lost and 1 unconfirmed message against the limit %s as %s", (limit, verdict) => {
-  // The consumer restarts with the first message, and is paused for good with the second.
+])("evaluates 1 lost and 1 unconfirmed message against the limit %s as %s", (limit, verdict) => {
+  // The consumer crashes while processing the first message, and is paused permanently during the second.
   const text = `lightcone: 2
 title: A stream
 services:
@@ -82,7 +82,7 @@ run: { until: 20s }`;
   expect(tried[0]!.verdict).toBe(verdict);
 });
 
-describe("boundary", () => {
+describe("threshold", () => {
   it("does not call a slight overload safe", () => {
     // At 51/s, a server with a capacity of 50/s is 40 ms behind after 2 s, and 400 ms after 20 s.
     const { safe, contradictions, untilUs } = boundary(
@@ -104,7 +104,7 @@ describe("boundary", () => {
   });
 
   it("checks the lower end with long runs if the condition holds everywhere", () => {
-    // One slot is overloaded by 1%, and two are half idle.
+    // With concurrency 1 the service is overloaded by 1%, and with 2 it is half idle.
     const slots = {
       parameter: "services.s.concurrency",
       range: { low: 1, high: 2, unit: "" },
@@ -128,14 +128,14 @@ describe("boundary", () => {
   });
 });
 
-describe("cheapest", () => {
+describe("optimize", () => {
   const sizes = (condition: string, more?: string): OptimizeResult =>
     cheapest(scenario("s: { serviceTime: 20ms }", more), condition, "services.s.serviceTime", [
       "20.2ms",
       "19ms",
     ]);
 
-  it("passes over a size that is overloaded by 1%", () => {
+  it("rejects a configuration that is overloaded by 1%", () => {
     const result = sizes("metric(latency max) < 100ms");
     expect(result.tried.map(({ verdict }) => verdict)).toEqual(["fails", "holds"]);
     expect(formatOptimizeResult(result, (set) => set[0]![1])).toMatch(
@@ -146,13 +146,13 @@ describe("cheapest", () => {
   it.each([
     ["an explicit end", "metric(latency max, to=2s) < 100ms"],
     ["a total over the run", "metric(latency max) < 100ms and metric(messages) < 500"],
-  ])("says that longer runs were not checked with %s", (_, condition) => {
+  ])("reports that longer runs were not checked with %s", (_, condition) => {
     expect(formatOptimizeResult(sizes(condition), (set) => set[0]![1])).toMatch(
       /^The cheapest for runs of 2s: 20\.2ms.* Longer runs were not checked\.$/,
     );
   });
 
-  it("says why longer runs were skipped with a small budget", () => {
+  it("explains why longer runs were skipped with a small budget", () => {
     const text = scenario(
       "s: { concurrency: 1, serviceTime: 5ms }",
       "run: { until: 2s, limits: { events: 2500 } }",
@@ -165,8 +165,8 @@ describe("cheapest", () => {
     expect(result.tried.map(({ longRunsSkipped }) => longRunsSkipped)).toContain(reason);
   });
 
-  it("passes over a size whose backlog grows too slowly to fail a long run", () => {
-    // 1% over the capacity, the latency reaches only 220 ms in 20 s.
+  it("does not select a configuration whose backlog grows too slowly to fail a long run", () => {
+    // At 1% over capacity, the latency reaches only 220 ms in 20 s.
     const [overloaded, sufficient] = sizes("metric(latency max) < 1s").tried;
     expect([overloaded!.verdict, sufficient!.verdict]).toEqual(["undecided", "holds"]);
     expect(overloaded!.evidence).toContain('the backlog of "s" grew');
@@ -194,7 +194,7 @@ describe("cheapest", () => {
     expect(formatOptimizeResult(result, (set) => set[0]![1])).toContain(sentence);
   });
 
-  it("does not take a lower limit on a count for a warm-up", () => {
+  it("does not mistake a lower bound on a count for a warm-up effect", () => {
     // A Poisson count with a mean of 20 exceeds 23 in 21% of the runs, and one with a mean of 200 always does.
     const text = scenario("s: { serviceTime: 1ms }").replace("arrivals: constant, ", "");
     const { tried } = cheapest(text, "metric(operations-ok) > 23", "clients.users.rate", [
@@ -206,7 +206,7 @@ describe("cheapest", () => {
     expect(tried.flatMap(({ longRuns }) => longRuns?.contradiction ?? [])).toEqual([]);
   });
 
-  it("states the duration if no size lasts", () => {
+  it("states the run duration if no configuration passes the long runs", () => {
     const result = cheapest(
       scenario("s: { serviceTime: 20ms }"),
       "metric(latency max) < 100ms",
@@ -223,7 +223,7 @@ describe("cheapest", () => {
     "not (metric(operations-ok) >= 110)",
     "metric(operations-ok) * 2 < 220",
     "0 < 11 * 5 - metric(operations-ok) / 2",
-  ])("neither rejects nor confirms %s only because a long run has more", (condition) => {
+  ])("neither rejects nor confirms %s merely because a long run has a higher count", (condition) => {
     // At 50/s, about 100 requests succeed in 2 s and 1,000 in 20 s.
     expect(formatOptimizeResult(sizes(condition), (set) => set[0]![1])).toMatch(
       /^The cheapest.* Longer runs were not checked: the condition limits a count/,
@@ -248,7 +248,7 @@ describe("cheapest", () => {
       "undecided",
       "0 of 4 runs of 20s, with 4 undecided (",
     ],
-  ])("does not confirm a size that fails %s of a long run", (_, span, condition, verdict, counts) => {
+  ])("does not confirm a configuration that fails %s of a long run", (_, span, condition, verdict, counts) => {
     const text = scenario("s: { serviceTime: 10ms, maxInFlight: 2 }").replace(
       "clients: {",
       `clients: { batch: { calls: s, rate: 150/s, arrivals: constant, ${span}, policy: {} },`,
@@ -274,7 +274,7 @@ describe("cheapest", () => {
     );
   });
 
-  it("spends one long run on a failure that lasts", () => {
+  it("spends only one long run on a persistent failure", () => {
     const { longRuns } = sizes("metric(latency min) < 20ms").tried[0]!;
     expect([longRuns!.runs, longRuns!.contradiction]).toEqual([1, undefined]);
   });

@@ -17,7 +17,7 @@ function cell(store: string, fault: string): MatrixCell {
 }
 
 describe("the matrix of stores and faults", () => {
-  it("has a scenario that opens for every cell", () => {
+  it("has a valid scenario for every cell", () => {
     for (const store of MATRIX_STORES) {
       for (const fault of MATRIX_FAULTS) {
         const parsed = parseScenario(cellScenarioText(store, fault), "cell.yaml");
@@ -26,11 +26,11 @@ describe("the matrix of stores and faults", () => {
     }
   });
 
-  it("gives the same cell twice", () => {
+  it("computes a cell deterministically", () => {
     expect(cell("causal", "majority")).toEqual(cell("causal", "majority"));
   });
 
-  it("shows that who keeps one register does not answer everybody, and the other way round", () => {
+  it("shows the trade-off between linearizability and availability under a partition", () => {
     const raft = ["none", "minority", "majority"].map((fault) => cell("raft", fault));
     expect(raft.map(({ strongest }) => strongest)).toEqual([
       ["linearizable"],
@@ -46,18 +46,18 @@ describe("the matrix of stores and faults", () => {
     expect(classifyCap(sloppy, alone)).toMatchObject({ partitioned: "A", otherwise: "L" });
   });
 
-  it("counts writes that two primaries acknowledged and one of them lost", () => {
+  it("counts acknowledged writes that are lost in a split brain", () => {
     expect(cell("async", "majority").lost).toBeGreaterThan(0);
     expect(cell("semi-sync", "majority").lost).toBe(0);
   });
 
-  it("says nothing of a choice as long as cells are missing", () => {
+  it("gives no CAP classification while cells are missing", () => {
     expect(classifyCap([cell("raft", "none")], cell("single-node", "none"))).toBeUndefined();
   });
 });
 
 describe("the strongest levels that held", () => {
-  it("are those that no other of them implies", () => {
+  it("are those not implied by another level that held", () => {
     expect(strongestOf({ linearizable: "valid", sequential: "valid", causal: "valid" })).toEqual([
       "linearizable",
     ]);

@@ -7,7 +7,7 @@ function lesson(name: string, set: SweepSource["set"] = []): SweepSource {
   return { file, text: readFileSync(file, "utf8"), set };
 }
 
-test("a lesson without remedies has those of the next one, where that is about the same systems", () => {
+test("a lesson without mitigations uses those of the next lesson if it has the same services", () => {
   const asked = lesson("metastable-failure", [["load", "140/s"]]);
   const found = findMitigations(asked, lesson("retry-storm-mitigations"));
   expect(found).toMatchObject({ isNext: true, load: 140 });
@@ -17,7 +17,7 @@ test("a lesson without remedies has those of the next one, where that is about t
   expect(findMitigations(asked)).toBeUndefined();
 });
 
-test("a remedy's run says when it is back, and what it cost until then", () => {
+test("a mitigation run reports its recovery time, retries and errors", () => {
   const text = `
 lightcone: 2
 title: A small shop

@@ -33,7 +33,7 @@ const plan: OptimizePlan = {
   mostRuns: 1_000,
 };
 
-/** `chance`: of keeping the objective, with these replicas and slots. */
+/** Runs the optimizer on synthetic results. `chance` gives the probability that a combination meets the constraint. */
 function search(
   changes: Partial<OptimizePlan>,
   chance: (replicas: number, slots: number) => number | undefined,
@@ -56,7 +56,7 @@ function search(
 }
 
 describe("the search for the cheapest setting", () => {
-  it("finds it among many, with few runs for those that surely fail", () => {
+  it("finds it among many, spending few runs on combinations that clearly fail", () => {
     const { best, runs, tried } = search({}, (replicas, slots) => (replicas * slots >= 12 ? 0.99 : 0.3));
     expect(Object.fromEntries(best!.set)).toEqual({ replicas: "2", slots: "6" });
     expect(best).toMatchObject({ cost: 12, verdict: "holds" });
@@ -64,13 +64,13 @@ describe("the search for the cheapest setting", () => {
     expect(tried.filter(({ cost: price, verdict }) => price < 12 && verdict !== "fails")).toEqual([]);
   });
 
-  it("takes a cost that runs have to tell", () => {
+  it("supports a cost that is measured by the runs", () => {
     const { best } = search({ cost: cost("price") }, (replicas, slots) => (replicas + slots >= 9 ? 1 : 0));
     expect(best).toMatchObject({ cost: 8, verdict: "holds" });
   });
 
-  it("does not name a combination whose measured cost is lower only by chance", () => {
-    // The mean costs are 10 and 11. The first varies by ±8, so that its first four runs often cost more.
+  it("does not select a combination whose measured cost is lower only by chance", () => {
+    // The mean costs are 10 and 11. The first varies by ±8, so its first four runs often cost more.
     const winners = numbers(40).map((trial) => {
       const points = combinationsOf([["slots", ["1", "2"]]]);
       const cheapest = new Optimizer({ ...plan, points, cost: cost("price") });
@@ -118,7 +118,7 @@ describe("the search for the cheapest setting", () => {
     );
   });
 
-  it("finds none where none keeps it, and is not sure where runs are too few", () => {
+  it("finds nothing if no combination meets the constraint, and is undecided with too few runs", () => {
     expect(search({}, () => 0.2).best).toBeUndefined();
     expect(search({ mostRuns: 8 }, () => 1).best).toMatchObject({ verdict: "open", passed: 8, cost: 4 });
   });
@@ -126,7 +126,7 @@ describe("the search for the cheapest setting", () => {
   it("confirms a more expensive combination if the runs do not decide a cheaper one", () => {
     const points = combinationsOf([["slots", numbers(4)]]);
     const cheapest = new Optimizer({ ...plan, points, cost: cost("slots") });
-    // With one slot, exactly the required 90% of the runs hold.
+    // With the value 1, exactly the required 90% of the runs pass.
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
         jobs.map(({ seed, set }) => {
@@ -160,7 +160,7 @@ it.each(["-1*work", "-work", "work*2", "1/work", "slots - work", "slots-work"])(
   },
 );
 
-it("reads costs", () => {
+it("parses cost formulas and metrics", () => {
   expect(parseCost("slots", ["services.s.concurrency"])).toEqual({
     ok: false,
     error: '"slots" requires its full path; did you mean services.s.concurrency?',
@@ -189,13 +189,15 @@ it.each([
   ["2KiB", 2048],
   ["5%", 0.05],
   ["5 apples", Number.NaN],
-])("costs %s as %d", (value, expected) => {
+])("evaluates the cost of %s as %d", (value, expected) => {
   const known = cost("slots");
   expect(known.kind === "known" && known.of([["slots", value]])).toBe(expected);
 });
 
 describe("a latency as the cost", () => {
-  /** Unless a point changes it, the service rejects every second request and serves the others in 15 ms. */
+  /**
+   * Optimizes a latency metric. By default, the service rejects every second request and serves the others in 15 ms.
+   */
   function searchWith(metric: string, points: OptimizePlan["points"]): OptimizeResult {
     const text = `lightcone: 2
 title: A service
@@ -240,7 +242,7 @@ run: { until: 2s }`;
   });
 });
 
-describe("a cost that the runs only bound", () => {
+describe("a cost that is known only within bounds", () => {
   type Bounded = Pick<SweepRow, "metricBounds"> & { readonly price: number | null };
 
   function searchWith(first: (seed: number) => Bounded, second: Bounded): OptimizeResult {

@@ -13,7 +13,7 @@ function runOf(service: string, policy: string, faults: string, seconds: number)
   return run;
 }
 
-it("counts the blocks of a rate limit", () => {
+it("counts how often a rate limit starts blocking", () => {
   // The third request of a window starts a block, just after 0 s, 10 s and 20 s.
   const run = runOf("rateLimit: { rate: 2/s, algorithm: fixed-window, blockDuration: 10s }", "", "", 25);
   expect(findRareReaction(run)).toContain("a rate limit block at s1 occurred 3 times");

@@ -3,7 +3,7 @@ import { Replication, type ReplicationPlan, type SweepRow } from "../../src/expe
 import { drawExponential, RandomStreams } from "../../src/kernel/index.ts";
 import { tries } from "../thorough.ts";
 
-/** Repeats a run whose metrics are computed by `measure`, in steps of the experiment's own. */
+/** Runs a replication in which `measure` computes the metrics, using the batch sizes that the experiment chooses. */
 function repeat(
   plan: ReplicationPlan,
   measure: (seed: string) => Record<string, number | null>,
@@ -27,7 +27,7 @@ function repeat(
 }
 
 describe("a scenario repeated until its metrics are precise", () => {
-  it("covers the true mean as often as it says, though it stops by what it finds", () => {
+  it("covers the true mean at the stated confidence despite sequential stopping", () => {
     const plan = { confidence: 0.95, precision: 0.1, mostRuns: 10_000 };
     const results = Array.from({ length: tries(500) }, (_, index) => {
       const random = new RandomStreams(String(index)).get("waits");
@@ -42,7 +42,7 @@ describe("a scenario repeated until its metrics are precise", () => {
     expect(near.length).toBeGreaterThanOrEqual(0.92 * results.length);
   });
 
-  it("goes on for the metric that varies most, and names it", () => {
+  it("continues for the metric with the highest relative variance, and names it", () => {
     const random = new RandomStreams("two").get("metrics");
     const both = repeat({ confidence: 0.95, precision: 0.05, mostRuns: 10_000 }, () => ({
       steady: 10 + random(),
@@ -54,7 +54,7 @@ describe("a scenario repeated until its metrics are precise", () => {
     expect(repeat(one, () => ({ steady: 10 + random(), wild: random() }))).toMatchObject({ runs: 30 });
   });
 
-  it("looks a few times only, the first after 30 runs, and ends with its budget", () => {
+  it("evaluates the stopping rule only a few times, first after 30 runs, and stops at the run limit", () => {
     const random = new RandomStreams("budget").get("metrics");
     const { looks, isPrecise, runs } = repeat({ confidence: 0.95, precision: 0.001, mostRuns: 5000 }, () => ({
       wait: drawExponential(random),
@@ -76,7 +76,7 @@ describe("a scenario repeated until its metrics are precise", () => {
     });
   });
 
-  it("needs more runs if bounds use up a part of the precision", () => {
+  it("needs more runs if bounds use up part of the precision", () => {
     const runsWith = (bounds?: SweepRow["metricBounds"]) =>
       repeat(
         { confidence: 0.95, precision: 0.1, mostRuns: 10_000 },
@@ -135,7 +135,7 @@ describe("a scenario repeated until its metrics are precise", () => {
     );
   });
 
-  it("runs exactly as often as it is told where no precision is asked", () => {
+  it("runs exactly the requested number of times if no precision is set", () => {
     const random = new RandomStreams("plain").get("metrics");
     const { runs, isPrecise } = repeat({ confidence: 0.99, mostRuns: 7 }, () => ({ wait: random() }));
     expect([runs, isPrecise]).toEqual([7, undefined]);

@@ -57,12 +57,12 @@ it("counts a repair as part of the fault that it ends", () => {
   expect(warningsOf(rows)).toEqual([expect.stringContaining("no fault had an effect in 2 of 2 runs")]);
 });
 
-it("leaves out runs that stopped early", () => {
+it("excludes runs that stopped early", () => {
   const rows = rowsOf(`faults: [${EARLY}]`, [["run.limits.events", ["10", "100000"]]]);
   expect(warningsOf(rows)).toEqual([expect.stringContaining("in 2 of 2 runs")]);
 });
 
-it("names a run in which all faults were missed, in any order of the rows", () => {
+it("names a run in which no fault had an effect, regardless of row order", () => {
   const rows = rowsOf(`faults: [${EARLY}, ${LATE}]`, [["faults[1].at", ["1s", "2ms"]]]);
   for (const ordered of [rows, rows.toReversed()])
     expect(warningsOf(ordered)).toEqual([

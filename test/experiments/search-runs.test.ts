@@ -61,14 +61,15 @@ describe.each(["full", "metrics"])("a latency objective, recording %s", (record)
     expect([held("p25"), held("p75")]).toEqual([true, false]);
   });
 
-  it("leaves out failures that the condition limits explicitly", () => {
+  it("excludes failures that the condition limits explicitly", () => {
     const condition = "metric(latency p99) < 16ms and metric(availability) > 0.4";
     expect(evaluate(condition, "serviceTime: 15ms, maxInFlight: 1", STEADY, run).held).toBe(true);
   });
 });
 
-it("takes the percentile of all requests, not of the successful ones", () => {
-  // With exponential(10ms) and a 20 ms timeout, 13.5% fail. The p75 is 10 ms · ln 4 = 13.9 ms; that of the others is 10.5 ms.
+it("takes the percentile of all requests, not only the successful ones", () => {
+  // With exponential(10ms) and a 20 ms timeout, 13.5% of requests fail. The p75 of all requests is 10 ms · ln 4 = 13.9
+  // ms, and that of the successful ones is 10.5 ms.
   const clients = "rate: 500/s, policy: { timeout: 20ms }";
   const condition = "metric(latency p75) > 13ms and metric(latency p75) < 15ms";
   expect(evaluate(condition, "serviceTime: exponential(10ms), concurrency: 100", clients).held).toBe(true);
@@ -88,7 +89,7 @@ it.each([
   expect([held, evidence]).toEqual([false, expect.stringContaining("in a run of 80s")]);
 });
 
-it("does not accept a size whose concurrency is leaking", () => {
+it("does not accept a configuration that leaks concurrency", () => {
   const service = "concurrency: 20, serviceTime: 1ms, calls: d, policy: {} }, d: { serviceTime: 1ms";
   const clients = "rate: 50/s, policy: { timeout: 200ms, retry: { maxAttempts: 3 } }";
   const more = "faults: [{ at: 0s, packet-loss: [s1, d1], probability: 0.5% }]\nrun: { until: 10s }";
@@ -99,7 +100,7 @@ it.each([
   "metric(error-budget) < 0.000001",
   "metric(queue-length max) < 5000",
   "metric(in-flight mean) < 5000",
-])("accepts %s only below the capacity", (condition) => {
+])("accepts %s only below capacity", (condition) => {
   expect(evaluate(condition, "serviceTime: 5ms", STEADY).held).toBe(true);
   expect(evaluate(condition, "serviceTime: 20ms", STEADY).held).toBeUndefined();
 });
@@ -179,7 +180,7 @@ ${more}`;
     });
   });
 
-  it("does not fail a limit on a count because it is longer", () => {
+  it("does not fail a limit on a count because of the extension", () => {
     const condition = "metric(recovered) == 1 and metric(operations) < 1100";
     expect(evaluate(condition, "serviceTime: 9ms", STEADY, more).held).not.toBe(false);
   });
@@ -190,7 +191,7 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
 
   it.each([
     ["twice the capacity", "serviceTime: 20ms", "5s", false],
-    // In these two, the latency stays below 30 s even in the longest run.
+    // In these two cases, the latency stays below 30 s even in the longest run.
     ["25% above the capacity", "serviceTime: 12.5ms", "5s", undefined],
     ["a backlog of few requests", "serviceTime: 20ms", "500ms", undefined],
   ])("meet no objective under overload: %s", (_, service, until, meetsLatency) => {
@@ -229,7 +230,7 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
     expect(evaluate(condition, "serviceTime: 1ms, concurrency: 100", STEADY, more).held).toBe(true);
   });
 
-  it("stand for the requests that blocked closed-loop clients do not send", () => {
+  it("account for the requests that blocked closed-loop clients do not send", () => {
     const held = (condition: string, fault = "crash: s") =>
       evaluate(
         condition,
@@ -242,7 +243,7 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
     expect(held("metric(latency p99) < 200ms", "pause: s, for: 16s")).toBe(false);
     // The service is up for a quarter of the run.
     expect(held("metric(availability, to=20s) > 0.24 and metric(availability, to=20s) < 0.26")).toBe(true);
-    // Without an end, the availability keeps falling.
+    // Without an end time, the availability keeps falling.
     expect(held("metric(availability) > 0.24")).toBe(false);
   });
 });
@@ -277,7 +278,7 @@ it("extends a run in which the age of the oldest message is below its limit, but
   });
 });
 
-it("counts discarded messages as misses of a maximum, unless the condition allows them", () => {
+it("counts discarded messages as violations of a maximum, unless the condition allows them", () => {
   // The consumer takes 50 of the 100 messages per second, and the 10 that fit in the queue wait for about 200 ms.
   const services =
     "program: queue, consumer: w, maxLength: 10, overflow: drop-newest }, w: { serviceTime: 20ms";
@@ -300,17 +301,17 @@ it("does not count a request twice if two queues discard its message", () => {
 });
 
 describe.each(["full", "metrics"])("a run with few requests, recording %s", (record) => {
-  // The capacity is slots / work, and with constant arrivals nothing waits up to that rate.
+  // The capacity is concurrency / serviceTime. With constant arrivals, no request waits up to that rate.
   it.each([
     ["serviceTime: 1s, concurrency: 1", "2/s", "15s", false],
     ["serviceTime: 1s, concurrency: 2", "2/s", "15s", true],
     ["serviceTime: 1s, concurrency: 1", "1.5/s", "30s", false],
-    // The latency reaches only 12 s in the longest run, of 240 s.
+    // The latency reaches only 12 s in the longest run, which lasts 240 s.
     ["serviceTime: 1s, concurrency: 1", "1.05/s", "30s", undefined],
     ["serviceTime: 1s, concurrency: 1", "0.95/s", "30s", true],
     ["serviceTime: 100ms, concurrency: 1", "11.5/s", "10s", undefined],
     ["serviceTime: exponential(1s), concurrency: 1", "0.7/s", "30s", true],
-  ])("meets an objective only within the capacity: %s at %s", (service, rate, until, held) => {
+  ])("meets an objective only within capacity: %s at %s", (service, rate, until, held) => {
     const clients = `rate: ${rate}, arrivals: constant, policy: {}`;
     const run = `run: { until: ${until}, record: ${record} }`;
     for (const condition of ["metric(latency p90) < 20s", "metric(latency p90 of users) < 20s"])
@@ -324,11 +325,11 @@ it("fails a limit on a growing queue with the length that it reached", () => {
   expect([held, evidence]).toEqual([false, "metric(queue-length max) is 500"]);
 });
 
-describe.each(["full", "metrics"])("a service that is slower than the run, recording %s", (record) => {
+describe.each(["full", "metrics"])("a service whose service time exceeds the run duration, recording %s", (record) => {
   const run = `run: { until: 5s, record: ${record} }`;
   const open = "rate: 10/s, policy: {}";
 
-  it.each([8, 15, 19])("is judged by its service time of %d s, since nothing waits", (seconds) => {
+  it.each([8, 15, 19])("is evaluated by its service time of %d s if no request waits", (seconds) => {
     const held = (condition: string) =>
       evaluate(condition, `serviceTime: ${seconds}s, concurrency: 1000`, open, run).held;
     expect(held(`metric(latency p99) < ${seconds + 1}s`)).toBe(true);
@@ -355,7 +356,7 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
     expect(row.held, row.evidence).toBe(held);
   });
 
-  it("counts requests that a crash has lost", () => {
+  it("counts requests that are lost in a crash", () => {
     const more = `faults: [{ at: 1s, crash: s }]\n${run}`;
     for (const clients of [open, closed])
       expect(
@@ -398,7 +399,7 @@ it.each([
   ["write-behind cache", "program: cache, calls: w, writePolicy: write-behind"],
   ["queue", "program: queue, consumer: w"],
   ["queue with a large prefetch", "program: queue, consumer: w, prefetch: 1000"],
-])("warns of the backlog of a %s, which clients do not wait for", (_, front) => {
+])("warns about the backlog of a %s, which clients do not wait for", (_, front) => {
   const services = `${front} }, w: { serviceTime: 50ms, concurrency: 1`;
   const clients = "rate: 50/s, keys: 100000, arrivals: constant, policy: {}";
   expect(evaluate("metric(latency p99) < 200ms", services, clients, "run: { until: 3s }")).toMatchObject({
@@ -448,7 +449,7 @@ describe.each(["full", "metrics"])("a run that ends in a transient, recording %s
     expect(row.held, row.evidence).toBe(held);
   });
 
-  it("says why the condition is undecided", () => {
+  it("explains why the condition is undecided", () => {
     const { evidence } = evaluate("metric(operations-fail) == 0", bounded, at(28), run);
     expect(evidence).toContain('the run ends in a transient: the backlog of "s"');
   });
@@ -458,7 +459,7 @@ describe.each(["full", "metrics"])("a run that ends in a transient, recording %s
     expect([value(24), value(50)]).toEqual([{ "requests-rejected": 0 }, { "requests-rejected": null }]);
   });
 
-  it("reports the coverage of a part of the latency", () => {
+  it("reports the coverage of a latency component", () => {
     // 200 requests start in 4 s. The follow-up run completes all of them, as it does for the mean.
     const { covered, inFlight } = evaluate("queue-time", bounded, at(50), run).coverage!["queue-time"]!;
     expect({ covered, inFlight }).toEqual({ covered: 200, inFlight: 0 });
@@ -472,7 +473,7 @@ describe("messages that an at-most-once consumer loses", () => {
     evaluate(condition, services, STEADY, `faults: [{ at: 3s, crash: w1${end} }]\nrun: { until: 30s }`);
 
   it("count in the time span of their requests", () => {
-    // Half of the 100 messages of one second are lost: 12.5% of the span.
+    // Half of the 100 messages sent in one second are lost, which is 12.5% of the span's messages.
     const held = (condition: string) => withCrash(`metric(availability ${condition}`, ", for: 1s").held;
     expect(["from 2s to 6s) > 0.9", "from 2s to 6s) > 0.85"].map(held)).toEqual([false, true]);
     expect(["to 2s) > 0.99", "from 7s) > 0.999"].map(held)).toEqual([true, true]);
@@ -523,7 +524,7 @@ describe.each([
   });
 });
 
-it("does not blame a queue for the requests in flight of clients that do not use it", () => {
+it("does not blame a queue for in-flight requests of clients that do not use it", () => {
   const services =
     "serviceTime: 1ms }, q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1s }, w: { serviceTime: 1ms";
   const clients = `${STEADY} }, producers: { calls: q, rate: 10/s, mix: { write: 1 }`;
@@ -544,7 +545,7 @@ it("does not let the loss of one consumer group hide that of another", () => {
   expect([" from 14s to 19s) > 0.9", " from 14s to 19s) > 0.99"].map(held)).toEqual([true, undefined]);
 });
 
-it("allows for messages that an upstream queue holds at an end of a time span", () => {
+it("allows for messages that an upstream queue holds at either end of a time span", () => {
   const services =
     "program: queue, consumer: m, deliveryDelay: 5s }, m: { serviceTime: 1ms, calls: q }, q: { program: queue, consumer: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 500ms }, w: { serviceTime: 1ms";
   const more = "faults: [{ at: 10s, crash: w1, for: 400ms }]\nrun: { until: 30s }";

@@ -13,7 +13,10 @@ import {
 import { tries } from "../thorough.ts";
 import { exactShares, midpoints } from "../variance-shares.ts";
 
-/** Analyzes a formula over the settings x0, x1, … with the command's default effort. A result of "stopped" exhausts the budget. */
+/**
+ * Analyzes a formula over the settings x0, x1, … with the command's default sample sizes. A result of "stopped"
+ * simulates an exhausted budget.
+ */
 function analyze(
   ranges: readonly string[],
   measure: (x: readonly number[], seed: string) => number | null | "stopped",
@@ -51,7 +54,7 @@ function analyze(
 
 const unit = (count: number): string[] => Array.from({ length: count }, () => "0..1");
 
-it("finds the Sobol indices of the function of Ishigami and Homma (1990)", () => {
+it("finds the Sobol indices of the Ishigami function (Ishigami and Homma 1990)", () => {
   const { variance, effects, pairs } = analyze(
     unit(3),
     (x) => {
@@ -64,7 +67,7 @@ it("finds the Sobol indices of the function of Ishigami and Homma (1990)", () =>
   for (const [index, exact] of [0.3139, 0.4424, 0, 0.5576, 0.4424, 0.2437, 0.2437].entries())
     expect(Math.abs(found[index]!.value - exact)).toBeLessThan(0.02);
   expect(pairs.map(({ name }) => name)).toEqual(["x0 × x2"]);
-  // The third setting has no main effect, and is detected by its interaction.
+  // The third setting has no main effect, and is detected through its interaction.
   expect(effects.map(({ verdict }) => verdict)).toEqual(["detected", "detected", "detected"]);
   expect(effects.map(({ trend }) => trend?.direction)).toEqual(["mixed", "mixed", undefined]);
 });
@@ -126,11 +129,11 @@ it("does not report floating-point error as an effect", () => {
 
 it.each([1, 4])("reports the standard deviation between seeds when it averages %d of them", (seeds) => {
   const { variance } = analyze(unit(2), ([x, y], seed) => x! + y! + seedrandom.alea(seed)(), { seeds });
-  // That of a uniform distribution on [0, 1].
+  // The standard deviation of a uniform distribution on [0, 1].
   expect(variance!.noise).toBeCloseTo(Math.sqrt(1 / 12), 1);
 });
 
-it("calls the shares inconclusive when noise hides the variance", () => {
+it("reports the Sobol indices as inconclusive when noise hides the variance", () => {
   const { inconclusive, ranked } = analyze(
     unit(2),
     ([x, inert], seed) => x! + 30 * seedrandom.alea(`${seed} ${inert}`)(),
@@ -150,7 +153,7 @@ const SHAPES: readonly ((x: number) => number)[] = [
   (x) => 0.1 / (1.1 - x),
 ];
 
-it("covers the shares of generated nonlinear, noisy formulas, and rarely detects the inert setting", () => {
+it("covers the Sobol indices of generated nonlinear, noisy formulas, and rarely detects the inert setting", () => {
   const outcomes = Array.from({ length: tries(200) }, (_, model) => {
     const random = seedrandom.alea(`model ${model}`);
     const terms = Array.from({ length: 2 + (model % 2) }, () => ({

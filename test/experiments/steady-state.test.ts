@@ -55,8 +55,8 @@ it("covers the mean latency of M/M/1, 1 / (μ − λ)", async () => {
   expect(mean).not.toHaveProperty("caveat");
 });
 
-it("does not take a finished warm-up for a rising latency", async () => {
-  // 200 closed-loop clients share one slot, so each request after the first round takes 200 × 1 ms.
+it("does not mistake a completed warm-up for rising latency", async () => {
+  // 200 closed-loop clients use a service with concurrency 1, so each request after the first round takes 200 × 1 ms.
   const mean = await estimate({
     work: "1ms",
     client: "count: 200, thinkTime: 0ms, policy: {}",
@@ -96,7 +96,8 @@ it.each<[string, Variation]>([
     },
   ],
   ["using up its burst allowance", { service: "rateLimit: { rate: 1/s, burst: 100000 }" }],
-  // Samples are ten times rarer after 600 s. The bucket is empty at 1200 s, and the quota at 2500 s.
+  // Samples are taken a tenth as often after 600 s. The token bucket runs out at 1200 s, and the window quota at 2500
+  // s.
   ...["rate: 1/s, burst: 1200", "rate: 5000/h, algorithm: fixed-window"].map((limit): [string, Variation] => [
     "using up its burst allowance",
     { service: `rateLimit: { ${limit} }`, client: "rate: 2/s, policy: {}", run: "until: 1000s" },
@@ -205,7 +206,7 @@ it.each<[string, Variation]>([
       faults: "{ at: 0s, load: batch, to: 30.001/s }",
     },
   ],
-  // Groups that share no system have no beat, so only the number of requests is insufficient.
+  // Client groups with no system in common have no beat, so the only problem is too few requests.
   [
     "requests and needs about",
     {
@@ -214,7 +215,7 @@ it.each<[string, Variation]>([
       clients: "batch: { calls: t, rate: 30.001/s, arrivals: constant, mix: { read: 1 } }",
     },
   ],
-  // The run covers 30 beats, so only its number of requests is insufficient.
+  // The run covers 30 beat periods, so the only problem is too few requests.
   [
     "requests and needs about",
     {
@@ -259,7 +260,7 @@ it.each(["rate: 0/s", "rate: 5/s, from: 1h, until: 1h"])(
     });
     expect(Object.keys(means)).toEqual(["users"]);
     const mean = means["users"]!;
-    // Without queueing, the mean latency is the mean work.
+    // Without queueing, the mean latency equals the mean service time.
     expect(mean.kind === "found" && [mean.low < 10, mean.high > 10]).toEqual([true, true]);
   },
 );
@@ -273,7 +274,7 @@ it.each([
   "program: load-balancer, calls: s",
   "program: raft, nodes: 3",
   "program: primary-backup, nodes: 3",
-])("gives the same estimate beside an idle system with %s", async (options) => {
+])("gives the same estimate after adding an idle system with %s", async (options) => {
   const base = { service: "concurrency: 100", client: "rate: 500/s, policy: {}" };
   const alone = await estimate(base);
   expect(alone.kind).toBe("found");
@@ -291,7 +292,8 @@ it.each([
     clients: `other: { calls: s, mix: { read: 1 }, rate: 500/s, arrivals: constant, from: ${second}, policy: {} }`,
     run: "until: 6s",
   });
-  // Each request arrives 0.25 ms after one of the other group, and waits for the remaining 0.25 ms of its work.
+  // Each request arrives 0.25 ms after a request from the other group and waits for its remaining 0.25 ms of service
+  // time.
   expect(mean.kind === "inconclusive" && mean.reason).toMatch(/no statistical basis.* is 0\.75 ms$/);
 });
 
@@ -323,11 +325,11 @@ it("covers the mean if no call through a circuit breaker can fail", async () => 
     client: "rate: 500/s, policy: { circuitBreaker: { consecutiveFailures: 5, openDuration: 30s } }",
     run: "until: 25s",
   });
-  // With 100 slots no request waits, so the latency is the service time.
+  // With a concurrency of 100, no request waits, so the latency equals the service time.
   expect(mean.kind === "found" && [mean.low < 10, mean.high > 10]).toEqual([true, true]);
 });
 
-it("is inconclusive if a retry storm is within reach, although no request times out", async () => {
+it("is inconclusive if a retry storm is possible, even though no request times out", async () => {
   const mean = await estimate({
     client: "rate: 60/s, policy: { timeout: 290ms, retry: { maxAttempts: 4, initialBackoff: 1ms } }",
     run: "until: 300s",
@@ -356,7 +358,7 @@ it.each<[string, Variation]>([
         "rate: 500/s, policy: { timeout: 110ms, circuitBreaker: { consecutiveFailures: 5, openDuration: 1s } }",
     },
   ],
-  // The continuation has 37,500 requests, and e^-8.5 of them time out: about 8.
+  // The continuation of the run has 37,500 requests, of which a fraction e^-8.5 (about 8) time out.
   [
     'a retried request at "s" occurs',
     { client: "rate: 500/s, policy: { timeout: 85ms, retry: { maxAttempts: 3 } }" },

@@ -7,8 +7,9 @@ cluster: { nodes: 5, program: raft }
 run: { until: 1s }
 `;
 
-it("of many combinations a sample is read, in which every pair of values may meet", () => {
-  // One leader in ten is no node of a cluster of nine; no value is wrong beside the first of the others.
+it("validates a sample of a large grid, in which any pair of values can occur", () => {
+  // One of the ten leaders, n10, does not exist in a nine-node cluster. Every value is valid in combination with the
+  // first values of the other parameters.
   const vary: Variations = [
     ["cluster.nodes", ["10", "9"]],
     ["cluster.options.initialLeader", Array.from({ length: 10 }, (_, index) => `n${index + 1}`)],
@@ -28,7 +29,7 @@ it.each([
   ["utilization", ["1", "2"], 0],
   ["utilization", ["2", "3", "4"], 1],
   ["cpu-utilization", ["2", "3"], 0],
-])("a sweep of %s with 2 cores and the slots %j has %i warnings", (metric, slots, count) => {
+])("a sweep of %s with 2 cores and concurrency %j produces %i warnings", (metric, slots, count) => {
   const service = `lightcone: 2
 title: T
 services: { s: { serviceTime: 1ms, cores: 2 } }

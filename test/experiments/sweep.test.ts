@@ -25,8 +25,8 @@ claims:
 `;
 const source = { file: "small.yaml", text, set: [] };
 
-describe("a sweep's plan", () => {
-  it("has every combination with every seed, seeds fastest, then the last parameter", () => {
+describe("a sweep plan", () => {
+  it("pairs every combination with every seed, varying the seed fastest, then the last parameter", () => {
     const vary = [
       ["a", ["1", "2"]],
       ["b", ["x", "y"]],
@@ -38,13 +38,13 @@ describe("a sweep's plan", () => {
   });
 });
 
-describe("a sweep's rows", () => {
+describe("sweep rows", () => {
   const answer = runJobs(source, planSweep([], ["1"]));
   const [row] = (answer as { value: SweepRow[] }).value;
   const scenario = parseScenario(text, "small.yaml");
   const columns = sweepColumns([], scenario.ok ? [scenario.value] : []);
 
-  it("have a verdict for each check and claim; no two columns have one name", () => {
+  it("have a verdict for each check and claim, under unique column names", () => {
     expect(csvHeader(columns)).toBe(
       'seed,fingerprint,events,time-to-leader,time-to-leader unit,raft/election-safety,"One leader, ""at most""",claim: seed,seed (2),verdict,budget',
     );
@@ -53,7 +53,7 @@ describe("a sweep's rows", () => {
     );
   });
 
-  it("leave a column empty that a combination does not have", () => {
+  it("leave a column empty if it does not apply to the combination", () => {
     const wider = {
       ...columns,
       results: [{ kind: "check", name: "linearizable" } as const, ...columns.results],
@@ -63,7 +63,7 @@ describe("a sweep's rows", () => {
     );
   });
 
-  it("are not given when values are valid alone but not together: the error names both", () => {
+  it("are replaced by an error that names the combination if values are valid only individually", () => {
     const vary = [
       ["cluster.nodes", ["3"]],
       ["cluster.options.initialLeader", ["n5"]],
@@ -76,7 +76,7 @@ describe("a sweep's rows", () => {
   });
 });
 
-it("takes the points of a sample one by one, combined with whatever else varies", () => {
+it("varies sampled parameters together and crosses them with the other parameters", () => {
   const vary = [
     ["a", ["1", "2", "3"], "together"],
     ["b", ["x", "y"]],
@@ -87,7 +87,7 @@ it("takes the points of a sample one by one, combined with whatever else varies"
   expect(points.toSorted()).toEqual(["1x4", "1y4", "2x5", "2y5", "3x6", "3y6"]);
 });
 
-it("has no column for a self-check of the simulator", () => {
+it("omits the simulator's self-checks from the CSV columns", () => {
   const scenario = parseScenario(
     "lightcone: 2\ntitle: T\nservices: { s: { serviceTime: 1ms } }\nclients: { c: { calls: s, rate: 5/s } }\nrun: { until: 1s }",
     "service.yaml",

@@ -6,11 +6,11 @@ it.each([
   "2000-02-29T23:59:59.123Z",
   "1999-03-01T00:00:00+05:30",
   "2031-12-31T12:00:00-0800",
-])("tells the moment of %s as every engine does", (text) => {
+])("parses %s to the same time as Date.parse", (text) => {
   expect(parseIsoDateUs(text)).toBe(Date.parse(text) * 1000);
 });
 
-it("knows no other text", () => {
+it("rejects text without a full date and time, and accepts log-style timestamps", () => {
   expect([
     parseIsoDateUs("soon"),
     parseIsoDateUs("2031-02-03"),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readHistory, type LocatedEntry } from "../../src/history/index.ts";
 
-/** Reads a text that must be good, and leaves the places out. */
+/** Parses a history that must be valid and returns its entries without source locations. */
 function read(text: string, file = "history", options = {}): unknown[] {
   const result = readHistory(text, file, options);
   if (!result.ok) throw new Error(JSON.stringify(result.error));
@@ -17,7 +17,7 @@ const INVOKE = { type: "invoke", process: 0, f: "read", value: null };
 const OK = { type: "ok", process: 0, f: "read", value: 3 };
 
 describe("JSON lines", () => {
-  it("reads one object a line, with time in microseconds or nanoseconds, key and error", () => {
+  it("parses one object per line, with a key, an error and a time in microseconds or nanoseconds", () => {
     const text = `{"type":"invoke","process":0,"f":"write","key":"x","value":3,"timeUs":12}
 {"type":"info","process":0,"f":"write","key":"x","value":3,"time":13500,"error":"timed-out","index":1}
 `;
@@ -36,20 +36,20 @@ describe("JSON lines", () => {
     ]);
   });
 
-  it("reads an array of objects, objects over several lines, and no line feed at the end", () => {
+  it("parses an array of objects, multiline objects and input without a trailing newline", () => {
     const invoke = '{"type":"invoke","process":0,\n "f":"read","value":null}';
     const ok = '{"type":"ok","process":0,"f":"read","value":3}';
     expect(read(`[${invoke},\n${ok}]`)).toEqual([INVOKE, OK]);
     expect(read(`${invoke}\r\n\r\n${ok}`)).toEqual([INVOKE, OK]);
   });
 
-  it("keeps every escape, and integers too large to be exact as text", () => {
+  it("decodes escapes and preserves unsafe integers as strings", () => {
     const text =
       '{"type":"invoke","process":0,"f":"write","value":["\\u00e9\\n\\"", 9007199254740993, -1.5e2, true]}';
     expect(read(text)).toEqual([{ ...INVOKE, f: "write", value: ['é\n"', "9007199254740993", -150, true] }]);
   });
 
-  it("does not let a field named __proto__ change anything", () => {
+  it("is not vulnerable to prototype pollution through a __proto__ field", () => {
     const text =
       '{"type":"invoke","process":0,"f":"write","value":{"__proto__":{"polluted":1}},"__proto__":{"f":"x"}}';
     const [entry] = read(text) as [{ value: Record<string, unknown> }];
@@ -59,13 +59,13 @@ describe("JSON lines", () => {
 });
 
 describe("Jepsen EDN", () => {
-  it("reads one vector of maps", () => {
+  it("parses a vector of maps", () => {
     expect(
       read("[{:process 0, :type :invoke, :f :read, :value nil}\n {:type :ok :f :read :process 0 :value 3}]"),
     ).toEqual([INVOKE, OK]);
   });
 
-  it("reads one map a line, records with a tag, comments and discarded forms", () => {
+  it("parses one map per line, tagged records, comments and discarded forms", () => {
     const text = `; a history
 #jepsen.history.Op{:index 0, :time 2500, :type :invoke, :process 0, :f :read, :value nil}
 #_ {:process 9 :type :bogus} #_ #_ a b
@@ -108,20 +108,20 @@ describe("Jepsen EDN", () => {
     ["#foo/bar [1]", [1]],
     ['#object[x.Y 0x1f "x.Y@1f"]', ["x.Y", 31, "x.Y@1f"]],
     ["#<Promise", undefined],
-  ])("reads the value %s", (text, value) => {
+  ])("parses the value %s", (text, value) => {
     const source = `{:process 0 :type :invoke :f :write :value ${text}}`;
     if (value === undefined) expect(readHistory(source, "h.edn").ok).toBe(false);
     else expect(read(source, "h.edn", { independent: false })).toEqual([{ ...INVOKE, f: "write", value }]);
   });
 
-  it("skips the nemesis and everything else whose process is a name", () => {
+  it("skips entries from the nemesis and other named processes", () => {
     const text = `{:process :nemesis :type :info :f :start :value nil}
 {:process 0 :type :invoke :f :read :value nil}
 {:process :nemesis :type :info :f :start :value "cut"}`;
     expect(read(text)).toEqual([INVOKE]);
   });
 
-  it("keeps what kind of error it was", () => {
+  it("preserves the error of a failed operation", () => {
     const text =
       '{:process 0 :type :invoke :f :read} {:process 0 :type :fail :f :read :error [:no-leader "n1"]}';
     expect(read(text)[1]).toEqual({
@@ -134,8 +134,8 @@ describe("Jepsen EDN", () => {
   });
 });
 
-describe("Jepsen's text log", () => {
-  it("reads the columns, and an error in the place of a value", () => {
+describe("Jepsen text log", () => {
+  it("parses the columns, including an error in the value column", () => {
     const text = `INFO  jepsen.util - 0\t:invoke\t:cas\t[1 2]
 INFO  jepsen.util - 0\t:fail\t:cas\t[1 2]
 INFO  jepsen.util - 0\t:invoke\t:write\t4
@@ -149,7 +149,7 @@ INFO  jepsen.util - 0\t:info\t:write\t:timed-out
     ]);
   });
 
-  it("does not mind time, thread, level and logger before the columns, nor other lines of a log", () => {
+  it("ignores the timestamp, thread, level and logger prefix, and unrelated log lines", () => {
     const text = `2024-02-03 10:11:12,345{GMT}\tINFO\t[jepsen worker 0] jepsen.util: 0\t:invoke\t:read\tnil
 INFO  jepsen.core - Running test etcd
 2024-02-03 10:11:13,000{GMT}\tWARN\t[main] jepsen.core: 5 nodes are slow
@@ -162,7 +162,7 @@ INFO  jepsen.util - :nemesis\t:info\t:start\tnil
     expect(read(text)).toEqual([INVOKE, OK]);
   });
 
-  it("reads the columns alone, and an error after the value", () => {
+  it("parses columns without a prefix, and an error after the value", () => {
     expect(
       read("0   :invoke  :write  4\n0   :info    :write  4   :timeout\n:nemesis :info :stop nil\n"),
     ).toEqual([
@@ -172,7 +172,7 @@ INFO  jepsen.util - :nemesis\t:info\t:start\tnil
   });
 });
 
-it("reads errors in a text log as Jepsen prints them, over several lines", () => {
+it("parses multiline errors in a Jepsen text log", () => {
   const text = `0\t:invoke\t:read\tnil
 0\t:info\t:read\tnil\tclojure.lang.ExceptionInfo: throw+: {:type :x}
  {:type :x}
@@ -187,7 +187,7 @@ it("reads errors in a text log as Jepsen prints them, over several lines", () =>
   expect(readHistory(`${text}x\n`, "h").ok).toBe(false);
 });
 
-it("reads Jepsen's log as the console shows it, and as JSON", () => {
+it("parses Jepsen logs in console and JSON format", () => {
   const console = "INFO [2031-02-03 04:05:06,007] main - jepsen.cli Test options:\n {:a 1}\n\n";
   const line = "INFO [2031-02-03 04:05:06,007] jepsen worker 0 - jepsen.util 0\t:invoke\t:read\tnil\n";
   expect(read(console + line)).toEqual([INVOKE]);
@@ -200,14 +200,14 @@ it("reads Jepsen's log as the console shows it, and as JSON", () => {
   });
 });
 
-it("reads Maelstrom's broadcast as the adding to a set", () => {
+it("parses a Maelstrom broadcast as a set add", () => {
   expect(read("{:process 0, :type :invoke, :f :broadcast, :value 3}")).toMatchObject([
     { f: "add", value: 3 },
   ]);
 });
 
 describe("the format", () => {
-  it("is told from the content, whatever the file is called", () => {
+  it("is detected from the content, regardless of the file name", () => {
     const json = '{"type":"invoke","process":0,"f":"read","value":null}';
     const edn = "{:process 0 :type :invoke :f :read :value nil}";
     const log = "INFO  jepsen.util - 0\t:invoke\t:read\tnil";
@@ -227,7 +227,7 @@ describe("the format", () => {
     }
   });
 
-  it("may be given", () => {
+  it("can be specified explicitly", () => {
     expect(read("{:process 0 :type :invoke :f :read}", "h.json", { format: "edn" })).toEqual([INVOKE]);
   });
 });

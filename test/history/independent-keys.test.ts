@@ -9,8 +9,8 @@ function keysAndValues(text: string, options = {}): unknown {
 const entry = (process: number, type: string, f: string, value: string): string =>
   `{:process ${process} :type :${type} :f :${f} :value ${value}}\n`;
 
-describe("pairs of key and value (jepsen.independent)", () => {
-  it("are recognised, a cas by its second part", () => {
+describe("key-value pairs (jepsen.independent)", () => {
+  it("are detected, for a cas by its second element", () => {
     const text =
       entry(0, "invoke", "read", "[x nil]") +
       entry(1, "invoke", "cas", "[7 [1 2]]") +
@@ -24,7 +24,7 @@ describe("pairs of key and value (jepsen.independent)", () => {
     ]);
   });
 
-  it("are not seen in a register of plain values", () => {
+  it("are not detected in a register with plain values", () => {
     const text =
       entry(0, "invoke", "cas", "[1 2]") + entry(1, "invoke", "read", "nil") + entry(0, "ok", "cas", "[1 2]");
     expect(keysAndValues(text)).toEqual([
@@ -35,20 +35,20 @@ describe("pairs of key and value (jepsen.independent)", () => {
     expect(keysAndValues(entry(0, "invoke", "cas", "[1 2]"))).toEqual([[undefined, [1, 2]]]);
   });
 
-  it("are not seen where entries have keys", () => {
+  it("are not detected if entries have explicit keys", () => {
     expect(keysAndValues("{:process 0 :type :invoke :f :append :key 1 :value [1 2]}")).toEqual([
       ["1", [1, 2]],
     ]);
   });
 
-  it("keep the transactions of different objects apart", () => {
+  it("separate the keys of transactions on different objects", () => {
     const write = "[[:w x 1]]";
     const steps = [undefined, [["w", ["7", "x"], 1]]];
     expect(keysAndValues(entry(0, "invoke", "txn", `[7 ${write}]`))).toEqual([steps]);
     expect(keysAndValues(`{:process 0 :type :invoke :f :txn :key 7 :value ${write}}`)).toEqual([steps]);
   });
 
-  it("may be demanded, or ruled out", () => {
+  it("can be required or disabled", () => {
     expect(keysAndValues(entry(0, "invoke", "read", "nil"), { independent: true })).toMatch(
       /value of this read must be a [key value] pair, not null/,
     );

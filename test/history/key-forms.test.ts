@@ -4,7 +4,7 @@ import { checkHistory } from "../../src/checkers/report/index.ts";
 const both = (entry: object): string[] =>
   ["invoke", "ok"].map((type) => JSON.stringify({ process: 0, type, ...entry }));
 
-describe("a key in quotes", () => {
+describe("a quoted key", () => {
   it.each([
     [
       "of an operation",
@@ -18,7 +18,7 @@ describe("a key in quotes", () => {
       "in a transaction",
       [...both({ f: "txn", value: [["w", 7, 1]] }), ...both({ f: "txn", value: [["r", "7", 1]] })],
     ],
-  ])("is the same as the number %s, and noted", (_, lines) => {
+  ])("equals the numeric key %s and produces a note", (_, lines) => {
     const { verdict, read } = checkHistory(lines.join("\n"));
     expect(verdict).toBe("valid");
     expect(read.notes).toContain(
@@ -26,7 +26,7 @@ describe("a key in quotes", () => {
     );
   });
 
-  it("is not noted where all keys have one form", () => {
+  it("produces no note if each key has only one form", () => {
     const lines = [...both({ f: "write", key: 7, value: 1 }), ...both({ f: "write", key: "x", value: 1 })];
     expect(checkHistory(lines.join("\n")).read.notes.join(" ")).not.toContain("quoted");
   });

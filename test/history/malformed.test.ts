@@ -12,11 +12,11 @@ it.each([
   ["nothing but comments", "; nothing\n"],
   ["an empty vector", "[]"],
   ["only the nemesis", "{:process :nemesis :type :info :f :start}"],
-])("%s is a history in which nothing happened", (_, text) => {
+])("treats %s as an empty history", (_, text) => {
   expect(readHistory(text, "h")).toEqual({ ok: true, value: [] });
 });
 
-/** What is read, where the first error is expected, and words of its report. */
+/** Malformed inputs, each with the location of the first error and a pattern for its message. */
 const TABLE: [name: string, text: string | number[], place: string, report: RegExp][] = [
   ["bytes that are not UTF-8", [0x7b, 0x0a, 0xff, 0xfe], "2:1", /not "UTF-8": byte 0xff/],
   ["a NUL byte", `${E}{:process\0 0}`, "2:10", /NUL/],
@@ -209,22 +209,22 @@ describe("a malformed history", () => {
     expect(formatInputError(first)).toMatch(report);
   });
 
-  it("reports what is wrong with entries before it reports where the file ends", () => {
+  it("reports invalid entries before the unexpected end of file", () => {
     const result = readHistory(`${J}{"type":"o","process":0,"f":"read"}\n{"type"`, "h.json");
     expect(!result.ok && result.error.map((error) => error.line)).toEqual([2, 3]);
   });
 
-  it("does not list more errors than anybody reads", () => {
+  it("reports at most 20 errors", () => {
     const result = readHistory("{:process 0}\n".repeat(1000), "h.edn");
     expect(!result.ok && result.error.length).toBe(20);
   });
 
-  it("refuses a file that is too large", () => {
+  it("rejects a file that is too large", () => {
     const result = readHistory(J, "h.json", { maxBytes: 10 });
     expect(!result.ok && formatInputError(result.error[0]!)).toMatch(/larger than 10 bytes/);
   });
 
-  it("is answered, never thrown, whatever is cut out of a good file or put in", () => {
+  it("never throws when characters are deleted from or inserted into a valid file", () => {
     const texts = [J + J, E + E, L + L, `[#x.Y{:a #{1 "b" \\c} :process 0, :type :invoke} #_ 3]`];
     const damaged = texts.flatMap((text) =>
       Array.from(text, (_, at) => [

@@ -6,7 +6,7 @@ const J =
 const E = "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 1}\n";
 const L = "INFO  jepsen.core - Running\n {:a 1}\nINFO  jepsen.util - 0\t:invoke\t:read\tnil\n";
 
-it("is told from the first line", () => {
+it("detects from the first line that a file is not a history", () => {
   const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
   for (const noise of [bytes("qwertz\n"), bytes("x".repeat(100)), Uint8Array.of(0xff, 0xfe, 1, 2, 3, 4, 5)])
     expect(cannotBeHistory(noise)).toBe(true);
@@ -14,7 +14,7 @@ it("is told from the first line", () => {
     expect(cannotBeHistory(bytes(head)), head).toBe(false);
 });
 
-it("is not read on after the first pieces of a large file", () => {
+it("stops reading a large file that is not a history after the first chunks", () => {
   let read = 0;
   function* pieces(): Generator<string> {
     for (; read < 1000; read++) yield "lorem ipsum\n";
@@ -24,7 +24,7 @@ it("is not read on after the first pieces of a large file", () => {
   expect(read).toBeLessThan(10);
 });
 
-it("is not told from the word at which a long line was cut", () => {
+it("does not reject a valid history when the first chunk ends in the middle of a token", () => {
   const edn = String.raw`[{:process 0 :type :invoke :f :write :value "\u0041"} {:process 0 :type :ok :f :read :value nil}]`;
   const json = String.raw`[{"process":0,"type":"invoke","f":"write","value":"\u0041"},{"process":0,"type":"ok","f":"read","value":null}]`;
   for (const text of [edn, json])

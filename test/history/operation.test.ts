@@ -10,7 +10,7 @@ const entry = (
 ): HistoryEntry => ({ process, type, f, value, ...more });
 
 describe("toOperations", () => {
-  it("joins invocations with completions in order of invocation", () => {
+  it("pairs invocations with completions, in invocation order", () => {
     const operations = toOperations([
       entry(0, "invoke", "write", 1, { key: "x", timeUs: 5 }),
       entry(1, "invoke", "read", null, { key: "x" }),
@@ -45,7 +45,7 @@ describe("toOperations", () => {
     ]);
   });
 
-  it("leaves open what is unknown and what never completed", () => {
+  it("treats indeterminate and incomplete operations as info", () => {
     const operations = toOperations([
       entry(0, "invoke", "write", 1),
       entry(0, "info", "write", 1, { error: "timed-out" }),
@@ -59,7 +59,7 @@ describe("toOperations", () => {
     ]);
   });
 
-  it("tells a cas that was answered no from one that failed", () => {
+  it("distinguishes a cas mismatch from a cas that failed with an error", () => {
     const failed = (f: string, more = {}): boolean =>
       isObservedMismatch(
         toOperations([entry(0, "invoke", f, [1, 2]), entry(0, "fail", f, [1, 2], more)])[0]!,
@@ -71,7 +71,7 @@ describe("toOperations", () => {
     ]);
   });
 
-  it("throws when entries that we made ourselves do not pair", () => {
+  it("throws if internally generated entries cannot be paired", () => {
     expect(() => toOperations([entry(0, "ok", "read")])).toThrow(/has not invoked/);
     expect(() => toOperations([entry(0, "invoke", "read"), entry(0, "invoke", "read")])).toThrow(
       /invokes again/,

@@ -21,12 +21,12 @@ it.each([
     ["T0.log", "T1.log"],
   ],
   [["notes.txt"], []],
-])("of the files %j those make the history: %j", (paths, expected) => {
+])("from the files %j, selects %j as the history", (paths, expected) => {
   expect(historyFilesOf(paths)).toEqual(expected);
 });
 
-describe("files of several clients", () => {
-  it("are one history of Cobra", () => {
+describe("per-client files", () => {
+  it("are merged into one Cobra history", () => {
     const read = readRecordingFromFiles([
       { name: "x/T0.log", bytes: bytesOf("big", "S", 1, "W", 7, 500, 0, "C", 1) },
       { name: "x/T1.log", bytes: bytesOf("big", "S", 2, "R", 1, 7, 500, 0, "C", 2) },
@@ -35,14 +35,14 @@ describe("files of several clients", () => {
     expect(read.ok && tellTransactions(read.value)).toEqual(["T0 ok: w 500 7", "T1 ok: r 500 = 7"]);
   });
 
-  it("are one history of porcupine, sorted by time", () => {
+  it("are merged into one Porcupine history, sorted by time", () => {
     const line = (client: number, at: number): string =>
       `{"ClientId":${client},"Input":{"f":"write","value":${at}},"Call":${at},"Output":null,"Return":${at + 1}}\n`;
     const read = readRecordingFromFiles([file("a", line(0, 1) + line(0, 20)), file("b", line(1, 10))]);
     expect(read.ok && toOperations(read.value.entries).map(({ input }) => input)).toEqual([1, 10, 20]);
   });
 
-  it("are refused where they do not belong together", () => {
+  it("are rejected if their format cannot be merged", () => {
     const entry = '{"type":"invoke","process":0,"f":"read"}';
     const read = readRecordingFromFiles([file("a", entry), file("b", entry)]);
     expect(!read.ok && formatInputError(read.error[0]!)).toMatch(

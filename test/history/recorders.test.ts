@@ -8,7 +8,7 @@ function read(...lines: readonly string[]): Recording {
   return result.value;
 }
 
-/** `alice invoke write`, one after the other. */
+/** Formats each entry, such as `alice invoke write`. */
 function tell({ entries }: Recording): string[] {
   return entries.map(({ process, processName, type, f }) => `${processName ?? process} ${type} ${f}`);
 }
@@ -17,7 +17,7 @@ const entry = (process: unknown, type: string, more: object = {}): string =>
   JSON.stringify({ process, type, f: "read", value: null, ...more });
 
 describe("processes", () => {
-  it("may have names, and get numbers that no other process has", () => {
+  it("can have names, which are mapped to unused numbers", () => {
     const { entries } = read(
       entry("alice", "invoke"),
       entry(0, "invoke"),
@@ -32,11 +32,11 @@ describe("processes", () => {
     ]);
   });
 
-  it("are the same in quotes and without", () => {
+  it("are the same whether or not the number is quoted", () => {
     expect(read(entry("3", "invoke"), entry(3, "ok")).entries.map(({ process }) => process)).toEqual([3, 3]);
   });
 
-  it("stay apart where their numbers are too large to be exact, or look like numbers only", () => {
+  it("remain distinct if their IDs are unsafe integers or only resemble numbers", () => {
     const text = ["9007199254740992", "9007199254740993", '"10.0.0.1"', '"007"', "-1"];
     const { entries } = read(
       ...text.map((process) => `{"process":${process},"type":"invoke","f":"read","value":null}`),
@@ -44,7 +44,7 @@ describe("processes", () => {
     expect(new Set(entries.map(({ process }) => process)).size).toBe(5);
   });
 
-  it("are no clients when they are the nemesis, or only report", () => {
+  it("are not clients if they are the nemesis or only log info entries", () => {
     const { entries, notes } = read(
       "{:process :nemesis, :type :info, :f :start, :value #<Cut {:a 1}>}",
       "{:process :monitor, :type :info, :f :lag, :value 3}",
@@ -59,16 +59,16 @@ describe("processes", () => {
   });
 });
 
-it("counts an unknown outcome of what clients invoke, whoever reports it", () => {
+it("rejects an unpaired info entry for a client operation, even from a process that invokes nothing", () => {
   const lines = [entry("alice", "invoke"), entry("alice", "ok"), entry("bob", "info")];
   const result = readRecording(lines.join("\n"), "h");
   expect(!result.ok && result.error[0]!.problem).toMatch(/info of read by bob, which has no open operation/);
 });
 
-describe("times", () => {
+describe("timestamps", () => {
   const at = (process: number, type: string, time: unknown): string => entry(process, type, { time });
 
-  it("order the entries of a recorder that writes an operation when it completes", () => {
+  it("reorder entries that were logged when the operation completed", () => {
     const recording = read(at(0, "invoke", 1), at(0, "ok", 9), at(1, "invoke", 2), at(1, "ok", 3));
     expect(tell(recording)).toEqual(["0 invoke read", "1 invoke read", "1 ok read", "0 ok read"]);
     expect(recording.notes).toEqual([
@@ -76,12 +76,12 @@ describe("times", () => {
     ]);
   });
 
-  it("leave the order of lines as it is where they are equal or missing and never go back", () => {
+  it("preserve line order if they are equal or missing and never decrease", () => {
     const lines = [at(0, "invoke", 5), at(0, "ok", 5), entry(1, "invoke"), at(1, "ok", 5)];
     expect(tell(read(...lines))).toEqual(["0 invoke read", "0 ok read", "1 invoke read", "1 ok read"]);
   });
 
-  it("that are equal in a file that was sorted count for the store", () => {
+  it("are treated as concurrent if they are equal in a file that had to be sorted", () => {
     const lines = [
       at(0, "invoke", 2),
       at(0, "ok", 5),
@@ -92,7 +92,7 @@ describe("times", () => {
     expect(tell(read(...lines)).slice(2, 4)).toEqual(["1 invoke read", "0 ok read"]);
   });
 
-  it("keep nanoseconds since 1970 apart", () => {
+  it("are ordered correctly as Unix nanoseconds", () => {
     const lines = [
       at(0, "invoke", "1700000000000002000"),
       at(0, "ok", "1700000000000003500"),
@@ -102,7 +102,7 @@ describe("times", () => {
     expect(tell(read(...lines))).toEqual(["1 invoke read", "0 invoke read", "1 ok read", "0 ok read"]);
   });
 
-  it("may be dates", () => {
+  it("can be dates", () => {
     const lines = [
       at(0, "invoke", "2031-02-03T04:05:06.002Z"),
       at(0, "ok", "2031-02-03T04:05:06.004Z"),
@@ -112,7 +112,7 @@ describe("times", () => {
     expect(read(lines[2]!).entries[0]!.timeUs! - read(lines[0]!).entries[0]!.timeUs!).toBe(-1000);
   });
 
-  it("with a fraction give an order and no durations, for their unit is not known", () => {
+  it("give an order but no durations if they are fractional, because the unit is unknown", () => {
     const { entries, notes } = read(at(0, "invoke", 1.5), at(0, "ok", 2.25));
     expect(entries.some(({ timeUs }) => timeUs !== undefined)).toBe(false);
     expect(notes[0]).toMatch(/not whole nanoseconds/);
@@ -123,20 +123,20 @@ describe("a cas that failed without an error", () => {
   const errorsOf = (entries: readonly LocatedEntry[]): unknown[] => entries.map(({ error }) => error);
   const cas = [entry(0, "invoke", { f: "cas", value: [1, 2] }), entry(0, "fail", { f: "cas" })];
 
-  it("is an answer where nothing else fails so", () => {
+  it("is a mismatch if no other operation fails without an error", () => {
     const others = [entry(1, "invoke"), entry(1, "fail", { error: "timed-out" })];
     expect(errorsOf(read(...cas, ...others).entries)).toEqual([undefined, undefined, undefined, "timed-out"]);
   });
 
-  it("is none where a read does too", () => {
+  it("is not a mismatch if a read also fails without an error", () => {
     const { entries, notes } = read(...cas, entry(1, "invoke"), entry(1, "fail"));
     expect(errorsOf(entries)).toEqual([undefined, "no reason given", undefined, undefined]);
     expect(notes[0]).toMatch(/in line 4 a read failed without an error too/);
   });
 });
 
-describe("fields under other names", () => {
-  /** The first mistake, or the notes of a history that was read. */
+describe("fields with nonstandard names", () => {
+  /** Returns the first error, or the notes if the history is valid. */
   const refusal = (...entries: readonly object[]): string => {
     const result = readRecording(entries.map((one) => JSON.stringify(one)).join("\n"), "h");
     return result.ok ? result.value.notes.join(" ") : formatInputError(result.error[0]!);
@@ -144,7 +144,7 @@ describe("fields under other names", () => {
   const write = { process: 0, f: "write", value: 1 };
   const ask = { process: 1, f: "read", value: null };
 
-  it("are read where they can mean nothing else, and noted", () => {
+  it("are accepted with a note if they are unambiguous", () => {
     const { entries, notes } = read(
       '{"event":"call","client":"ann","op":"WRITE","k":"x","arg":7,"ts":10}',
       '{"event":"return","client":"ann","op":"WRITE","k":"x","result":"done","ts":20}',
@@ -161,7 +161,7 @@ describe("fields under other names", () => {
     expect(notes[0]).toMatch(/^Fields read under other names: `event` as `type`, `client` as `process`/);
   });
 
-  it("are never taken as an answer of nothing, or as a write of nothing", () => {
+  it("never cause a missing value to be parsed as null", () => {
     const answer = { type: "ok", process: 1, f: "read", answered: 7 };
     expect(refusal({ ...ask, type: "invoke" }, answer)).toMatch(/^h:2:1: .* no `value`/);
     expect(refusal({ type: "invoke", process: 0, f: "write", output: 7 })).toMatch(/no `value`/);
@@ -173,14 +173,14 @@ describe("fields under other names", () => {
     ).toBe("Ignored fields: `output`.");
   });
 
-  it("may not change within a file where they tell clients or objects apart", () => {
+  it("must be consistent within a file if they identify clients or objects", () => {
     const other = { type: "invoke", client: 0, f: "read" };
     expect(refusal({ ...write, type: "invoke" }, other)).toMatch(
       /^h:2:\d+: `client` is used here for the field that earlier entries call `process`/,
     );
   });
 
-  it("are refused where they may name several objects, and noted where they name one", () => {
+  it("are rejected if they may identify several objects, and ignored with a note if they identify one", () => {
     const entries = [write, ask].map((one) => ({ ...one, type: "invoke" }));
     const named = (...items: readonly string[]): string =>
       refusal(...entries.map((one, index) => ({ ...one, item: items[index] })));
@@ -193,7 +193,7 @@ describe("fields under other names", () => {
   it.each([
     ["timestamp", [1000, 9000, 2000, 3000]],
     ["ts", ["2031-02-03T04:05:01Z", "2031-02-03T04:05:09Z", "2031-02-03T04:05:02Z", "2031-02-03T04:05:03Z"]],
-  ])("give the order where lines are not in the order of `%s`", (name, times) => {
+  ])("determine the order if the lines are not sorted by `%s`", (name, times) => {
     const entries = [write, write, ask, ask].map((one, index) => ({
       ...one,
       type: index % 2 === 0 ? "invoke" : "ok",
@@ -207,7 +207,7 @@ describe("fields under other names", () => {
     ]);
   });
 
-  it("are refused where lines are not in the order of `index`", () => {
+  it("are rejected if the lines are not sorted by `index`", () => {
     const entries = [write, write, ask, ask].map((one, index) => ({
       ...one,
       type: index % 2 === 0 ? "invoke" : "ok",
@@ -218,8 +218,8 @@ describe("fields under other names", () => {
   });
 });
 
-describe("transactions under other names", () => {
-  it("are known when every invocation holds micro-operations", () => {
+describe("transactions with an operation name other than txn", () => {
+  it("are detected if every invocation contains micro-operations", () => {
     const { entries } = read(
       "{:process 0, :type :invoke, :f :read, :value [[:r 1] [:r 2]]}",
       "{:process 0, :type :fail, :f :read, :value nil}",
@@ -238,7 +238,7 @@ describe("transactions under other names", () => {
     ]);
   });
 
-  it("are not guessed where one is something else", () => {
+  it("are not detected if any invocation has another kind of value", () => {
     const { entries } = read(
       "{:process 0, :type :invoke, :f :write, :value [[:w 1 2]]}",
       "{:process 1, :type :invoke, :f :read, :value nil}",
@@ -247,7 +247,7 @@ describe("transactions under other names", () => {
   });
 });
 
-it("skips the preamble of jepsen.log, and finds a damaged operation behind it", () => {
+it("skips the preamble of jepsen.log and reports a corrupt operation after it", () => {
   const head = "2031-02-03 04:05:06,007{GMT}\tINFO\t[jepsen test runner] jepsen.core: ";
   const lines = [`${head}Running test:`, "{:db", ' #object[x "0x1"]', " :f :read}"];
   const operation = "2031-02-03 04:05:07,000{GMT}\tINFO\t[w] jepsen.util: 0\t:invoke\t:read\tnil";

@@ -28,7 +28,7 @@ const { value } = fc.letrec<{ value: Value; leaf: Value }>((tie) => ({
 
 const name = fc.stringMatching(/^[a-z][a-z-]{0,10}$/);
 
-/** One operation: its invocation and perhaps its completion. */
+/** An invocation with an optional completion. */
 const operation = fc.record({
   f: name,
   key: fc.option(fc.string(), { nil: undefined }),
@@ -44,7 +44,7 @@ const operation = fc.record({
   ),
 });
 
-/** Times never go back: a file in which they do is sorted when it is read. */
+/** A history with nondecreasing timestamps, because the parser sorts entries that are out of order. */
 const history = fc.array(operation, { minLength: 1, maxLength: 6 }).map((operations) => {
   let lastUs = 0;
   return operations.flatMap(({ f, key, input, sinceUs, completion }, process): HistoryEntry[] => {
@@ -65,7 +65,7 @@ const history = fc.array(operation, { minLength: 1, maxLength: 6 }).map((operati
 it.each([
   ["JSON lines", writeJsonLines, "h.jsonl"],
   ["EDN", writeEdn, "h.edn"],
-])("%s read back as what was written", (_, write, file) => {
+])("round-trips through %s", (_, write, file) => {
   fc.assert(
     fc.property(history, (entries) => {
       const result = readHistory(new TextEncoder().encode(write(entries)), file, { independent: false });
@@ -79,7 +79,7 @@ function withoutPlace(located: LocatedEntry): unknown {
   return plain(entry);
 }
 
-/** The values as JSON keeps them: −0 is 0, and objects are plain. */
+/** Normalizes a value through JSON, which converts −0 to 0 and objects to plain objects. */
 function plain(entry: unknown): unknown {
   return JSON.parse(JSON.stringify(entry));
 }

@@ -20,33 +20,33 @@ const VALUES: readonly (readonly MicroOperation[])[] = [
   [["r", "x", [1]]],
   [["r", "x", []]],
   [["r", "x", [1, 2, 3, 4]]],
-  // Neither begins with the other: both stay.
+  // Neither list is a prefix of the other, so both are stored.
   [["r", "x", [1, 5, 3]]],
   [["r", "x", 2 ** 40]],
   [["r", "x", [1, 2, 3]]],
 ];
 
-test("steps are read back as they were added", () => {
+test("returns steps as they were added", () => {
   const steps = new StepColumns();
   const places = VALUES.map((value) => steps.add(value as unknown as Value)!);
   expect(places.map((place) => steps.read(place))).toEqual(VALUES);
 });
 
-test("what is no list of steps is not kept, nor steps of objects that have no plain name", () => {
+test("does not store values that are not lists of steps, or steps with compound keys", () => {
   const steps = new StepColumns();
   expect([null, 3, [1], [["r", "x"]], [["r", ["a", "x"], null]]].map((value) => steps.add(value))).toEqual(
     Array(5).fill(undefined),
   );
 });
 
-test("steps fill one page after the other", () => {
+test("stores steps across multiple pages", () => {
   const steps = new StepColumns();
   const written = Array.from({ length: 23_000 }, (_, at): MicroOperation[] => [["w", at % 7, at]]);
   const places = written.map((value) => steps.add(value)!);
   expect(places.map((place) => steps.read(place))).toEqual(written);
 });
 
-test("an operation in columns is like any other to who copies it", () => {
+test("an operation stored in columns can be copied like a plain object", () => {
   const text = [
     '{"type":"invoke","process":0,"f":"txn","value":[["r","x",null],["append","x",1]]}',
     '{"type":"ok","process":0,"f":"txn","value":[["r","x",[]],["append","x",1]]}',
@@ -67,7 +67,7 @@ test("an operation in columns is like any other to who copies it", () => {
   });
 });
 
-test("the steps of an operation are the same in columns and outside of them", () => {
+test("visits the same steps whether or not an operation is stored in columns", () => {
   const text = [
     '{"type":"invoke","process":0,"f":"txn","value":[["r","x",null],["append","x",3]]}',
     '{"type":"ok","process":0,"f":"txn","value":[["r","x",[1,2]],["append","x",3]]}',

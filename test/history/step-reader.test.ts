@@ -3,7 +3,7 @@ import { readRecording } from "../../src/history/index.ts";
 
 type List = readonly unknown[];
 
-/** Completed transactions that read these lists, as JSON, as JSON with spaces, and as EDN. */
+/** Returns a history of completed transactions that read these lists, as compact JSON, JSON with spaces and EDN. */
 function historiesOf(lists: readonly List[]): string[] {
   const json = lists.map(
     (list) => `{"type":"ok","f":"txn","process":0,"value":[["r","x",${JSON.stringify(list)}]]}`,
@@ -20,7 +20,7 @@ test.each([
   ["numbers", [[], [1], [1], [1, 2], [1, 23], [1, 2], [1, 2, 3, 4], [1, 2], [1], [], [12], [1, 2, 3]]],
   ["texts", [["a"], ["a", "b]"], ["a", "b"], ["a", "b]", "c"], ["a"]]],
   ["lists", [[[1]], [[1], [2]], [[1]], [[1, 2]], [[1], [2], 3]]],
-])("lists of %s that repeat, grow, shrink or differ are read as they stand", (_, lists) => {
+])("parses lists of %s that repeat, grow, shrink or diverge", (_, lists) => {
   for (const text of historiesOf(lists)) {
     const read = readRecording(text, "a");
     if (!read.ok) throw new Error(read.error[0]!.problem);
@@ -29,7 +29,7 @@ test.each([
   }
 });
 
-test("a list that is never closed is told where it begins, also behind one that it continues", () => {
+test("reports an unclosed list at its start, even if it extends an earlier list", () => {
   const [json] = historiesOf([[1, 2]]);
   const cut = readRecording(`${json}\n${json!.replace(/\]\]\]\}$/, ",3")}`, "a.jsonl");
   const column = json!.lastIndexOf("[") + 1;
@@ -48,7 +48,7 @@ test.each([
   ["[]", []],
   ['[["cas","x",1]]', [["cas", "x", 1]]],
   ['[["r",["a","x"],1]]', [["r", ["a", "x"], 1]]],
-])("what is written in an unusual way is read all the same: %s", (value, steps) => {
+])("parses steps in the unusual form %s", (value, steps) => {
   const read = readRecording(`{"type":"invoke","process":0,"f":"txn","value":${value}}`, "a.jsonl");
   expect(read).toMatchObject({ ok: true, value: { entries: [{ value: steps }] } });
 });

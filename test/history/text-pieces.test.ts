@@ -8,32 +8,32 @@ const LINES = [
   '{"process":1,"type":"ok","f":"txn","value":[["r",2,[3,4,5]]],"time":4000}',
 ];
 
-/** The text in pieces of so many characters. */
+/** Splits the text into chunks of `size` characters. */
 function inPieces(text: string, size: number): TextChunks {
   const pieces = text.match(new RegExp(`[^]{1,${size}}`, "g")) ?? [];
   return { length: text.length, pieces: () => pieces };
 }
 
-describe("a history in pieces", () => {
+describe("a history read in chunks", () => {
   const text = `${LINES.join("\n")}\n`;
 
-  it.each([1, 7, 90, 100_000])("is read as the whole is, whatever their length (%d)", (size) => {
+  it.each([1, 7, 90, 100_000])("gives the same result as the whole text for chunks of %d characters", (size) => {
     expect(readRecording(inPieces(text, size), "a.jsonl")).toEqual(readRecording(text, "a.jsonl"));
   });
 
-  it("has the lines and mistakes of the whole", () => {
+  it("reports the same errors and line numbers as the whole text", () => {
     const bad = `${text}{"process":0,"type":"ok","f":"txn","value":[}\n`;
     const read = readRecording(inPieces(bad, 50), "a.jsonl");
     expect(read).toEqual(readRecording(bad, "a.jsonl"));
     expect(read).toMatchObject({ ok: false, error: [{ line: 5 }] });
   });
 
-  it("may be one array over many lines", () => {
+  it("can be one multiline array", () => {
     const array = `[\n${LINES.join(",\n")}\n]`;
     expect(readRecording(inPieces(array, 60), "a.json")).toMatchObject({ ok: true });
   });
 
-  it("keeps a log's messages with the lines that belong to them", () => {
+  it("keeps multiline log messages together", () => {
     const log = [
       "INFO  jepsen.core - Running test:",
       " {:name x}",

@@ -6,7 +6,10 @@ import { checkHistory } from "../../src/checkers/report/index.ts";
 const WRITE = { op: "write", key: "x", value: 1 };
 const READ = { op: "read", key: "x", value: 1 };
 
-/** Two transactions of two clients; the second reads what the first wrote, and of `y` nothing. */
+/**
+ * Returns the read-atomic verdict for two transactions from two clients. The second reads the first one's write to `x`
+ * and reads null from `y`. If `wrote` is false, the first also writes `y`, which makes the read fractured.
+ */
 function judge(record: (steps: readonly object[], client: number) => object, wrote = true): string {
   const first = [WRITE, ...(wrote ? [] : [{ ...WRITE, key: "y" }])];
   const lines = [first, [READ, { op: "read", key: "y", value: null }]].map(record);
@@ -17,7 +20,7 @@ function judge(record: (steps: readonly object[], client: number) => object, wro
   return whole;
 }
 
-describe("steps of a transaction", () => {
+describe("transaction steps", () => {
   it.each([
     [
       [":r", "x"],
@@ -30,7 +33,7 @@ describe("steps of a transaction", () => {
     [{ f: "append", k: "x", v: 1 }, ["append", "x", 1]],
     [{ type: "GET", key: "x", result: 1 }, ["r", "x", 1]],
     [{ ":op": ":read", ":key": "x" }, ["r", "x", null]],
-    // What it wrote is not told.
+    // A write without a value is left unchanged.
     [
       { op: "write", key: "x" },
       { op: "write", key: "x" },
@@ -39,12 +42,12 @@ describe("steps of a transaction", () => {
       ["lock", "x"],
       ["lock", "x"],
     ],
-  ])("%j is %j", (step, plain) => {
+  ])("normalizes %j to %j", (step, plain) => {
     expect(normalizeTransactionSteps([step])).toEqual([plain]);
   });
 });
 
-describe("transactions that have one object each", () => {
+describe("transactions recorded as one object each", () => {
   it.each<[string, (steps: readonly object[], client: number) => object]>([
     ["their steps", (ops, session) => ({ session, ops })],
     ["how they ended", (events, client) => ({ client, events, committed: true })],
@@ -55,12 +58,12 @@ describe("transactions that have one object each", () => {
       (steps, sid) => ({ sid, start_ts: sid, commit_ts: sid + 5, status: "committed", steps }),
     ],
     ["a hybrid clock's times", (ops, sid) => ({ sid, sts: { p: 10, l: sid }, cts: { p: 11, l: sid }, ops })],
-  ])("are read where they tell %s", (_, record) => {
+  ])("are parsed if they include %s", (_, record) => {
     expect(judge(record)).toBe("valid");
     expect(judge(record, false)).toBe("invalid");
   });
 
-  it("count as aborted where they say so", () => {
+  it("are parsed as failed if they are marked as aborted", () => {
     const types = [
       { committed: false },
       { committed: false, start: 1, end: 2 },
@@ -72,7 +75,7 @@ describe("transactions that have one object each", () => {
     }
   });
 
-  it("come one after the other by large times of a hybrid clock", () => {
+  it("are ordered by large hybrid logical clock timestamps", () => {
     const at = (p: number, l: number): object => ({ p: String(1_700_000_000_000_000 + p), l });
     const lines = [
       { sid: 0, sts: at(0, 0), cts: at(0, 1), ops: [WRITE] },

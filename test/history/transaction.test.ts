@@ -12,20 +12,20 @@ const asked: Value = [
 ];
 
 describe("a transaction", () => {
-  it("is a list of steps of three parts, each a read, a write or an append", () => {
+  it("is a list of three-element steps, each a read, write or append", () => {
     expect(microOperationsOf(asked)).toBe(asked);
     expect(microOperationsOf([])).toEqual([]);
     for (const other of [null, 7, "r", [["r", "x"]], [["cas", "x", 1]], [1, 2, 3]])
       expect(microOperationsOf(other as Value)).toBeUndefined();
   });
 
-  it("is read-only when all its steps read", () => {
+  it("is read-only if all its steps are reads", () => {
     expect(isReadOnlyTransaction([["r", "x", null]])).toBe(true);
     expect(isReadOnlyTransaction(asked)).toBe(false);
     expect(isReadOnlyTransaction(null)).toBe(false);
   });
 
-  it("is told without what its reads found until that is known", () => {
+  it("is formatted with read results only once they are known", () => {
     expect(formatTransactionSteps(asked, false)).toBe("r x, append y 3");
     expect(
       formatTransactionSteps(
@@ -47,12 +47,12 @@ describe("a transaction", () => {
     ).toBe("r x = null, r y = []");
   });
 
-  it("is told with the end of a long list, where the news is", () => {
+  it("is formatted with only the newest elements of a long list", () => {
     const list = Array.from({ length: 20 }, (_, index) => index);
     expect(formatTransactionSteps([["r", "x", list]], true)).toBe("r x = … 14 15 16 17 18 19");
   });
 
-  it("is told as it stands when it is none", () => {
+  it("is formatted as JSON if it is malformed", () => {
     expect(formatTransactionSteps([1, "a"], true)).toBe('[1,"a"]');
   });
 });

@@ -7,8 +7,8 @@ function operationsOf(text: string): Operation[] {
   return toOperations(result.value);
 }
 
-describe("Elle's histories", () => {
-  it("are read one map a line, the names of micro-operations bare, keys as they are", () => {
+describe("Elle histories", () => {
+  it("are parsed from one map per line, dropping the colon from micro-operation names but not from keys", () => {
     const text = `{:index 0 :type :invoke, :f :txn, :value [[:append 3 1] [:r :y nil]], :process 0, :time 123000}
 {:index 1 :type :ok, :f :txn, :value [[:append 3 1] [:r :y [1 2]]], :process 0, :time 124000}`;
     expect(operationsOf(text)).toMatchObject([
@@ -28,7 +28,7 @@ describe("Elle's histories", () => {
     ]);
   });
 
-  it("are read as a vector of maps, and without f and process where one process does all", () => {
+  it("are parsed from a vector of maps, with f and process optional for a single process", () => {
     const text = `[{:index 0 :type :invoke :value [[:append 253 1]]} {:index 1 :type :ok :value [[:append 253 1]]}
 {:type :invoke :f nil :process nil :value [[:r 253]]} {:type :ok :value [[:r 253 [1]]]}]`;
     expect(operationsOf(text).map(({ f, process, output }) => [f, process, output])).toEqual([
@@ -37,7 +37,7 @@ describe("Elle's histories", () => {
     ]);
   });
 
-  it("may write out the names that Elle shortens", () => {
+  it("can use :read and :write instead of :r and :w", () => {
     const [written] = operationsOf(`{:type :invoke :process 0 :f :txn :value [[:write :x 1] [:read :y]]}
 {:type :ok :process 0 :f :txn :value [[:write :x 1] [:read :y 2]]}`);
     expect(written!.output).toEqual([
@@ -46,7 +46,7 @@ describe("Elle's histories", () => {
     ]);
   });
 
-  it("are read as JSON lines", () => {
+  it("are parsed from JSON lines", () => {
     const text = `{"type":"invoke","process":1,"f":"txn","value":[["w","x",1],["r","y",null]]}
 {"type":"fail","process":1,"f":"txn","value":[["w","x",1],["r","y",null]]}`;
     expect(operationsOf(text)).toMatchObject([
@@ -60,7 +60,7 @@ describe("Elle's histories", () => {
     ]);
   });
 
-  it("have sessions and no real time when they hold completions only", () => {
+  it("have session order but no real-time order if they contain only completions", () => {
     const text = `{:type :ok :f :txn :process 0 :value [[:append :x 1]]}
 {:type :fail :f :txn :process 0 :value [[:append :x 2]]}
 {:type :ok :f :txn :process 0 :value [[:r :x [1]]]}`;
@@ -73,7 +73,7 @@ describe("Elle's histories", () => {
     expect(operations.every(({ completeEntry }) => completeEntry >= 3)).toBe(true);
   });
 
-  it("are an error when some completions have their invocation and others do not", () => {
+  it("are rejected if only some completions have an invocation", () => {
     const text = `{:type :invoke :f :txn :process 0 :value [[:append :x 1]]}
 {:type :ok :f :txn :process 0 :value [[:append :x 1]]}
 {:type :ok :f :txn :process 0 :value [[:append :x 2]]}`;
@@ -81,7 +81,7 @@ describe("Elle's histories", () => {
     expect(!result.ok && result.error[0]?.line).toBe(3);
   });
 
-  it("are written so that Elle can read them, and read back as they were", () => {
+  it("round-trip through the EDN format that Elle reads", () => {
     const text = `{:process 0, :type :invoke, :f :txn, :value [[:append "x" 1] [:r 4 nil]]}
 {:process 0, :type :ok, :f :txn, :value [[:append "x" 1] [:r 4 [1 2]]]}
 `;

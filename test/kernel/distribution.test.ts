@@ -22,16 +22,16 @@ function sample(count: number, draw: () => number): number[] {
   return Array.from({ length: count }, draw).sort((a, b) => a - b);
 }
 
-/** Largest distance, to within ten draws, between the sample's distribution and the exact one (Kolmogorov–Smirnov). */
+/** Returns the Kolmogorov–Smirnov distance between the sample and the exact CDF, evaluated at every tenth value. */
 function distance(sorted: readonly number[], exact: (x: number) => number): number {
   let largest = 0;
-  // Between two that are looked at it grows by a thousandth of the limit at most.
+  // Between two evaluated points, the distance grows by at most 10 / n, a small fraction of `LIMIT`.
   for (let index = 0; index < sorted.length; index += 10)
     largest = Math.max(largest, Math.abs(exact(sorted[index]!) - index / sorted.length));
   return largest;
 }
 
-/** The normal distribution function by numerical integration, naive on purpose. */
+/** Computes the standard normal CDF by numerical integration. It is deliberately naive. */
 function normalBelow(x: number): number {
   const steps = 400;
   let area = 0;
@@ -42,20 +42,20 @@ function normalBelow(x: number): number {
   return 0.5 + area / Math.sqrt(2 * Math.PI);
 }
 
-/** A correct sampler stays below this in all but one of 10,000 seeds. */
+/** Sample size. With a correct sampler, the distance exceeds `LIMIT` for only 1 seed in 10,000. */
 const COUNT = tries(200_000);
 const LIMIT = 2.23 / Math.sqrt(COUNT);
 
 describe("ziggurat", () => {
   const random = new RandomStreams("ziggurat").get("draws");
 
-  it("draws the exponential distribution, tail included", () => {
+  it("samples the exponential distribution, including the tail", () => {
     const draws = sample(COUNT, () => drawExponential(random));
     expect(distance(draws, (x) => 1 - Math.exp(-x))).toBeLessThan(LIMIT);
     expect(draws[COUNT - 1]).toBeGreaterThan(7.7);
   });
 
-  it("draws the normal distribution, both tails included", () => {
+  it("samples the normal distribution, including both tails", () => {
     const draws = sample(COUNT, () => drawNormal(random));
     expect(distance(draws, normalBelow)).toBeLessThan(LIMIT);
     expect(draws[0]).toBeLessThan(-3.66);
@@ -63,7 +63,7 @@ describe("ziggurat", () => {
   });
 });
 
-/** A distribution inside a distribution, and so on. */
+/** Returns a distribution expression nested `levels` deep. */
 function nested(opening: string, levels: number): string {
   return opening.repeat(levels) + "1ms" + ")".repeat(levels);
 }
@@ -85,7 +85,7 @@ describe("distributions", () => {
       (us) => (us < 1e6 ? us / 4e6 : 0.25 + (0.75 * (us - 1e6)) / 1e6),
     ],
     ["1s + exponential(500ms)", (us) => 1 - Math.exp(-(us - 1e6) / 500_000)],
-  ])("%s is what it says", (text, exact) => {
+  ])("%s matches its CDF", (text, exact) => {
     const distribution = parsed(text);
     const draws = sample(COUNT, () => sampleUs(distribution, random));
     expect(distance(draws, exact)).toBeLessThan(LIMIT + 0.0015);
@@ -103,7 +103,7 @@ describe("distributions", () => {
     expect(meanUs(parsed(text))).toBeCloseTo(mean, 6);
   });
 
-  it("may hold others, eight levels deep", () => {
+  it("can be nested eight levels deep", () => {
     expect(meanUs(parsed(nested("mix(100% ", 8)))).toBe(1_000);
   });
 
@@ -112,12 +112,12 @@ describe("distributions", () => {
     ["deep in sums", nested("mix(100% 1ms + ", 9), "more than 8 levels"],
     ["long", nested("mix(100% ", 80_000), "more than 20000 characters"],
     ["full of spaces", `percentiles(p0=${" ".repeat(19_000)}\n1)`, "is not a percentile"],
-  ])("refuses at once what is too %s", (_, text, problem) => {
+  ])("rejects an expression that is too %s", (_, text, problem) => {
     const result = parseDistribution(text);
     expect(result.ok ? "accepted" : result.error.problem).toContain(problem);
   });
 
-  it("is never negative and always whole", () => {
+  it("samples only nonnegative integers", () => {
     const distribution = parsed("normal(1us, 50us)");
     for (let index = 0; index < 1000; index++) {
       const us = sampleUs(distribution, random);
@@ -139,7 +139,7 @@ describe("distributions", () => {
     ["constructor(1ms)", "unknown distribution"],
     ["((((((((((1ms", "is not a duration"],
     ["mix(1.2.3% 1ms, 99% 1ms)", "not 100%"],
-  ])("refuses %s", (text, problem) => {
+  ])("rejects %s", (text, problem) => {
     const result = parseDistribution(text);
     expect(result.ok ? "accepted" : result.error.problem).toContain(problem);
   });
@@ -155,7 +155,7 @@ describe("random streams", () => {
     expect(new RandomStreams("t").get("a")()).not.toBe(first);
   });
 
-  it("draw what seedrandom draws, however many there are", () => {
+  it("match seedrandom for hundreds of streams", () => {
     const streams = new RandomStreams("s");
     for (let index = 0; index < 600; index++) {
       const draw = streams.get(`timer:n${index}`);
@@ -164,7 +164,7 @@ describe("random streams", () => {
     }
   });
 
-  it("are, once given another seed, those of that seed, however many there are", () => {
+  it("match fresh streams with the new seed after reseeding", () => {
     const streams = new RandomStreams("s");
     const draws = Array.from({ length: 300 }, (_, index) => streams.get(`timer:n${index}`));
     for (const draw of draws) draw();
@@ -178,7 +178,7 @@ describe("random streams", () => {
     );
   });
 
-  it("go on where a snapshot was taken", () => {
+  it("resume from a snapshot", () => {
     const streams = new RandomStreams("s");
     for (let index = 0; index < 300; index++) streams.get(`another${index}`)();
     streams.get("a")();

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { EventQueue } from "../../src/kernel/event-queue.ts";
 import { tries } from "../thorough.ts";
 
-/** What the queue must do, written naively: a list sorted by (time, sequence). */
+/** Reference model of the queue: a list sorted by (time, sequence). */
 class NaiveQueue {
   entries: { timeUs: number; sequence: number; id: number }[] = [];
   next = 0;
@@ -107,11 +107,11 @@ function replay(steps: readonly Step[]): void {
 }
 
 describe("event queue", () => {
-  it("pops in the order of a sorted list, whatever is scheduled, cancelled and copied", () => {
+  it("matches a sorted list for any sequence of schedule, cancel and restore operations", () => {
     fc.assert(fc.property(fc.array(anyStep, { maxLength: 300 }), replay), { numRuns: tries(400) });
   });
 
-  it("keeps that order when hundreds wait, many at one time", () => {
+  it("preserves order with hundreds of pending events and many ties", () => {
     const crowd = fc.array(
       fc.oneof(
         { weight: 6, arbitrary: fc.record({ do: fc.constant("schedule" as const), delayUs: fc.nat(400) }) },
@@ -134,7 +134,7 @@ describe("event queue", () => {
     fc.assert(fc.property(crowd, replay), { numRuns: tries(10) });
   });
 
-  it("keeps that order when a horizon stopped it and many are then scheduled before what it had sorted", () => {
+  it("preserves order when events are scheduled before those already sorted by a pop that reached its horizon", () => {
     const far = Array.from({ length: 40 }, (_, index) => 0x1000 + index * 0x60);
     const near = Array.from({ length: 60 }, (_, index) => 1 + ((index * 7) % 60));
     const schedule = (delayUs: number): Step => ({ do: "schedule", delayUs });
@@ -143,7 +143,7 @@ describe("event queue", () => {
     replay([...far.map(schedule), pop(0), ...near.map(schedule), ...all]);
   });
 
-  it("refuses to cancel what no longer waits, instead of searching for it for ever", () => {
+  it("throws instead of looping forever when canceling an event that is no longer pending", () => {
     const queue = new EventQueue();
     const first = queue.schedule(0, 1, 0, 0, 0, 0, 0, null);
     queue.schedule(0, 1, 0, 0, 0, 0, 0, null);
@@ -153,7 +153,7 @@ describe("event queue", () => {
     expect(() => queue.cancel(first)).toThrow("a slot that has no pending event");
   });
 
-  it("breaks ties by sequence number, also for events ranked beforehand", () => {
+  it("breaks ties by sequence number, including preassigned ones", () => {
     const queue = new EventQueue(4, 100);
     const fields = { kind: 1, node: 0, peer: 0, tag: 0, extra: 7, cause: 0, payload: null };
     queue.schedule(5, 1, 0, 0, 0, 8, 0, null);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/kernel/index.ts";
 import { isThorough } from "../thorough.ts";
 
-/** First draws of the streams of a name's four nodes, for many seeds. */
+/** Returns, for each seed, the first value after `skip` values from the `purpose` stream of each of four nodes. */
 function firstDraws(seeds: number, purpose: string, skip: number): number[][] {
   return Array.from({ length: seeds }, (_, seed) => {
     const streams = new RandomStreams(String(seed + 1));
@@ -14,13 +14,14 @@ function firstDraws(seeds: number, purpose: string, skip: number): number[][] {
   });
 }
 
-describe("seeding of streams", () => {
+describe("stream seeding", () => {
   for (const skip of isThorough ? [0, 1, 3] : [0]) {
-    it(`streams whose names differ in one character are independent (draw ${skip + 1})`, () => {
+    it(`streams whose names differ in one character are independent (value ${skip + 1})`, () => {
       const draws = firstDraws(isThorough ? 40_000 : 10_000, "timer", skip).map((row) =>
         row.toSorted((a, b) => a - b),
       );
-      // Of four uniform draws: P(second within 0.01 of the first) = 1 - 0.99^4; P(third) is 3 in the binomial's tail.
+      // For four sorted uniform values, the second is within 0.01 of the first with probability 1 − 0.99^4. For the
+      // third, the probability is the binomial tail P(B(4, 0.01) ≥ 2) = 0.00059.
       const pairs = draws.filter((row) => row[1]! - row[0]! <= 0.01).length / draws.length;
       const triples = draws.filter((row) => row[2]! - row[0]! <= 0.01).length / draws.length;
       expect(pairs).toBeCloseTo(1 - 0.99 ** 4, 2);
@@ -28,7 +29,7 @@ describe("seeding of streams", () => {
     });
   }
 
-  it("draws of one stream and of many fill the unit interval evenly", () => {
+  it("the first values of many streams are uniform on the unit interval", () => {
     const counts = new Array<number>(64).fill(0);
     const mean = isThorough ? 1000 : 250;
     for (const row of firstDraws(16 * mean, "link", 0))
@@ -37,7 +38,7 @@ describe("seeding of streams", () => {
     expect(chiSquare).toBeLessThan(63 + 4 * Math.sqrt(126));
   });
 
-  it("gives the same draws for ever", () => {
+  it("produces the same values in every version", () => {
     const streams = new RandomStreams("42");
     expect(["timer:n1", "link:n1>n2", "client:c1"].map((name) => streams.get(name)())).toMatchInlineSnapshot(`
       [

@@ -8,7 +8,7 @@ function operation(process: number, f: string, value: number): HistoryEntry[] {
   ];
 }
 
-/** The read is two versions behind. */
+/** A history whose read is two versions stale. */
 const stale = [...[1, 2, 3].flatMap((value) => operation(0, "write", value)), ...operation(1, "read", 1)];
 
 test("applies each option", () => {

@@ -7,7 +7,7 @@ import {
   type RequestLog,
 } from "../../src/metrics/request-log.ts";
 
-it("merges series into the bins that one series of all their requests has", () => {
+it("merging series gives the same bins as recording all requests in one series", () => {
   const log: RequestLog = new Map();
   const all = seriesOf(log, "c", "all");
   const requests = [

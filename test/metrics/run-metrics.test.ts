@@ -31,13 +31,13 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0);
 }
 
-describe("a run that counts instead of keeping", () => {
+describe("a run that records only metrics", () => {
   const { cluster, metrics } = start();
   cluster.run(Infinity);
   const series = metrics.series!;
   const ids = Array.from(cluster.nodes.keys());
 
-  it("is the same run, and keeps nothing of it but the faults", () => {
+  it("has the fingerprint of a fully recorded run and stores only fault annotations", () => {
     const full = Cluster.create(spec, "1", "off");
     full.run(Infinity);
     expect(cluster.fingerprint()).toBe(full.fingerprint());
@@ -60,7 +60,7 @@ describe("a run that counts instead of keeping", () => {
     expect(sum(sent)).toBe(sum(at.flat().map((flow) => flow.sent)));
   });
 
-  it("knows how many messages are under way", () => {
+  it("tracks the number of messages in flight", () => {
     const { queue } = cluster.kernel;
     const waiting = queue.waiting((slot) => queue.kind[slot] === EventKind.deliver).length;
     expect(sum(ids.map((id) => flowOf(series, id)!.at(-1)!.inFlight))).toBe(waiting);
@@ -70,7 +70,7 @@ describe("a run that counts instead of keeping", () => {
     expect(flowOf(series, 4, 5)).toBeUndefined();
   });
 
-  it("counts each client's operations, in time and in all", () => {
+  it("counts each client's operations, per bin and in total", () => {
     const whole = sumCounts(metrics.tallies[0]!.counts);
     const clients = ids.slice(3).map((id) => nodeCountsOf(series, id));
     expect(whole.begun).toBe(sum(clients.flat().map(({ begun }) => begun)));
@@ -81,7 +81,7 @@ describe("a run that counts instead of keeping", () => {
     );
   });
 
-  it("goes on from a checkpoint as if there had been none", () => {
+  it("produces the same metrics after resuming from a checkpoint", () => {
     const first = start();
     first.cluster.run(2_500_000);
     const checkpoint = first.cluster.checkpoint();
@@ -98,8 +98,8 @@ describe("a run that counts instead of keeping", () => {
   });
 });
 
-describe("a crowd", () => {
-  it("has fewer bins and no more links than allowed, and counts all messages at the nodes", () => {
+describe("a large cluster", () => {
+  it("limits the number of bins and links but counts every message at its node", () => {
     const crowd = 100;
     const metrics = new RunMetrics(crowd);
     for (let round = 0; round < 300; round++)

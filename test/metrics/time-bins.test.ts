@@ -26,7 +26,7 @@ function fill(bins: ReturnType<typeof createBins>, times: readonly number[]): vo
 const rising = fc.array(fc.integer({ min: 0, max: 5_000 })).map((times) => times.sort((a, b) => a - b));
 
 describe("time bins", () => {
-  it("hold every time once, in the bin of its time, however long the run", () => {
+  it("record each time exactly once, in the correct bin, for runs of any length", () => {
     fc.assert(
       fc.property(rising, (times) => {
         const bins = createBins();
@@ -45,7 +45,7 @@ describe("time bins", () => {
     );
   });
 
-  it("double their width no more often than needed", () => {
+  it("double their width only when necessary", () => {
     const bins = createBins();
     fill(bins, [0, 10 * MOST - 1]);
     expect(bins.widthUs).toBe(10);
@@ -53,7 +53,7 @@ describe("time bins", () => {
     expect(bins.widthUs).toBe(20);
   });
 
-  it("go on from a checkpoint as if there had been none, and leave it as it was", () => {
+  it("resume from a checkpoint without modifying it", () => {
     fc.assert(
       fc.property(rising, fc.nat(), (times, cut) => {
         const half = cut % (times.length + 1);

@@ -11,7 +11,7 @@ const { packages } = JSON.parse(readFileSync("package-lock.json", "utf8")) as {
   packages: Readonly<Record<string, LockedPackage>>;
 };
 
-/** Whether a package that another one wants is locked: beside it or in one of the folders around it. */
+/** Returns whether `name` resolves from `wantedBy` to a locked package, in its own `node_modules` or an ancestor's. */
 function isLocked(name: string, wantedBy: string): boolean {
   for (let folder = wantedBy; ; folder = folder.slice(0, Math.max(0, folder.lastIndexOf("/node_modules/")))) {
     if (`${folder}${folder === "" ? "" : "/"}node_modules/${name}` in packages) return true;
@@ -19,7 +19,7 @@ function isLocked(name: string, wantedBy: string): boolean {
   }
 }
 
-it("the lock file holds everything that anything wants, also for other platforms: else `npm ci` refuses it", () => {
+it("the lock file includes all dependencies for all platforms, as `npm ci` requires", () => {
   const missing = Object.entries(packages).flatMap(([folder, { dependencies, optionalDependencies }]) =>
     Object.keys({ ...dependencies, ...optionalDependencies })
       .filter((name) => !isLocked(name, folder))
@@ -29,6 +29,6 @@ it("the lock file holds everything that anything wants, also for other platforms
   expect(missing).toEqual([]);
 });
 
-it("the lock file names no registry: everybody installs from their own", () => {
+it("the lock file contains no registry URLs, so it works with any registry", () => {
   expect(Object.entries(packages).filter(([, { resolved }]) => resolved !== undefined)).toEqual([]);
 });

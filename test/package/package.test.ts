@@ -17,12 +17,12 @@ import { build, type Rolldown } from "vite";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 
-// What a stranger gets: the packed tarball, installed into an empty project.
+// These tests use the package as a user would: the packed tarball is installed into an empty project.
 const project = mkdtempSync(join(tmpdir(), "lightcone-package-"));
 const installed = join(project, "node_modules/lightcone");
 
 beforeAll(() => {
-  // `npm test` has built all of it for other tests.
+  // `npm test` has already built the package for other tests.
   const isBuilt = process.env["LIGHTCONE_BUILT"] === "1";
   npm(".", "pack", "--silent", ...(isBuilt ? ["--ignore-scripts"] : []), "--pack-destination", project);
   const tarball = readdirSync(project).find((file) => file.endsWith(".tgz"))!;
@@ -34,7 +34,7 @@ beforeAll(() => {
 }, 600_000);
 afterAll(() => rmSync(project, { recursive: true }));
 
-test("the command answers with its version", () => {
+test("the CLI prints its version", () => {
   expect(run(project, "npx", "--no", "--", "lightcone", "--version").trim()).toBe(manifest.version);
 });
 
@@ -140,13 +140,13 @@ test("a browser bundle of the library gives the CLI's fingerprint without Node A
   expect(await globals["result"]).toMatchObject({ verdict: "valid", fingerprint });
 });
 
-test("the page and the scenarios come along, sources and tests do not", () => {
+test("the package includes the web app and scenarios, but not sources or tests", () => {
   expect(existsSync(join(installed, "dist/page/index.html"))).toBe(true);
   expect(existsSync(join(installed, "scenarios"))).toBe(existsSync("scenarios"));
   expect(readdirSync(installed).filter((name) => ["src", "test", "bench"].includes(name))).toEqual([]);
 });
 
-test("the page offers itself as one file, and does not keep that for a time without a network", () => {
+test("the web app links to a single-file build that the service worker does not precache", () => {
   const page = join(installed, "dist/page");
   expect(readFileSync(join(page, "lightcone.html"), "utf8")).not.toMatch(
     /<(script|link)[^>]* (src|href)="\.?\//,
@@ -170,7 +170,7 @@ test.each([["worker"], ["sweep", "consensus/first-election", "--seeds", "2"]])(
 );
 
 test.each([
-  // From the page, its workers, its fonts and its service worker.
+  // These come from the web app, its workers, its fonts and its service worker.
   [
     "page",
     ["react", "codemirror/view", "seedrandom", "fontsource-variable/inter", "workbox-core"],
@@ -186,7 +186,7 @@ test.each([
   expect(notices).toContain("Copyright 2019 David Bau");
 });
 
-test("the lock file names no host to fetch from", () => {
+test("the lock file contains no resolved URLs", () => {
   expect(readFileSync("package-lock.json", "utf8")).not.toContain('"resolved"');
 });
 
@@ -194,7 +194,7 @@ function npm(folder: string, ...args: string[]): string {
   return run(folder, "npm", ...args);
 }
 
-/** Vitest's NODE_ENV=test would give development builds. */
+/** Vitest sets NODE_ENV=test, which would produce development builds. */
 const env = { ...process.env, NODE_ENV: undefined };
 
 function run(cwd: string, command: string, ...args: string[]): string {

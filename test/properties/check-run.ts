@@ -12,24 +12,33 @@ import {
 import { parse } from "./components.ts";
 import type { Generated } from "./draw-scenario.ts";
 
-/** Ends a handler that loops forever. A generated scenario takes milliseconds, so this measures nothing. */
+/**
+ * Timeout for a handler that loops forever. A generated scenario takes milliseconds, so this is not a performance
+ * assertion.
+ */
 const HANG_TIMEOUT_MS = 30_000;
 
 const guard = createContext();
 
-/** Calls `action`, and throws if it does not return. Vitest cannot interrupt a synchronous loop; `node:vm` can. */
+/**
+ * Calls `action` and throws if it does not return in time. Vitest cannot interrupt a synchronous loop, but `node:vm`
+ * can.
+ */
 export function withHangGuard<T>(action: () => T): T {
   return runInContext("action()", Object.assign(guard, { action }), { timeout: HANG_TIMEOUT_MS }) as T;
 }
 
 export interface Findings {
-  /** One sentence for each property that does not hold. */
+  /** One message for each violated property. */
   readonly failures: readonly string[];
-  /** True if the run reached its event limit while virtual time was still advancing, as in a retry storm without backoff. */
+  /**
+   * Whether the run reached its event limit while virtual time was still advancing, as in a retry storm without
+   * backoff.
+   */
   readonly stoppedEarly: boolean;
 }
 
-/** Runs a generated scenario with all metrics, and checks the properties that hold for every scenario. */
+/** Runs a generated scenario with all metrics and checks the properties that must hold for every scenario. */
 export function checkRun(data: Generated): Findings {
   try {
     return withHangGuard(() => {
@@ -63,17 +72,23 @@ export function checkRun(data: Generated): Findings {
   }
 }
 
-/** The inspector of the web app does this for any state. */
+/** Describes every running node. The web app's inspector can do this in any state, so it must not throw. */
 function describeNodes(cluster: Cluster): void {
   for (const { program, state, status } of cluster.nodes)
     if (status !== "down") program.describe(state, (id) => cluster.nameOf(id), cluster.nowUs);
 }
 
-/** Settings under which no program promises its invariants: disks that lose acknowledged writes, clocks outside their bounds, timers that fire early, replicas with different options, and causal replication without dependencies. */
+/**
+ * Settings under which no program guarantees its invariants: disks that lose acknowledged writes, clocks outside their
+ * bounds, timers that fire early, replicas with different options, and causal replication without dependencies.
+ */
 const BREAKS_ASSUMPTIONS =
   /"(disk-lose-writes|clock-step|clock-drift|clocks|fire-timer|nodeOptions)"|"disk":\{[^}]*"flushInterval"|"dependencies":false/;
 
-/** Settings that trade consistency away: a call that only some requests make, and Spanner without commit wait. */
+/**
+ * Settings that weaken consistency: a call that only some requests make, Spanner without commit wait, and isolation
+ * below serializable.
+ */
 const WEAKENS_CONSISTENCY = /"(probability|only)"|"commitWait":false|"isolation":"(?!serializable)/;
 
 function falseViolations(
@@ -93,9 +108,9 @@ function falseViolations(
     !WEAKENS_CONSISTENCY.test(JSON.stringify(data.services)) &&
     new Set(storing.map(({ spec }) => spec.group)).size === 1 &&
     storing.every(({ program, spec }) => (program.tokens?.(spec.options) ?? "needless") === "needless") &&
-    // Caches, queues and streams answer before the store has a write.
+    // Caches, queues and streams can respond before a write reaches the store.
     replicas.every((node) => storing.includes(node) || node.program.owes === undefined) &&
-    // A retry through a proxy is a new request for the store, so a write can really be applied twice.
+    // The store sees a retry through a proxy as a new request, so a write really can be applied twice.
     (isDirect || values["updates-duplicated"] === 0);
   return checks
     .filter(
@@ -105,7 +120,7 @@ function falseViolations(
     .map(({ name, why }) => `false violation: ${name}: ${why}`);
 }
 
-/** A budget can be overdrawn. */
+/** Metrics that can be negative. An error budget can be overspent. */
 const SIGNED = ["error-budget"];
 
 function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations }: RunResult): string[] {

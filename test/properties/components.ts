@@ -4,13 +4,18 @@ import { parseScenario, type JsonSchema, type Scenario } from "../../src/scenari
 import { programs } from "../../src/scenario/programs.ts";
 import { format, formsOf, valuesWith, type Data } from "./draw-value.ts";
 
-/** A registered program, with what the tests derive from its schema. No test in this folder lists programs. */
+/**
+ * A registered program, with properties derived from its schema, so that tests in this folder need no list of programs.
+ */
 export interface Component extends ProgramEntry {
   readonly name: string;
   /** Schemas of its options, by key. */
   readonly fields: Readonly<Record<string, JsonSchema>>;
   readonly answersClients: boolean;
-  /** Returns the smallest options with which it calls a system; undefined for a program that cannot call any. */
+  /**
+   * Returns the minimal options that make the program call `system`. Undefined if the program cannot call other
+   * systems.
+   */
   readonly calling: ((system: string) => Data) | undefined;
 }
 
@@ -42,12 +47,12 @@ export const components: readonly Component[] = Object.entries(programs).map(([n
   };
 });
 
-/** Programs that store data and answer clients. */
+/** Programs that store data and serve clients. */
 export const stores = components.filter(
   ({ program, answersClients }) => answersClients && program.contents !== undefined,
 );
 
-/** Programs that answer clients and can call another system. */
+/** Programs that serve clients and can call another system. */
 export const callers = components.filter(
   ({ calling, answersClients }) => answersClients && calling !== undefined,
 );
@@ -59,14 +64,14 @@ export function canCall({ calls, options, calling }: Component, callee: Componen
   );
 }
 
-/** Returns a program that can stand between two that cannot be connected directly. */
+/** Returns a program that can connect two programs that cannot be connected directly. */
 export function adapterBetween(caller: Component, callee: Component): Component {
   return callers.find((adapter) => canCall(caller, adapter) && canCall(adapter, callee))!;
 }
 
 /**
- * Returns `services` in which each of `chain` calls the next, extended until it ends in a store. The systems are named s0, s1 and so
- * on, so their nodes are s01, s02, s11 and so on.
+ * Returns a `services` map in which each component of `chain` calls the next, extending the chain until it ends in a
+ * store. The systems are named s0, s1 and so on, so their nodes are s01, s02, s11 and so on.
  */
 export function servicesOf(chain: readonly Component[], firstOptions: Data = {}): Record<string, Data> {
   const last = chain.at(-1)!;
@@ -85,7 +90,7 @@ export function servicesOf(chain: readonly Component[], firstOptions: Data = {})
   );
 }
 
-/** Returns an entry of `services`, with the program's default number of nodes unless `nodes` is given. */
+/** Returns an entry of `services`. `nodes` overrides the program's default node count. */
 export function systemOf({ name, isFlat }: Component, options: Data = {}, nodes?: number): Data {
   const count = nodes === undefined ? {} : { [isFlat === true ? "replicas" : "nodes"]: nodes };
   return { program: name, ...count, ...(isFlat === true ? options : { options }) };

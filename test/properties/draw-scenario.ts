@@ -48,8 +48,9 @@ const FIXED_CLIENT_KEYS = [
 ];
 
 /**
- * Returns a valid scenario that depends only on `seed` and the registry: a graph of a few systems with options drawn from their
- * schemas, one or two client groups, and up to four faults or reconfigurations. Programs are never given a deliberate `bug`.
+ * Returns a valid scenario that depends only on `seed` and the registry: a graph of a few systems with random options
+ * from their schemas, one or two client groups, and up to four faults or reconfigurations. The `bug` option is never
+ * set.
  */
 export function drawScenario(seed: number): Generated {
   const luck = new FuzzRandom(String(seed), "scenario");
@@ -75,7 +76,10 @@ export function drawScenario(seed: number): Generated {
   }
 }
 
-/** Draws systems from the back of the graph to its front. Each calls the previous one, and its options may name any earlier one. */
+/**
+ * Generates systems from the backend to the frontend. Each calls the previous one, and its options may name any earlier
+ * one.
+ */
 function drawSystems(luck: FuzzRandom): DrawnSystem[] {
   const systems: DrawnSystem[] = [];
   const add = (component: Component, callee?: string): void => {
@@ -106,7 +110,7 @@ function drawSystems(luck: FuzzRandom): DrawnSystem[] {
     if (isMonitor ? canCall(component, systems[0]!.component) && luck.chance(0.7) : luck.chance(0.04))
       add(component, isMonitor ? "a" : undefined);
   }
-  // The order in which systems are listed is part of the input.
+  // Vary the order in which systems are listed, because it is part of the input.
   return luck.chance(0.5) ? systems : systems.toReversed();
 }
 
@@ -126,7 +130,7 @@ function drawOptions(
   );
 }
 
-/** One client group for each system that no other system calls, and sometimes one for a system inside the graph. */
+/** Generates a client group for each system that no other system calls, and sometimes one for an inner system. */
 function drawClients(systems: readonly DrawnSystem[], luck: FuzzRandom): Record<string, Data> {
   const called = systems
     .filter(({ component }) => component.answersClients)
@@ -202,7 +206,7 @@ function drawEdits(systems: readonly DrawnSystem[], clients: Record<string, Data
 function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], luck: FuzzRandom): Data {
   const formOf = (action: string): JsonSchema =>
     faultForms.find(({ required }) => required!.includes(action))!;
-  // Crashes, pauses and reconfigurations interact with the most code, so they get half of the draws.
+  // Crashes, pauses and reconfigurations interact with the most code, so half of all faults are drawn from them.
   const form = luck.chance(0.5) ? formOf(luck.pick(["crash", "pause", "reconfigure"])) : luck.pick(faultForms);
   const replicas = systems.flatMap(({ name, nodes }) => [name, ...nodes]);
   const nodes = luck.chance(0.2) ? [...replicas, ...groups.map((name) => `${name}1`)] : replicas;
@@ -236,7 +240,7 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
   return { ...timing, reconfigure: name, to: Object.fromEntries(to) as Data };
 }
 
-/** Applies the edits that leave the scenario valid, finding the others by bisection. */
+/** Applies the edits that keep the scenario valid. Invalid edits are found by bisection and skipped. */
 function applyValid(data: Data, edits: readonly Edit[]): Data {
   if (edits.length === 0) return data;
   const edited = edits.reduce((current, edit) => edit(current), data);

@@ -9,7 +9,10 @@ export type Data = Record<string, unknown>;
 /** The JSON Schema of the scenario format, generated from the zod schemas of all registered components. */
 export const format = documentJsonSchema();
 
-/** Identifies a call policy. Its fields depend on each other, so that few policies drawn as a whole would be valid. */
+/**
+ * Identifies the schema of a call policy. Its fields depend on each other, so few policies would be valid if generated
+ * as a whole.
+ */
 const POLICY_KEYS = Object.keys(
   toJSONSchema(callPolicy, { io: "input", unrepresentable: "any" }).properties!,
 ).join();
@@ -32,20 +35,23 @@ const QUANTITIES: Readonly<Record<string, readonly unknown[]>> = {
   "a probability": [0, 0.05, 0.3, 1],
 };
 
-/** Names that a drawn value can refer to. */
+/** Names that a generated value can refer to. */
 export interface Names {
-  /** For fields that take the name of a node, and for the keys of maps. */
+  /** Candidates for map keys and for fields that take a node name. */
   readonly nodes: readonly string[];
-  /** For all other strings. */
+  /** Candidates for all other strings. */
   readonly words: readonly string[];
 }
 
-/** Returns the alternatives of a union; any other schema is its own only alternative. */
+/** Returns the alternatives of a union, or the schema itself if it is not a union. */
 export function formsOf(schema: JsonSchema): readonly JsonSchema[] {
   return (schema.anyOf ?? schema.oneOf)?.flatMap(formsOf) ?? [schema];
 }
 
-/** Draws a value of the schema's shape. Refinements are not part of a JSON Schema, so the parser may still reject it. */
+/**
+ * Generates a random value that matches the schema. JSON Schema omits zod refinements, so the parser may still reject
+ * the value.
+ */
 export function drawValue(union: JsonSchema, luck: FuzzRandom, names: Names): unknown {
   const schema = luck.pick(formsOf(union));
   if (Object.keys(schema.properties ?? {}).join() === POLICY_KEYS)
@@ -88,7 +94,7 @@ export function drawFields(
     if (!luck.chance(density)) continue;
     let value = drawValue(schema, luck, names);
     let parsed = validator.safeParse({ ...data, [key]: value });
-    // The names of presets are not in the JSON Schema, but the error lists them.
+    // Preset names are not in the JSON Schema, but the validation error lists them.
     const { accepted = [] } =
       (parsed.error?.issues[0] as { params?: { accepted?: string[] } } | undefined)?.params ?? {};
     if (typeof value === "string" && accepted.length > 0) {

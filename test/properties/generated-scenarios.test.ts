@@ -33,7 +33,7 @@ it.each(batches)(
       if (findings.stoppedEarly) stoppedEarly++;
       if (findings.failures.length === 0) continue;
       failed.push(seed);
-      // JSON is YAML: save the last line to a file and pass it to `lightcone run`.
+      // JSON is valid YAML. To reproduce, save the last line to a file and pass it to `lightcone run`.
       console.error(
         `${findings.failures.map((failure) => `# seed ${seed}: ${failure}\n`).join("")}${JSON.stringify(scenario)}`,
       );

@@ -28,7 +28,7 @@ function observe(data: Data, subject?: Generated): Data {
   return {
     history,
     verdicts: Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict])),
-    // Sums over nodes are taken in the order of the systems, which can change their last bits.
+    // Sums over nodes follow the order of the systems, which can change their least significant bits.
     metrics: Object.fromEntries(
       Object.entries(values).map(([name, value]) => [name, value?.toPrecision(12)]),
     ),
@@ -70,7 +70,9 @@ describe("reordering the systems", () => {
 });
 
 describe("adding an idle system before the others", () => {
-  /** Ten nodes, so that the ids of the other nodes get another digit. Its timer is not due before the end. */
+  /**
+   * The idle system has ten nodes, so the IDs of the other nodes gain a digit. Its timer does not fire during the run.
+   */
   const ping = components.find(({ name }) => name === "ping")!;
   const withIdle = (data: Generated): Data => ({
     ...data,
@@ -90,7 +92,8 @@ describe("adding an idle system before the others", () => {
   });
 
   it("changes no metric or check of a generated scenario if the idle system has clients", () => {
-    // Written values and the keys of `write-then-read` contain the number of their client, so histories differ by a renaming.
+    // Written values and `write-then-read` keys contain the client's number, so histories are equal only up to
+    // renaming.
     const hasFixedKeys = ({ clients }: Generated): boolean =>
       Object.values(clients).every(({ kind }) => kind !== "write-then-read");
     for (const data of generated.filter((one, index) => index % 2 === 1 && hasFixedKeys(one))) {
@@ -101,7 +104,7 @@ describe("adding an idle system before the others", () => {
       };
       const [alone, second] = [observe(data, data), observe(extended, data)];
       expect.soft(second["metrics"], JSON.stringify(data)).toEqual(alone["metrics"]);
-      // The idle store adds a default check, which has nothing to decide.
+      // The idle store adds a default check, which is not applicable.
       const decided = ({ verdicts = {} }: Data): unknown =>
         Object.fromEntries(
           Object.entries(verdicts as Data).filter(([, verdict]) => verdict !== "inapplicable"),
@@ -144,7 +147,7 @@ describe("a neutral setting", () => {
     },
   );
 
-  /** Limits that are never reached and mechanisms that never act. */
+  /** Limits that are never reached and mechanisms that never trigger. */
   const INERT: readonly Data[] = [
     { cores: 2 },
     { warmUp: { duration: "1s" } },
@@ -174,8 +177,8 @@ describe("adding an idle store with clients", () => {
   const stores = components.filter(({ answersClients, program }) => answersClients && program.contents);
   const NEIGHBORS = ["single-node", "quorum", "abd"];
 
-  // These metrics have no `of`, so they cover both stores.
-  it.each(stores)("hides no loss in $name, and adds none", (component) => {
+  // These metrics have no `of` clause, so they cover both stores.
+  it.each(stores)("neither hides nor adds data loss in $name", (component) => {
     const report = (neighbor?: string): unknown => {
       const run = createRun(
         parse({
@@ -220,7 +223,7 @@ it("an idle system with clients changes neither the verdict nor the loss counts 
       clients: { ...data.clients, nobody: { calls: "idle", rate: "0/s" } },
     })!;
     expect.soft(extended.verdict, JSON.stringify(data)).toBe(alone.verdict);
-    // The idle store can turn a count that has no value into 0, or the reverse if no client sends updates.
+    // The idle store can turn a null count into 0, or 0 into null if no client sends updates.
     if (alone.metrics["updates-undelivered"] !== null && alone.hasUpdates)
       expect.soft(extended.metrics, JSON.stringify(data)).toEqual(alone.metrics);
   }

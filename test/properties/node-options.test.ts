@@ -12,7 +12,7 @@ const choices = components.flatMap((component) =>
 );
 
 it.each(choices)(
-  "$name either can differ between nodes, or is rejected in nodeOptions",
+  "$name either can differ between nodes or is rejected in nodeOptions",
   ({ component, key, values }) => {
     const failures = values.flatMap((value, index) => {
       const services = servicesOf([component], { [key]: value });

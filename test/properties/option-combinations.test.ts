@@ -11,7 +11,10 @@ const QUEUE = { program: "queue", consumer: "w", visibilityTimeout: "30ms" };
 const BACKEND = { concurrency: 2, serviceTime: "exponential(12ms)", replicas: 2 };
 const BREAKER = { consecutiveFailures: 2, openDuration: "60ms" };
 
-/** An option, its value, the system `s`, and the policy of its clients. The siblings of each option may act while it does not. */
+/**
+ * Each case is an option path, its value, the system `s` and an optional client policy. In each, sibling options may
+ * take effect while the option itself does not.
+ */
 const CASES: readonly (readonly [string, unknown, Data, Data?])[] = [
   ["services.s.refreshAhead", "80%", { ...CACHE, slidingTtl: true }],
   ["services.s.slidingTtl", true, { ...CACHE, refreshAhead: "80%" }],
@@ -73,7 +76,7 @@ it.for(CASES)("%s: %s either changes the run or is reported", ([name, value, s, 
       const without = run(data);
       const label = JSON.stringify([workload, faults]);
       const isSame = fingerprint === without.fingerprint && history === without.history;
-      // A layer may be reported as a whole because one of its options kept it from acting.
+      // A whole policy layer may be reported because one of its options prevented it from triggering.
       const isCovered = reported.some((setting) => `${name}.`.startsWith(`${setting}.`));
       expect(isSame && !isCovered, `silent with ${label}`).toBe(false);
       expect(reported.includes(name) && history !== without.history, `misreported with ${label}`).toBe(false);

@@ -8,7 +8,7 @@ const script = Array.from({ length: 30 }, (_, index) => ({
   write: [`key${index}`, index] as const,
 }));
 
-/** A client writes through `caller` and `callee` to the store at the end of the chain. */
+/** Returns a scenario in which a client writes through `caller` and `callee` to the store at the end of the chain. */
 const scenarioOf = (caller: Component, callee: Component) => ({
   lightcone: 2,
   title: "A caller and a callee",
@@ -38,7 +38,7 @@ it.each(pairs.filter(({ caller, callee }) => canCall(caller, callee)))(
       .flatMap(({ program, state }) => Array.from(program.contents?.(state) ?? []));
     expect(Object.fromEntries(stored)).toEqual(Object.fromEntries(script.map(({ write }) => write)));
     expect(run.result().operations).toMatchObject({ invoke: script.length, ok: script.length });
-    // A write that loses its `operationId` on the way counts as discarded. Some stores have no such count.
+    // A write that loses its `operationId` in transit counts as discarded. The metric is null for some stores.
     expect([0, null]).toContain(run.result().metrics["discarded-writes"]);
   },
 );

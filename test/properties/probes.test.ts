@@ -15,7 +15,7 @@ const CHECKS = "healthCheck: { interval: 20ms, timeout: 15ms }";
 const PROXY =
   "program: load-balancer, calls: back, timeout: 100ms, connections: { max: 2, queueTimeout: 50ms }, retries: { most: 1, on: [timeout, rejected, unreachable] }";
 
-/** Senders of health checks and heartbeats, directly and through a balancer. */
+/** Systems that send health checks or heartbeats, directly or through a load balancer. */
 const FRONTS = [
   `front: { program: load-balancer, calls: back, ${CHECKS} }`,
   `front: { program: load-balancer, calls: lb, ${CHECKS} }\nlb: { ${PROXY}, rateLimit: { rate: 40/s } }`,
@@ -38,7 +38,7 @@ const FAULTS = `faults:
   - { at: 2s, crash: back1, for: 300ms }`;
 
 it.each(FRONTS.flatMap((front) => BACKS.map((back) => [front, back])))(
-  "counts no request in a run with probes only: %s → %s",
+  "counts no requests in a run with only probes: %s → %s",
   (front, back) => {
     const run = runOf(
       `${front}\nback: { ${back} }${back.includes("db") ? "\ndb: { serviceTime: 1ms }" : ""}`,
@@ -58,8 +58,8 @@ it.each(FRONTS.flatMap((front) => BACKS.map((back) => [front, back])))(
   },
 );
 
-it("does not dilute wasted work with the responses to health checks", () => {
-  // Both writes outlast the balancer's timeout, and no check does.
+it("does not dilute wasted work with responses to health checks", () => {
+  // Both writes exceed the load balancer's timeout, but no health check does.
   const services = `s: { program: load-balancer, calls: back, timeout: 100ms, retries: 0, ${CHECKS} }
 back: { concurrency: 4, serviceTime: 1ms, calls: db }
 db: { serviceTime: 200ms }`;

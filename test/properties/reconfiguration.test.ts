@@ -11,7 +11,7 @@ const changeable = formsOf(format.properties!["faults"]!.items as JsonSchema).fi
   required!.includes("reconfigure"),
 )!.properties!["to"]!.properties!;
 
-/** Returns every value of an enumeration, or `count` values drawn from any other schema. */
+/** Returns every value of an enum, or up to `count` distinct random values of any other schema. */
 function valuesOf(schema: JsonSchema, count: number, name: string): unknown[] {
   const luck = new FuzzRandom("1", name);
   const drawn = Array.from({ length: count }, () =>
@@ -21,7 +21,7 @@ function valuesOf(schema: JsonSchema, count: number, name: string): unknown[] {
 }
 
 /**
- * Sends 100 requests at twice the capacity, reconfigures while they are queued, and checks that all of them end.
+ * Sends 100 requests at twice the capacity, reconfigures while they are queued, and asserts that all of them complete.
  *
  * @returns False if the parser rejects the combination.
  */
@@ -63,7 +63,7 @@ const settings = components.flatMap((component) =>
   (component.program.changes ?? []).map((key) => ({ name: `${component.name}.${key}`, component, key })),
 );
 
-it.each(settings)("changing $name from any value to any other ends every request", ({ component, key }) => {
+it.each(settings)("every request completes after changing $name from any value to any other", ({ component, key }) => {
   const before = [{}, ...valuesOf(component.fields[key]!, 6, "before").map((value) => ({ [key]: value }))];
   const accepted = before.flatMap((options) =>
     valuesOf(changeable[key]!, 3, "after").filter((value) =>
@@ -77,7 +77,7 @@ it.each(settings)("changing $name from any value to any other ends every request
   expect(accepted.length).toBeGreaterThanOrEqual(before.length);
 });
 
-it("changing a client's policy from any policy to any other ends every request", () => {
+it("every request completes after changing a client from any policy to any other", () => {
   const count = tries(1_500);
   const [before, after] = ["before", "after"].map((name) => valuesOf(changeable["policy"]!, count, name));
   const accepted = before!.filter((policy, index) =>

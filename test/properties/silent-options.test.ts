@@ -10,9 +10,10 @@ import { workloads } from "../../src/workloads/registry.ts";
 import { tryParse } from "./components.ts";
 import type { Data } from "./draw-value.ts";
 
-/** By subject: the options that leave a healthy run unchanged without a report. */
+/** Options that may leave a healthy run unchanged without being reported, by test subject. */
 const EXCEPTIONS: Record<string, readonly string[]> = {
-  // These change what is measured: the error budget, utilization, and the numbers of acknowledged and retained messages.
+  // These change only measurements: the error budget, utilization, and the numbers of acknowledged and retained
+  // messages.
   clients: ["slo", "priorRate"],
   ...Object.fromEntries(
     workloads.slice(1).map(({ name }) => [`${name} clients`, ["slo", "priorRate"]]),
@@ -20,19 +21,19 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   service: ["concurrency"],
   stream: ["retention"],
   queue: ["delivery"],
-  // These change the timestamps in every message, although no decision differs.
+  // These change the timestamps in every message, but no decision.
   clocks: ["clock"],
   quorum: ["versions"],
 };
 
-/** These define the scenario's structure or select a bundle of other options. */
+/** Options that define the scenario's structure or select a preset. */
 const SKIPPED = /\.(calls|consumer|program|kind|preset|nodes|count|replicas|script|overrides|nodeOptions|discovery)$/;
 
 const CLIENTS = { calls: "s", rate: "100/s", keys: 8 };
 const PRODUCERS = { ...CLIENTS, mix: { write: 1 } };
 const BACKEND = { concurrency: 8, serviceTime: "exponential(2ms)", replicas: 2 };
 
-/** A healthy scenario in which clients call the system `s`. */
+/** Returns a healthy scenario in which clients call the system `s`. */
 function scenarioOf(s: Data, p: Data = CLIENTS, others: Data = {}): Data {
   return {
     lightcone: 2,
@@ -44,7 +45,7 @@ function scenarioOf(s: Data, p: Data = CLIENTS, others: Data = {}): Data {
   };
 }
 
-/** The stores for the workloads that a key-value store does not support. */
+/** Stores for the workloads that a key-value store does not support. */
 const STORES: Partial<Record<string, Data>> = {
   counter: { program: "multi-leader", options: { crdt: "pn-counter" } },
   set: { program: "multi-leader", options: { crdt: "or-set" } },
@@ -78,7 +79,7 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
   ],
   ...Object.fromEntries(
     workloads.slice(1).map(({ name: kind }) => {
-      // With few keys, transactions would wait for each other.
+      // With few keys, transactions would block each other.
       const clients = { calls: "s", rate: "100/s", kind, ...(kind !== "write-then-read" && { keys: 5000 }) };
       return [
         `${kind} clients`,
@@ -107,7 +108,7 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
   ],
 };
 
-/** Values to try for an option, in order. */
+/** Returns the values to try for an option, in order. */
 function candidates(schema: JsonSchema): unknown[] {
   if (schema.enum !== undefined) return [...schema.enum];
   if (schema.type === "boolean") return [true, false];

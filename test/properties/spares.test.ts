@@ -85,7 +85,7 @@ describe("a spare that starts later", () => {
     expect(verdict!.title).toMatch(/^(Recovered|Caught up)/);
   });
 
-  it("is a warm-up if it starts long before the first fault", () => {
+  it("counts as warm-up if it starts long before the first fault", () => {
     const fault = "{ at: 12s, pause: front, for: 2s }";
     expect(observe(BALANCER, SPARES, `{ at: 500ms, restart: [w3, w4] }, ${fault}`).verdict!.title).toBe(
       observe(BALANCER, "replicas: 4", fault).verdict!.title,

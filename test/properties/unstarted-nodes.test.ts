@@ -1,4 +1,4 @@
-/** A run can stop before its nodes have started: after Ctrl-C, the CLI evaluates one without events. */
+/** A run can stop before its nodes start: after Ctrl+C, the CLI may evaluate a run with no events. */
 import { expect, it } from "vitest";
 import { DELIVERY_CHECKS } from "../../src/scenario/evaluate/delivery-checks.ts";
 import { createRun, metrics } from "../../src/scenario/index.ts";

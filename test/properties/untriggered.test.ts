@@ -8,7 +8,10 @@ import type { Data } from "./draw-value.ts";
 
 const NEVER = "1h";
 
-/** By the end of a setting's path: a value, or the fields of one, with which it cannot act. The first valid one is used. Other settings are removed. */
+/**
+ * Values that prevent a setting from triggering, by the suffix of its path. The first valid value is used. Settings
+ * that match no pattern are removed.
+ */
 const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
   [/(hedging\.delay|(bulkhead|connections)\.queueTimeout|retry\.maxBackoff)$/, NEVER],
   [
@@ -19,7 +22,7 @@ const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
   [/(retryBackoff|redeliveryDelay|rebalanceDuration|replayTime|slowStart)$/, NEVER],
   [/(retry|hedging)\.maxAttempts$/, 100],
   [/maxStalledCount$/, 100_000, 1_000],
-  // Any jitter uses the same random draws.
+  // Any nonzero jitter consumes the same random numbers.
   [/(jitter|ttlJitter)$/, "0.001%"],
   [/circuitBreaker\.window$/, NEVER],
   [/retry$/, { maxAttempts: 1 }, undefined],
@@ -58,7 +61,7 @@ function loosen(data: Data, setting: string) {
     .map((key) => (/^\d+$/.test(key) ? Number(key) : key));
   const current = path.reduce<unknown>((value, key) => (value as Data)[key], data);
   const [, ...others] = LOOSE.find(([pattern]) => pattern.test(setting)) ?? [/./, undefined];
-  // A scaled distribution uses the same random draws.
+  // A scaled distribution consumes the same random numbers.
   const candidates = /((?<!bulkhead|connections)\.queue|dependency|participant)Timeout$/.test(setting)
     ? [String(current).replaceAll("ms", "s")]
     : others;

@@ -1,7 +1,10 @@
 import { Cluster } from "../../src/runtime/index.ts";
 import { protocols } from "../../src/protocols/index.ts";
 
-/** `count` nodes n1, n2, … that run a registered program, each message under way for 5 ms, run to `untilUs`. */
+/**
+ * Runs a registered program on `count` nodes, named n1, n2 and so on, until `untilUs`. Network and fsync latency are 5
+ * ms.
+ */
 export function runCluster(name: string, options: unknown, count: number, untilUs: number): Cluster {
   const { program, options: schema } = protocols[name]!;
   const latency = { kind: "constant", us: 5_000 } as const;

@@ -3,7 +3,7 @@ import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { contentsOf, operationsOf, SECOND, storeSpec, type StoreSetup } from "./store-cluster.ts";
 
-/** Names that every object of JavaScript has already. */
+/** Names that every JavaScript object inherits. */
 const keys = ["constructor", "hasOwnProperty", "toString", "valueOf"];
 
 const registers = { clients: 3, rate: "60/s", mix: { read: 50, write: 50 }, until: "1s", keys };
@@ -21,8 +21,8 @@ const stores: readonly (readonly [name: string, setup: StoreSetup])[] = [
   ["transactional", { workload: transactions }],
 ];
 
-describe("keys that are called like a property of every object", () => {
-  it.each(stores)("%s keeps them, over a checkpoint and a restart, too", (name, setup) => {
+describe("keys named after Object.prototype properties", () => {
+  it.each(stores)("%s stores them across a checkpoint and a restart", (name, setup) => {
     const spec = storeSpec(name, {
       ...setup,
       untilUs: 3 * SECOND,

@@ -4,7 +4,7 @@ import { clone } from "../../src/base/index.ts";
 import { protocols } from "../../src/protocols/index.ts";
 import { runCluster } from "./cluster-of.ts";
 
-// What holds for every protocol: the next forty are tested here by being registered.
+// These tests run automatically for every registered protocol.
 
 describe.each(Object.entries(protocols))("%s", (name, { program, options, problems }) => {
   it("is registered under its name, and all its options have defaults", () => {
@@ -12,7 +12,7 @@ describe.each(Object.entries(protocols))("%s", (name, { program, options, proble
     expect(problems(options.parse({}), ["n1", "n2", "n3"])).toEqual([]);
   });
 
-  it("refuses an option that it does not know", () => {
+  it("rejects an unknown option", () => {
     expect(options.safeParse({ unheardOf: 1 }).success).toBe(false);
   });
 
@@ -26,7 +26,7 @@ describe.each(Object.entries(protocols))("%s", (name, { program, options, proble
     expect(schema.required).toBeUndefined();
   });
 
-  it("runs, can be shown, and keeps only plain data; a copy of its state shows the same", () => {
+  it("runs, keeps its state as plain data, and describes a cloned state identically", () => {
     const cluster = runCluster(name, {}, 3, 1_000_000);
     expect(cluster.events).toBeGreaterThanOrEqual(3);
     expect(cluster.violations).toEqual([]);
@@ -38,7 +38,7 @@ describe.each(Object.entries(protocols))("%s", (name, { program, options, proble
     }
   });
 
-  it("says of each invariant what it claims and where that stands", () => {
+  it("gives each invariant a description and a source", () => {
     for (const { name: invariant, says, source } of program.invariants ?? []) {
       expect(invariant).toMatch(/^[a-z-]+$/);
       expect(says, invariant).toMatch(/^[A-Z].*\.$/);

@@ -9,7 +9,7 @@ import { workloads } from "../../src/workloads/index.ts";
 export const MS = 1_000;
 export const SECOND = 1_000_000;
 
-/** A cluster of one registered store, as a scenario would describe it: options and workload are scenario text. */
+/** Configuration of a test cluster for a registered store. Options and workload use scenario syntax. */
 export interface StoreSetup {
   readonly nodes?: number;
   readonly options?: object;
@@ -75,13 +75,13 @@ function distribution(text: string): Distribution {
   return parsed.value;
 }
 
-/** The test knows which program's state it is. */
+/** Returns a node's state, cast to the type that the caller specifies. */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
 export function stateOf<S>(cluster: Cluster, name: string): S {
   return cluster.nodes.find((node) => node.name === name)!.state as S;
 }
 
-/** What each replica that is up and keeps a copy holds, by its name. */
+/** Returns the contents of each replica that is up and stores data, by node name. */
 export function contentsOf(cluster: Cluster): Map<string, Record<string, unknown>> {
   const contents = new Map<string, Record<string, unknown>>();
   for (const { name, isReplica, status, program, state } of cluster.nodes) {

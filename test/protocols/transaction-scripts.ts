@@ -2,7 +2,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import { toOperations, type MicroOperation, type Operation, type Value } from "../../src/history/index.ts";
 import type { Run } from "../../src/scenario/index.ts";
 
-/** A transaction of a script: when it is sent, by whom, and what it does. */
+/** A scripted transaction: its send time, client and steps. */
 export type Scripted = readonly [atMs: number, client: string, ...steps: (readonly (string | number)[])[]];
 
 export function scriptOf(transactions: readonly Scripted[]): object[] {
@@ -13,7 +13,7 @@ export function operationsOf(run: Run): readonly Operation[] {
   return toOperations(valuesOf(run.cluster.history));
 }
 
-/** What a transaction read, in the order of its steps; how it ended when not `ok`. */
+/** Returns a transaction's reads in step order, or its error or outcome if it is not `ok`. */
 export function readsOf({ type, error, output }: Operation): readonly Value[] | string {
   if (type !== "ok") return error ?? type;
   return (output as unknown as readonly MicroOperation[]).flatMap(([f, , value]) =>

@@ -6,7 +6,7 @@ import type { Disk } from "../../src/runtime/index.ts";
 const requestOf = (operationId: number, id = operationId) =>
   createRequest(0, id, undefined, { f: "write", key: "k", value: 1, operationId });
 
-/** A disk with one file, on which every write is durable at once. */
+/** Returns a fake disk on which every write is immediately durable. */
 function createDisk() {
   const files: Record<string, ReturnType<typeof createAppendList<unknown>>> = {};
   const disk: Pick<Disk, "append" | "fold"> = {
@@ -16,7 +16,7 @@ function createDisk() {
   return { disk: disk as Disk, durable: { cells: {}, files } };
 }
 
-it("releases expired keys, and restores the others after a restart", () => {
+it("releases expired keys and restores the others after a restart", () => {
   const { disk, durable } = createDisk();
   const window = createWindow(100);
   for (let nowUs = 0; nowUs < 10_000; nowUs++) {

@@ -10,11 +10,14 @@ import {
 } from "../../src/rpc/index.ts";
 import type { ClientRequest, ClientResponse, Context, NodeId } from "../../src/runtime/index.ts";
 
-/** A caller of nodes 0, 1 and 2, whose surroundings are the test's: answers and timers happen when it says so. */
+/**
+ * A test harness for an RPC client that calls nodes 0, 1 and 2. The test controls when responses arrive and timers
+ * fire.
+ */
 export class LoneCaller {
-  /** Requests since they were last looked at. */
+  /** Requests sent since the last call to `requests`. */
   #sent: (ClientRequest & { readonly to: NodeId })[] = [];
-  /** Delays of armed timers, µs, by name and key: `timeout 0`. */
+  /** Delays of pending timers in microseconds, by name and key, such as `timeout 0`. */
   readonly timers = new Map<string, number>();
   localUs = 0;
   readonly caller;
@@ -44,13 +47,13 @@ export class LoneCaller {
     );
   }
 
-  /** Begins a read or a write of `x`, at node 0 unless a target says otherwise; gives its session. */
+  /** Starts a read or write of `x` and returns its session. The request goes to node 0 unless `target` is set. */
   begin(f: "read" | "write"): number {
     const manner = { isReadOnly: f === "read", isDrawn: true, node: 0, jitter: 0.5 };
     return beginCall(this.caller, { f, key: "x", value: 7 }, manner, this.#route);
   }
 
-  /** Receivers of the requests that were sent since the last look. */
+  /** Returns the receivers of the requests sent since the last call, and clears those requests. */
   asked(): NodeId[] {
     return this.requests().map(({ to }) => to);
   }
@@ -63,7 +66,7 @@ export class LoneCaller {
     return onResponse(this.caller, from, response, this.#route);
   }
 
-  /** The timer of the call in the caller's first session fires when it is due. */
+  /** Advances the clock to a pending timer and fires it. The default key selects the client's first session. */
   fire(name: "timeout" | "backoff", key = 0): CallResult | undefined {
     const timer = `${name} ${key}`;
     this.localUs += this.timers.get(timer)!;

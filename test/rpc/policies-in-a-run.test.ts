@@ -5,7 +5,7 @@ import { Trace } from "../../src/kernel/index.ts";
 import { answersOf, metricsOf, runOf, script } from "../services/answers-of.ts";
 
 it.each([false, true])(
-  "a breaker without trial calls closes after its open duration (whenAsked: %s)",
+  "a circuit breaker without half-open calls closes after its open duration (lazyHalfOpen: %s)",
   (whenAsked) => {
     const policy = `policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 1, openDuration: 1500ms, halfOpenCalls: 0, compat: { lazyHalfOpen: ${whenAsked} } } }`;
     const clients = script(["read: a", "read: b", "read: c", "read: d"], policy);
@@ -21,7 +21,7 @@ it.each([false, true])(
 );
 
 describe.each(["random", "sticky"])("hedging with target %s", (target) => {
-  it.each([3, 5])("reaches the only live replica of %i with as many copies", (count) => {
+  it.each([3, 5])("reaches the only live replica out of %i with one attempt per replica", (count) => {
     const down = Array.from({ length: count - 1 }, (_, index) => `s${index + 1}`).join(", ");
     const policy = `{ timeout: 100ms, hedging: { delay: 10ms, maxAttempts: ${count} } }`;
     const clients = `p: { calls: s, rate: 100/s, maxOperations: 100, mix: { read: 1 }, target: ${target}, policy: ${policy} }`;
@@ -75,8 +75,8 @@ describe("a timeout around a bulkhead", () => {
   });
 });
 
-it("a retry joins a bulkhead's queue at the end", () => {
-  // b waits from 2 s to 3.2 s and again from 3.3 s. c has waited since 3 s when a ends at 3.5 s.
+it("a retry joins the back of a bulkhead's queue", () => {
+  // b waits from 2 s to 3.2 s and again from 3.3 s. When a completes at 3.5 s, c has been waiting since 3 s.
   const retry = "retry: { maxAttempts: 2, initialBackoff: 100ms, jitter: 100%, retryOn: [bulkhead-full] }";
   const clients = script(
     ["read: a", "read: b", "read: c"],
@@ -101,7 +101,7 @@ describe.each(["circuitBreaker, rateLimit", "circuitBreaker, retry", "circuitBre
   });
 });
 
-it("a breaker without trial calls stays open longer after each opening", () => {
+it("a circuit breaker without half-open calls stays open longer each time it opens", () => {
   const policy =
     "policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 1, openDuration: [500ms, 5s], halfOpenCalls: 0 } }";
   const answers = answersOf(

@@ -9,8 +9,8 @@ const withPolicy = (policy: Written): LoneCaller => new LoneCaller({ policy: cal
 const retry = { maxAttempts: 3, initialBackoff: "100us", multiplier: 2, jitter: "100%" };
 const failed = { session: 4, id: 1, outcome: "fail", error: "error" } as const;
 
-describe("a call under a policy", () => {
-  it("is sent once where the policy has no retries", () => {
+describe("a call with a policy", () => {
+  it("is sent once if the policy has no retries", () => {
     const lone = withPolicy({ timeout: "100us" });
     lone.begin("read");
     expect(lone.fire("timeout")).toMatchObject({ type: "fail", error: "timeout" });
@@ -18,7 +18,7 @@ describe("a call under a policy", () => {
     expect([...lone.timers]).toEqual([]);
   });
 
-  it("is tried again after waits that double, and ends with its last failure", () => {
+  it("is retried with exponential backoff and ends with the last error", () => {
     const lone = withPolicy({ retry });
     lone.begin("write");
     expect(lone.hear(0, { ...failed, attempt: 1 })).toBeUndefined();
@@ -35,13 +35,13 @@ describe("a call under a policy", () => {
     expect(lone.caller.layers!.counts).toMatchObject({ attempts: 3, retries: 2 });
   });
 
-  it("spreads its waits by the kind of jitter that the policy names", () => {
+  it("applies the configured jitter to its backoff", () => {
     const waitsOf = (jitter: string, maxBackoff = "20s"): number[] => {
       const policy = callPolicy.parse({ retry: { initialBackoff: "10ms", multiplier: 3, jitter, maxBackoff } });
       return [0, 0.5, 0.999].map((spread) => retryBackoffUs(policy.retry!, 2, false, 20_000, spread, 0));
     };
     expect(waitsOf("50%..100%")).toEqual([15_000, 22_500, expect.closeTo(29_985)]);
-    // −ln(1 − u) of 30 ms.
+    // −ln(1 − u) × 30 ms.
     expect(waitsOf("exponential")).toEqual([0, expect.closeTo(20_794.4, 1), expect.closeTo(207_232.7, 1)]);
     expect(waitsOf("decorrelated"), "from the first wait to three times the last").toEqual([
       10_000,
@@ -51,7 +51,7 @@ describe("a call under a policy", () => {
     expect(waitsOf("decorrelated", "30ms")).toEqual([10_000, 30_000, 30_000]);
   });
 
-  it("draws the jitter of each retry anew", () => {
+  it("samples new jitter for each retry", () => {
     const lone = withPolicy({
       retry: { maxAttempts: 3, initialBackoff: "1s", multiplier: 1, jitter: "0%..100%" },
     });
@@ -64,7 +64,7 @@ describe("a call under a policy", () => {
     expect(lone.timers.get("backoff 0")).not.toBe(first);
   });
 
-  it("does not take the late answer to an attempt that it has given up", () => {
+  it("ignores a late response to an attempt that has timed out", () => {
     const lone = withPolicy({ timeout: "100us", retry });
     lone.begin("write");
     lone.fire("timeout");
@@ -74,7 +74,7 @@ describe("a call under a policy", () => {
     expect(lone.hear(1, { session: 4, id: 1, outcome: "ok", attempt: 2 })).toMatchObject({ type: "ok" });
   });
 
-  it("has an unknown outcome if it changes something and any attempt was not answered", () => {
+  it("is indeterminate if it is a write and any attempt got no response", () => {
     const lone = withPolicy({ timeout: "100us", retry: { ...retry, maxAttempts: 2 } });
     lone.begin("write");
     lone.fire("timeout");
@@ -82,7 +82,7 @@ describe("a call under a policy", () => {
     expect(lone.hear(1, { ...failed, attempt: 2 })).toMatchObject({ type: "info", error: "error" });
   });
 
-  it("ends at its deadline, though it waits to be tried again", () => {
+  it("ends at its deadline, even during backoff", () => {
     const lone = withPolicy({ deadline: "150us", retry });
     lone.begin("read");
     lone.localUs = 100;
@@ -92,7 +92,7 @@ describe("a call under a policy", () => {
     expect([...lone.timers]).toEqual([]);
   });
 
-  it("waits for as long as the server says, or gives up where that is too long", () => {
+  it("honors the server's retry-after delay, or fails if it exceeds the maximum", () => {
     const busy = { ...failed, error: "throttled", attempt: 1 };
     const patient = withPolicy({ retry: { ...retry, retryAfter: { maxExtra: "1ms" } } });
     patient.begin("read");
@@ -103,7 +103,7 @@ describe("a call under a policy", () => {
     expect(hasty.hear(0, { ...busy, retryAfterUs: 700 })).toMatchObject({ error: "throttled" });
   });
 
-  it("tells the server for how long its answer is waited for", () => {
+  it("propagates the remaining deadline to the server", () => {
     const lone = withPolicy({ timeout: "100us", deadline: "150us", propagateDeadline: true, retry });
     lone.begin("read");
     lone.fire("timeout");
@@ -114,10 +114,10 @@ describe("a call under a policy", () => {
   });
 });
 
-describe("hedges", () => {
+describe("hedged requests", () => {
   const hedging = { delay: "50us", maxAttempts: 3 };
 
-  it("are sent to other nodes while there is no answer, and the first answer counts", () => {
+  it("go to other nodes until a response arrives, and the first response wins", () => {
     const lone = withPolicy({ hedging });
     lone.begin("read");
     lone.fire("timeout");
@@ -128,7 +128,7 @@ describe("hedges", () => {
     expect(lone.hear(0, { session: 4, id: 1, outcome: "ok", attempt: 1 })).toBeUndefined();
   });
 
-  it("follow a failure at once, and the call fails with the last of them", () => {
+  it("are sent immediately after a failure, and the call fails when the last one does", () => {
     const lone = withPolicy({ hedging });
     lone.begin("read");
     expect(lone.hear(0, { ...failed, attempt: 1 })).toBeUndefined();
@@ -138,8 +138,8 @@ describe("hedges", () => {
   });
 });
 
-describe("the layers of a caller", () => {
-  it("refuse without a request, and the call ends in an event of its own", () => {
+describe("policy layers", () => {
+  it("reject a call without sending a request, and complete it in a separate event", () => {
     const lone = withPolicy({ circuitBreaker: { consecutiveFailures: 1, openDuration: "1ms" } });
     lone.begin("read");
     lone.hear(0, { ...failed, attempt: 1 });
@@ -152,7 +152,7 @@ describe("the layers of a caller", () => {
     expect(lone.asked()).toHaveLength(1);
   });
 
-  it("let a call in that waits for room when another ends", () => {
+  it("admit a queued call to the bulkhead when another call ends", () => {
     const lone = withPolicy({ bulkhead: { maxConcurrent: 1, queueSize: 1, queueTimeout: "500us" } });
     lone.begin("read");
     lone.begin("read");
@@ -163,7 +163,7 @@ describe("the layers of a caller", () => {
     expect(lone.requests()).toMatchObject([{ session: 14, id: 2 }]);
   });
 
-  it("let nobody wait for longer than the policy says", () => {
+  it("reject a call that exceeds the bulkhead's queue timeout", () => {
     const lone = withPolicy({ bulkhead: { maxConcurrent: 1, queueSize: 1, queueTimeout: "500us" } });
     lone.begin("read");
     lone.begin("read");
@@ -171,7 +171,7 @@ describe("the layers of a caller", () => {
     expect(lone.caller.layers).toMatchObject({ inside: 1, waiting: 0 });
   });
 
-  it("see each attempt inside of the retries, and each call outside of them", () => {
+  it("count each attempt if inside the retry layer, and each call if outside it", () => {
     const circuitBreaker = { consecutiveFailures: 2, openDuration: "1s" };
     const failAll = (lone: LoneCaller): string => {
       lone.begin("read");
@@ -186,7 +186,7 @@ describe("the layers of a caller", () => {
     expect(failAll(withPolicy({ retry: twice, circuitBreaker, order: ["circuitBreaker", "retry"] }))).toBe("closed");
   });
 
-  it("let retries through only while the budget pays for them", () => {
+  it("allow retries only while the retry budget has enough tokens", () => {
     const lone = withPolicy({ retry, retryBudget: { maxTokens: 7, retryCost: 5 } });
     lone.begin("read");
     lone.hear(0, { ...failed, attempt: 1 });

@@ -4,7 +4,7 @@ import { LoneCaller } from "./lone-caller.ts";
 const redirect = { session: 4, id: 1, outcome: "redirect" } as const;
 
 describe("a call", () => {
-  it("ends with the answer, and its session takes the next one under a higher id", () => {
+  it("ends with its response, and the next call reuses its session with a higher ID", () => {
     const lone = new LoneCaller();
     expect(lone.begin("write")).toBe(4);
     expect(lone.begin("write")).toBe(14);
@@ -19,7 +19,7 @@ describe("a call", () => {
     expect(lone.requests()).toMatchObject([{ session: 4, id: 3 }]);
   });
 
-  it("is repeated at the next node after a time-out, under its session and id, until its deadline", () => {
+  it("is retried at the next node after a timeout, with the same session and ID, until its deadline", () => {
     const lone = new LoneCaller({ deadlineUs: 250 });
     lone.begin("write");
     expect(lone.fire("timeout")).toBeUndefined();
@@ -34,7 +34,7 @@ describe("a call", () => {
     expect(lone.begin("write"), "a late attempt may still be carried out in the old session").toBe(14);
   });
 
-  it("follows redirects, but not two nodes that name each other for ever", () => {
+  it("follows redirects, but backs off in a redirect loop", () => {
     const lone = new LoneCaller();
     lone.begin("write");
     lone.hear(0, { ...redirect, leader: 2 });
@@ -47,8 +47,8 @@ describe("a call", () => {
   });
 });
 
-describe("an answer that the server does not know the outcome of", () => {
-  it("ends the call: a read did not happen, of a write nobody knows", () => {
+describe("an indeterminate response", () => {
+  it("ends a read as fail and a write as info", () => {
     const lone = new LoneCaller();
     lone.begin("read");
     lone.begin("write");
@@ -62,7 +62,7 @@ describe("an answer that the server does not know the outcome of", () => {
 });
 
 describe("a lost connection", () => {
-  it("sends on at once the calls that wait for that node, and no others", () => {
+  it("immediately retries only the calls in flight to that node", () => {
     const lone = new LoneCaller();
     lone.begin("read");
     lone.begin("write");
@@ -75,7 +75,7 @@ describe("a lost connection", () => {
     expect([...lone.timers.keys()].sort()).toEqual(["backoff 2", "timeout 0", "timeout 1"]);
   });
 
-  it("lets a call back off that no node was there for", () => {
+  it("makes a call back off after every node has disconnected", () => {
     const lone = new LoneCaller();
     lone.begin("write");
     for (const node of [0, 1, 2]) lone.disconnect(node);
@@ -85,7 +85,7 @@ describe("a lost connection", () => {
     expect(lone.asked()).toEqual([0]);
   });
 
-  it("lets a call back off that may ask one node only", () => {
+  it("makes a call with a fixed target back off", () => {
     const lone = new LoneCaller({ target: 1 });
     lone.begin("read");
     lone.disconnect(1);
@@ -93,7 +93,7 @@ describe("a lost connection", () => {
     expect([...lone.timers.keys()]).toEqual(["backoff 0"]);
   });
 
-  it("ends calls that are not repeated: a read did not happen, of a write nobody knows", () => {
+  it("ends a read as fail and a write as info if retries are disabled", () => {
     const lone = new LoneCaller({ retry: false });
     lone.begin("read");
     lone.begin("write");
@@ -104,7 +104,7 @@ describe("a lost connection", () => {
     expect([...lone.timers]).toEqual([]);
   });
 
-  it("makes the next call ask another node than the one that answered before", () => {
+  it("clears the leader hint, so the next call goes to another node", () => {
     const lone = new LoneCaller();
     lone.begin("read");
     lone.hear(2, { ...redirect, outcome: "ok" });

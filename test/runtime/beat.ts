@@ -1,6 +1,9 @@
 import type { Program } from "../../src/runtime/index.ts";
 
-/** n1 sends a numbered message to every other node each 10 ms; all remember what they heard and when. */
+/**
+ * State of a test program in which n1 sends a numbered message to every other node every 10 ms. Each node records what
+ * it received and when.
+ */
 export interface BeatState {
   sent: number;
   heard: [from: number, count: number, localUs: number][];

@@ -8,7 +8,7 @@ import type {
 } from "../../src/runtime/index.ts";
 import { parseDistribution, type Distribution } from "../../src/kernel/index.ts";
 
-/** A program for tests that does a little of everything, at random: messages, timers, writes, syncs. */
+/** State of a test program that randomly exercises messages, timers, disk writes and fsyncs. */
 interface ChatterState {
   heard: number;
   term: number;

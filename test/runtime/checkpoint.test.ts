@@ -69,7 +69,7 @@ const network = fc
   });
 
 describe("checkpoint and restore", () => {
-  it("gives the same fingerprint from any checkpoint, whatever faults strike", () => {
+  it("gives the same fingerprint when resumed from any checkpoint, under any faults", () => {
     fc.assert(
       fc.property(
         plan,
@@ -95,7 +95,7 @@ describe("checkpoint and restore", () => {
     );
   });
 
-  it("gives, with a fault added later, the run that the whole plan gives from the start", () => {
+  it("gives the same run whether a fault is added after a checkpoint or planned from the start", () => {
     fc.assert(
       fc.property(
         plan,

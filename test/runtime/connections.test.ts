@@ -21,12 +21,12 @@ interface Sent extends Message {
 
 interface TalkerState {
   sent: number;
-  /** What it heard, and when, in ms. */
+  /** Numbers of the received messages, with arrival times in milliseconds. */
   heard: string[];
   ended: string[];
 }
 
-/** n1 sends a numbered message to n2 each 10 ms, which answers each; both remember how their connections ended. */
+/** A program in which n1 sends a numbered message to n2 every 10 ms and n2 replies. Both record their disconnects. */
 const talker: Program<TalkerState, Sent> = {
   name: "talker",
   messages: { Beat: { family: "append" }, Answer: { family: "append", reply: true } },
@@ -82,7 +82,7 @@ function counts(cluster: Cluster, node: number): number[] {
   return stateOf(cluster, node).heard.map((text) => Number.parseInt(text, 10));
 }
 
-/** Numbers of the messages that a node has handled, before crashes too. */
+/** Returns the numbers of all messages delivered to a node, including those before a crash. */
 function arrivedAt({ kernel: { trace } }: Cluster, node: number): number[] {
   return Array.from({ length: trace.length }, (_, index) => index)
     .filter((index) => trace.kind(index) === EventKind.deliver && trace.node(index) === node)
@@ -94,7 +94,7 @@ const pause: Fault = { do: "pause", nodes: ["n2"], forUs: 75_000 };
 const part: Fault = { do: "partition", groups: [["n1"], ["n2"]], forUs: 75_000 };
 
 describe("a connection", () => {
-  it("to a killed process is closed after the latency, and a new one refused after a round trip", () => {
+  it("to a crashed process closes after the one-way latency, and a new one is refused after a round trip", () => {
     const cluster = run([[35, crash]], 95);
     expect(stateOf(cluster, 0).ended).toEqual([
       "n2 closed at 36",
@@ -106,10 +106,10 @@ describe("a connection", () => {
     expect(counts(cluster, 1)).toEqual([8, 9]);
   });
 
-  it("to a stopped process stays open for as long as silence is borne", () => {
+  it("to a paused process stays open until the connection timeout", () => {
     const cluster = run([[35, pause]], 115);
     expect(stateOf(cluster, 0).ended).toEqual(["n2 silent at 90"]);
-    // What had reached the stopped process is read when it goes on, then it hears that its connection is closed.
+    // When the process resumes, it reads its buffered messages and then sees that the connection is closed.
     expect(stateOf(cluster, 1).heard.slice(3)).toEqual([
       "4 at 110",
       "5 at 110",
@@ -123,7 +123,7 @@ describe("a connection", () => {
     expect(stateOf(cluster, 1).ended).toEqual(["n1 closed at 110"]);
   });
 
-  it("across a partition is as silent, and what was under way on it never arrives", () => {
+  it("across a partition times out, and its in-flight messages are dropped", () => {
     const cluster = run([[35, part]], 200);
     expect(stateOf(cluster, 0).ended).toEqual(["n2 silent at 90"]);
     expect(counts(cluster, 1).slice(0, 5)).toEqual([1, 2, 3, 9, 10]);
@@ -131,14 +131,14 @@ describe("a connection", () => {
     expect(cluster.arrivals[EventKind.dropCut]).toBe(0);
   });
 
-  it("that was given up delivers nothing, however long the partition lasts", () => {
+  it("that has timed out delivers nothing, regardless of how long the partition lasts", () => {
     for (let forMs = 60; forMs <= 240; forMs += 5) {
       const heard = counts(run([[35, { ...part, forUs: forMs * 1000 }]], 500), 1);
       expect(heard.filter((count) => count >= 4 && count <= 8)).toEqual([]);
     }
   });
 
-  it("outlives a shorter partition: all arrives, in order and late", () => {
+  it("survives a short partition, and all messages arrive late but in order", () => {
     const cluster = run([[35, { ...part, forUs: 20_000 }]], 100);
     expect(stateOf(cluster, 0).ended).toEqual([]);
     expect(stateOf(cluster, 1).heard.slice(2, 7)).toEqual([
@@ -156,7 +156,7 @@ describe("retransmission", () => {
   const forward = { from: ["n1"], to: ["n2"] };
   const backward = { from: ["n2"], to: ["n1"] };
 
-  // Message 4 is due at 41 ms. The waits are 20, 40, 80 ms and so on, up to 512 × 20 ms.
+  // Message 4 is due at 41 ms. The retransmission timeouts are 20, 40, 80 ms and so on, up to 512 × 20 ms.
   it.each([
     [10, 61],
     [30, 101],
@@ -178,7 +178,7 @@ describe("retransmission", () => {
         }
   });
 
-  it("waits for a cut of the reverse direction, which drops the acknowledgments", () => {
+  it("continues during a cut of the reverse direction, which drops the acknowledgments", () => {
     const cluster = run([[35, { do: "cut", ...backward, forUs: 30_000 }]], 102, patient);
     expect(stateOf(cluster, 1).heard[3]).toBe("4 at 101");
   });
@@ -188,7 +188,7 @@ describe("retransmission", () => {
     ["only the dropped transmissions", 36, 20, 101],
     ["only the transmission that gets through", 70, 40, 601],
     ["all transmissions", 36, 100, 601],
-  ])("takes the delay of the link as it is then: a slow fault covers %s", (_, fromMs, forMs, atMs) => {
+  ])("uses the link delay at the time of each transmission: a slow-link fault covers %s", (_, fromMs, forMs, atMs) => {
     const slow: Fault = { do: "slow-link", ...forward, factor: 1, addUs: 500_000, forUs: forMs * 1000 };
     const faults: Faults = [
       [35, { do: "cut", ...forward, forUs: 30_000 }],
@@ -210,7 +210,7 @@ describe("retransmission", () => {
     expect(Math.min(...latenciesMs.flat())).toBe(301);
   });
 
-  it("succeeds at the first attempt after a lossy fault has ended", () => {
+  it("succeeds on the first attempt after a packet-loss fault ends", () => {
     const spec = specWith(
       [[35, { do: "packet-loss", ...forward, probability: 0.8, forUs: 100_000 }]],
       300,
@@ -224,14 +224,14 @@ describe("retransmission", () => {
     }
   });
 
-  it("loses each attempt with the probability of the link", () => {
+  it("loses each attempt with the link's loss probability", () => {
     const spec = specWith([], 75, { ...patient, loss: 0.5 });
     const arrivals = Array.from({ length: 1000 }, (_, seed) => {
       const cluster = Cluster.create(spec, `${seed}`, "off");
       cluster.run(Infinity);
       return stateOf(cluster, 1).heard[0];
     });
-    // Geometric distribution, within ±0.05: at least three standard errors.
+    // The attempts follow a geometric distribution. The tolerance of ±0.05 is at least three standard errors.
     for (const [attempt, atMs] of [11, 31, 71].entries())
       expect(arrivals.filter((text) => text === `1 at ${atMs}`).length / 1000).toBeCloseTo(
         0.5 / 2 ** attempt,
@@ -240,21 +240,21 @@ describe("retransmission", () => {
   });
 });
 
-describe("a message that is meant by a fault", () => {
+describe("a message targeted by a fault", () => {
   const meant = { from: ["n1"], to: ["n2"], sentUs: 30_000 };
 
-  it("is sent again when it is dropped, and those behind it wait", () => {
+  it("is retransmitted if it is dropped, and blocks the messages behind it", () => {
     const cluster = run([[30.5, { do: "drop-message", ...meant }]], 70);
     expect(stateOf(cluster, 1).heard.slice(1, 5)).toEqual(["2 at 21", "3 at 51", "4 at 51", "5 at 51"]);
   });
 
-  it("holds up those behind it when it is delayed", () => {
+  it("blocks the messages behind it if it is delayed", () => {
     const cluster = run([[30.5, { do: "delay-message", ...meant, byUs: 15_000 }]], 70);
     expect(stateOf(cluster, 1).heard.slice(1, 5)).toEqual(["2 at 21", "3 at 46", "4 at 46", "5 at 51"]);
   });
 });
 
-describe("any connection, whatever strikes", () => {
+describe("a connection under random faults", () => {
   const nodes = fc.constantFrom(["n1"], ["n2"]);
   const span = fc.integer({ min: 1_000, max: 120_000 });
   const ends = fc.constantFrom({ from: ["n1"], to: ["n2"] }, { from: ["n2"], to: ["n1"] });
@@ -269,7 +269,7 @@ describe("any connection, whatever strikes", () => {
   );
   const plan = fc.array(fc.tuple(fc.integer({ min: 0, max: 400 }), fault), { maxLength: 6 });
 
-  it("tells an observer of each message twice: when it leaves, and when it arrives or is dropped", () => {
+  it("notifies the observer once when each message is sent and once when it arrives or is dropped", () => {
     fc.assert(
       fc.property(plan, (faults) => {
         let underWay = 0;
@@ -293,7 +293,7 @@ describe("any connection, whatever strikes", () => {
     );
   });
 
-  it("keeps its messages in order, and loses none without a word", () => {
+  it("delivers messages in order and loses none without reporting a disconnect", () => {
     fc.assert(
       fc.property(plan, (faults) => {
         const cluster = run(faults, 500, { latency: distribution("exponential(4ms)") });

@@ -3,14 +3,14 @@ import { Cluster, EventKind } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { chatter, planned, specOf } from "./chatter.ts";
 
-// Above 128 nodes links share their sender's stream, and as long as nothing is wrong with any, one object a sender.
+// Above 128 nodes, all links from a sender use one random stream and, while none of them is faulty, one link object.
 const spec = specOf(chatter, {
   count: 150,
   untilUs: 60_000,
   faults: planned([20_000, { do: "cut", from: ["n1"], to: ["all"], forUs: 20_000 }]),
 });
 
-it("a cut holds among many nodes, from its beginning to its end and for its sender only", () => {
+it("a cut in a large cluster affects only its sender, and only for its duration", () => {
   const cluster = Cluster.create(spec, "1", "full");
   cluster.run(Infinity);
   const { trace } = cluster.kernel;
@@ -30,7 +30,7 @@ it("a cut holds among many nodes, from its beginning to its end and for its send
   expect([heard(0, 20_000), heard(20_000, 40_000), heard(42_000, 60_000)]).toEqual([true, false, true]);
 });
 
-it("many nodes go on from any checkpoint as they were", () => {
+it("a large cluster gives the same fingerprint when resumed from a checkpoint", () => {
   const whole = Cluster.create(spec, "2", "off");
   whole.run(Infinity);
   for (const share of [0.1, 0.45, 0.8]) {

@@ -26,25 +26,25 @@ function kinds(cluster: Cluster): Map<number, number> {
 }
 
 describe("faults", () => {
-  it("delivers everything when none strikes", () => {
+  it("every message is delivered if there are none", () => {
     expect(heard(runWith([]), 1)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
   });
 
-  it("crash: the node hears nothing, forgets, and starts again from its disk", () => {
+  it("crash: the node drops messages, loses its memory and restarts from disk", () => {
     const cluster = runWith([[25_000, { do: "crash", nodes: ["n2"], forUs: 30_000 }]]);
     expect(heard(cluster, 1)).toEqual([6, 7, 8, 9]);
     expect(heard(cluster, 2)).toHaveLength(9);
     expect(kinds(cluster).get(EventKind.dropDown)).toBe(3);
   });
 
-  it("pause: what is due waits and happens at the resume, in order", () => {
+  it("pause: events are deferred and handled in order on resume", () => {
     const cluster = runWith([[25_000, { do: "pause", nodes: ["n2"], forUs: 30_000 }]]);
     const { heard: all } = cluster.nodes[1]!.state as BeatState;
     expect(all.map(([, count]) => count)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
     expect(all.slice(2, 5).map(([, , localUs]) => localUs)).toEqual([55_000, 55_000, 55_000]);
   });
 
-  it("a crash while paused loses what waited, and says so", () => {
+  it("a crash during a pause drops the deferred messages and records the drops", () => {
     const cluster = runWith([
       [25_000, { do: "pause", nodes: ["n2"] }],
       [52_000, { do: "crash", nodes: ["n2"] }],
@@ -52,19 +52,19 @@ describe("faults", () => {
     expect(kinds(cluster).get(EventKind.dropDown)).toBe(7);
   });
 
-  it("partition: nothing crosses until it heals, not even what was sent across it", () => {
+  it("partition: drops messages until it heals, including those in flight", () => {
     const cluster = runWith([[20_500, { do: "partition", groups: [["n1"], ["n2"]], forUs: 20_000 }]]);
     expect(heard(cluster, 1)).toEqual([1, 5, 6, 7, 8, 9]);
     expect(heard(cluster, 2)).toHaveLength(9);
     expect(kinds(cluster).get(EventKind.dropCut)).toBe(3);
   });
 
-  it("cut: one direction only", () => {
+  it("cut: affects one direction only", () => {
     const cluster = runWith([[0, { do: "cut", from: ["n2"], to: ["n1"] }]]);
     expect(heard(cluster, 1)).toHaveLength(9);
   });
 
-  it("isolate, bridge and majority ring leave the links they should", () => {
+  it("isolate, bridge and majority-ring leave the expected links open", () => {
     const passes = (fault: Fault): string => {
       const spec = specOf(beat, { faults: planned([0, fault]), count: 5, untilUs: 5_000, network: still });
       const cluster = Cluster.create(spec, "1", "off");
@@ -81,7 +81,7 @@ describe("faults", () => {
     expect(passes({ do: "partition", groups: "majority-ring" })).toBe(".x..x x.x.. .x.x. ..x.x x..x.");
   });
 
-  it("slow, lossy, duplicate and reorder do what they say to one link", () => {
+  it("slow-link, packet-loss, duplicate and reorder apply to a single link", () => {
     const on = { from: ["n1"], to: ["n2"] };
     expect(heard(runWith([[0, { do: "packet-loss", ...on, probability: 1 }]]), 1)).toEqual([]);
     expect(heard(runWith([[0, { do: "duplicate", ...on, probability: 1 }]]), 1)).toHaveLength(18);
@@ -97,7 +97,7 @@ describe("faults", () => {
     expect(order).not.toEqual(order.slice().sort((a, b) => a - b));
   });
 
-  it("a link in order never lets a message overtake another", () => {
+  it("a FIFO link never reorders messages", () => {
     const network = {
       defaults: link({ latency: distribution("exponential(30ms)"), fifo: true }),
       overrides: [],
@@ -107,7 +107,7 @@ describe("faults", () => {
     expect(order).toEqual(order.slice().sort((a, b) => a - b));
   });
 
-  it("a bandwidth makes messages queue for the wire, and a full buffer drops them", () => {
+  it("limited bandwidth queues messages, and a full buffer drops them", () => {
     const network = {
       defaults: link({ latency: distribution("1ms"), bandwidth: 0.005, bufferBytes: 300 }),
       overrides: [],
@@ -118,7 +118,7 @@ describe("faults", () => {
     expect(kinds(cluster).get(EventKind.dropOverflow)).toBeGreaterThan(0);
   });
 
-  it("clocks: a step shows at once, a drift changes the rate of clock and timers", () => {
+  it("clock-step applies immediately, and clock-drift changes the rate of the clock and timers", () => {
     const stepped = runWith([[25_000, { do: "clock-step", nodes: ["n2"], byUs: 1_000_000 }]]);
     expect((stepped.nodes[1]!.state as BeatState).ticks.slice(1, 3)).toEqual([20_000, 1_030_000]);
     const fast = runWith([[0, { do: "clock-drift", nodes: ["n2"], ppm: 1_000_000 }]]);
@@ -127,7 +127,7 @@ describe("faults", () => {
     expect(ticks.slice(0, 2)).toEqual([20_000, 30_000]);
   });
 
-  it("pause: a message that arrives at the instant of the resume does not overtake those that waited", () => {
+  it("pause: a message that arrives at the instant of the resume does not overtake deferred messages", () => {
     const cluster = runWith([
       [25_000, { do: "pause", nodes: ["n2"] }],
       [51_000, { do: "resume", nodes: ["n2"] }],
@@ -135,18 +135,18 @@ describe("faults", () => {
     expect(heard(cluster, 1)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
   });
 
-  it("slow-node: each event takes its processor that long, one after the other", () => {
+  it("slow-node: events are handled serially, each with the given CPU cost", () => {
     const cluster = runWith([[0, { do: "slow-node", nodes: ["n2"], costUs: 3_000, factor: 1 }]]);
     const { heard: all } = cluster.nodes[1]!.state as BeatState;
     expect(all[0]).toEqual([0, 1, 16_000]);
   });
 
-  it("a word such as leader means the node that has the role then", () => {
+  it("a role such as leader selects the node that has the role when the fault starts", () => {
     const cluster = runWith([[55_000, { do: "crash", nodes: ["leader"] }]]);
     expect(cluster.nodes.map((node) => node.status)).toEqual(["down", "up", "up"]);
   });
 
-  it("notes each fault's span, so that a timeline can draw it", () => {
+  it("the start and end of each fault are annotated for the timeline", () => {
     const cluster = runWith([[25_000, { do: "crash", nodes: ["leader"], forUs: 10_000 }]]);
     const notes = cluster.notes.chunks.flat().filter((note) => note.kind.startsWith("fault"));
     expect(notes.map((note) => [note.kind, note.timeUs, note.text])).toEqual([
@@ -156,7 +156,7 @@ describe("faults", () => {
   });
 });
 
-/** A node that writes a number every 10 ms and syncs every other time. */
+/** A program that appends a number every 10 ms and syncs after every second write. */
 const writer: Program<{ next: number; found: number[] }, never> = {
   name: "writer",
   messages: {},
@@ -186,12 +186,12 @@ describe("disk", () => {
   };
   const crash: Fault = { do: "crash", nodes: ["n1"], forUs: 5_000 };
 
-  it("keeps what was synced and nothing else", () => {
+  it("keeps only synced writes after a crash", () => {
     expect(after([[55_000, crash]])).toEqual([1, 2, 3, 4]);
     expect(after([[40_500, crash]])).toEqual([1, 2]);
   });
 
-  it("stall: syncs complete only after it", () => {
+  it("disk-stall: fsyncs complete only after the stall", () => {
     expect(
       after([
         [15_000, { do: "disk-stall", nodes: ["n1"], forUs: 60_000 }],
@@ -206,7 +206,7 @@ describe("disk", () => {
     ).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
-  it("goes on while its node is paused: a sync that completes meanwhile is durable at once", () => {
+  it("completes an fsync while its node is paused", () => {
     const pause: Fault = { do: "pause", nodes: ["n1"] };
     expect(
       after([
@@ -222,7 +222,7 @@ describe("disk", () => {
     ).toEqual([]);
   });
 
-  it("goes on while its node's processor is busy with something else", () => {
+  it("completes an fsync while its node's CPU is busy", () => {
     const slow: Fault = { do: "slow-node", nodes: ["n1"], costUs: 30_000, factor: 1 };
     expect(
       after([
@@ -232,7 +232,7 @@ describe("disk", () => {
     ).toEqual([1, 2]);
   });
 
-  it("lose: while it lies, what it acknowledged is gone after a crash", () => {
+  it("disk-lose-writes: writes acknowledged during the fault are lost in a crash", () => {
     expect(
       after([
         [35_000, { do: "disk-lose-writes", nodes: ["n1"] }],
@@ -247,7 +247,7 @@ describe("disk", () => {
     ).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
   });
 
-  it("does not find again what it had lost, once it is honest", () => {
+  it("does not recover lost writes after the fault ends", () => {
     expect(
       after([
         [35_000, { do: "disk-lose-writes", nodes: ["n1"], forUs: 80_000 }],
@@ -259,7 +259,7 @@ describe("disk", () => {
 });
 
 describe("a run", () => {
-  it("never handles an event before its cause, nor time backwards", () => {
+  it("handles events in time order and after their causes", () => {
     const cluster = Cluster.create(specOf(chatter), "3", "full");
     cluster.run(Infinity);
     const { trace } = cluster.kernel;
@@ -274,7 +274,7 @@ describe("a run", () => {
     expect(isDrop(EventKind.dropLoss)).toBe(true);
   });
 
-  it("refuses a message that its program did not declare", () => {
+  it("rejects a message that its program did not declare", () => {
     const liar = { ...beat, messages: {} };
     const cluster = Cluster.create(specOf(liar), "1", "off");
     expect(() => cluster.run(Infinity)).toThrow("program beat sends Beat without declaring it");
@@ -294,7 +294,7 @@ describe("overlapping faults", () => {
     forUs,
   });
 
-  it("each ends by itself, and nothing is left when all have ended", () => {
+  it("end independently and leave no effect when all have ended", () => {
     const both = [[10_000, slow(100, 40_000)] as const, [20_000, slow(300, 10_000)] as const];
     expect(slowness(runWith(both, 25_000))).toEqual([400, 4]);
     expect(slowness(runWith(both, 35_000))).toEqual([100, 2]);
@@ -306,7 +306,7 @@ describe("overlapping faults", () => {
     expect(runWith(drifts).nodes[1]!.clock.driftPpm).toBe(0);
   });
 
-  it("a node is down, or paused, until the last that holds it so has ended", () => {
+  it("keep a node down or paused until the last one ends", () => {
     for (const what of ["crash", "pause"] as const) {
       const long: Fault = { do: what, nodes: ["n2"], forUs: 50_000 };
       const short: Fault = { do: what, nodes: ["n2"], forUs: 10_000 };
@@ -317,7 +317,7 @@ describe("overlapping faults", () => {
     }
   });
 
-  it("a restart by hand ends them all", () => {
+  it("all end with an explicit restart", () => {
     const cluster = runWith([
       [10_000, { do: "crash", nodes: ["n2"], forUs: 80_000 }],
       [20_000, { do: "crash", nodes: ["n2"] }],
@@ -327,7 +327,7 @@ describe("overlapping faults", () => {
     expect(cluster.nodes[1]!.outages).toEqual([]);
   });
 
-  it("heal all ends what degrades a node too", () => {
+  it("on a node all end with `heal: all`", () => {
     const cluster = runWith([
       [10_000, { do: "slow-node", nodes: ["n2"], costUs: 100, factor: 1 }],
       [10_000, { do: "disk-lose-writes", nodes: ["n2"] }],
@@ -338,8 +338,8 @@ describe("overlapping faults", () => {
   });
 });
 
-describe("a message's fate", () => {
-  it("is decided when it reaches its node, not when a paused node looks at it", () => {
+describe("message delivery", () => {
+  it("is decided on arrival at a paused node, not when the node resumes", () => {
     const pause: Fault = { do: "pause", nodes: ["n2"], forUs: 60_000 };
     const lost = runWith([
       [5_000, pause],
@@ -358,7 +358,7 @@ describe("a message's fate", () => {
     expect(heard(kept, 1)).toEqual([1, 2, 3]);
   });
 
-  it("a duplicate does not overtake on a link in order, nor is it overtaken", () => {
+  it("preserves order on a FIFO link with duplicates", () => {
     const latency = distribution("exponential(30ms)");
     const network = { defaults: link({ latency, fifo: true, duplicate: 0.5 }), overrides: [] };
     const order = heard(runWith([], 600_000, network), 1);
@@ -366,7 +366,7 @@ describe("a message's fate", () => {
     expect(order).toEqual(order.toSorted((a, b) => a - b));
   });
 
-  it("a duplicate keeps the order of its link and pays for the wire", () => {
+  it("of a duplicate respects the link's order and bandwidth", () => {
     const network = {
       defaults: link({ latency: distribution("1ms"), fifo: true, bandwidth: 0.02, duplicate: 1 }),
       overrides: [],
@@ -378,7 +378,7 @@ describe("a message's fate", () => {
     expect(all[1]![2]).toBe(16_000);
   });
 
-  it("a timer of a fast clock still takes time", () => {
+  it("a timer on a fast clock still advances virtual time", () => {
     const spinner: Program<{ fired: number }, never> = {
       name: "spinner",
       messages: {},
@@ -403,12 +403,12 @@ describe("a message's fate", () => {
   });
 });
 
-describe("a crash drops the messages that wait at the node, however soon it restarts:", () => {
+describe("a crash drops a node's queued messages, even with an immediate restart:", () => {
   // Beat n arrives at 10n + 1 ms.
   const crash: Fault = { do: "crash", nodes: ["n2"], forUs: 1_000 };
   const pause: Fault = { do: "pause", nodes: ["n2"] };
 
-  it("for the CPU", () => {
+  it("waiting for the CPU", () => {
     const busy: Fault = { do: "slow-node", nodes: ["n2"], costUs: 30_000, factor: 1, forUs: 34_500 };
     const cluster = runWith(
       [

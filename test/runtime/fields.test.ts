@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import * as z from "zod";
 import * as fields from "../../src/runtime/program/fields.ts";
 
-/** What a schema makes of a value: the value, or the first issue's words and what is accepted. */
+/** Returns the parsed value or, on failure, the first issue's message, the value found and two accepted values. */
 function read(schema: z.ZodType, value: unknown): unknown {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
@@ -11,7 +11,7 @@ function read(schema: z.ZodType, value: unknown): unknown {
 }
 
 describe("fields", () => {
-  it("read text with a unit into the engine's numbers", () => {
+  it("parse quantities with units into the engine's numbers", () => {
     expect(read(fields.duration, "1.5ms")).toBe(1_500);
     expect(read(fields.signedDuration, "-5ms")).toBe(-5_000);
     expect(read(fields.durationRange, "150ms..300ms")).toEqual([150_000, 300_000]);
@@ -24,7 +24,7 @@ describe("fields", () => {
     expect(read(fields.distribution, "3ms..5ms")).toEqual({ kind: "uniform", lowUs: 3_000, highUs: 5_000 });
   });
 
-  it("say what was found and what is accepted", () => {
+  it("report the value found and examples of accepted values", () => {
     expect(read(fields.duration, 150)).toEqual(["the duration 150 has no unit", "150", ["150ms", "2s"]]);
     expect(read(fields.duration, "-1s")).toEqual(["the duration -1s is negative", '"-1s"', ["150ms", "2s"]]);
     expect(read(fields.durationRange, ["1ms", "2ms"])).toEqual([
@@ -49,7 +49,7 @@ describe("fields", () => {
     ]);
   });
 
-  it("know their defaults as a person would write them, in the JSON Schema too", () => {
+  it("keep defaults in scenario syntax in the JSON Schema", () => {
     const schema = z.strictObject({ heartbeat: fields.duration.prefault("50ms"), loss: fields.probability });
     expect(schema.parse({ loss: 0 })).toEqual({ heartbeat: 50_000, loss: 0 });
     expect(z.toJSONSchema(schema, { io: "input" })).toMatchObject({

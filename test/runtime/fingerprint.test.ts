@@ -19,7 +19,10 @@ const spec = compile(
   "1",
 );
 
-/** Runs two nodes that exchange and record a counter, with the given names for everything. */
+/**
+ * Runs two nodes that exchange and record a counter. `changes` overrides the names and parameters that the program
+ * uses.
+ */
 function run(changes: Partial<typeof USUAL> = {}, level: TraceLevel = "off"): Cluster {
   const names = { ...USUAL, ...changes };
   const program: Program<Record<string, number>> = {
@@ -68,7 +71,7 @@ it("keeps the fingerprint at every trace level", () => {
   ]);
 });
 
-it("changes the fingerprint with the time of events, and with a value in the history", () => {
+it("changes the fingerprint if event times or history values change", () => {
   expect(
     new Set([run(), run({ delayUs: 1_001 }), run({ step: 2 })].map((one) => one.fingerprint())).size,
   ).toBe(3);

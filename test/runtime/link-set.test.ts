@@ -11,7 +11,7 @@ function pairs(from: readonly number[], to: readonly number[]): string[] {
 
 const sorted = (all: Iterable<string>): string[] => [...new Set(all)].sort();
 
-it("links between groups are all pairs of nodes in different groups, overlapping or not", () => {
+it("linksBetween returns all pairs of nodes in different groups, even if the groups overlap", () => {
   fc.assert(
     fc.property(fc.array(nodes, { maxLength: 4 }), (groups) => {
       const naive = groups.flatMap((a, i) => groups.flatMap((b, j) => (i === j ? [] : pairs(a, b))));
@@ -21,7 +21,7 @@ it("links between groups are all pairs of nodes in different groups, overlapping
   );
 });
 
-it("links across are all pairs in one direction", () => {
+it("linksAcross returns all pairs in one direction", () => {
   fc.assert(
     fc.property(nodes, nodes, (from, to) => {
       const links = Array.from(eachLink(linksAcross(from, to, COUNT)), (link) => link.join(">"));
@@ -30,7 +30,7 @@ it("links across are all pairs in one direction", () => {
   );
 });
 
-it("a partition among many keeps a row a side, not one a node", () => {
+it("a large partition stores one row per side, not one per node", () => {
   const half = Array.from({ length: 400 }, (_, index) => index);
   const links = linksBetween([half, half.map((node) => node + 400)], 800);
   expect(new Set(links).size).toBe(2);

@@ -8,7 +8,7 @@ import { tries } from "../thorough.ts";
 
 type Planned = readonly (readonly [number, Fault])[];
 
-/** n1 sends 1, 2, … to n2 and n3 at 10, 20, … ms. */
+/** Runs a cluster in which n1 sends 1, 2, … to n2 and n3 at 10, 20, … ms. */
 function runWith(faults: Planned, changes: Partial<LinkSpec> = {}): Cluster {
   const network = { defaults: link({ latency: distribution("1ms"), ...changes }), overrides: [] };
   const spec = specOf(beat, { faults: planned(...faults), network, count: 3, untilUs: 100_000 });
@@ -17,7 +17,7 @@ function runWith(faults: Planned, changes: Partial<LinkSpec> = {}): Cluster {
   return cluster;
 }
 
-/** What n2 heard and when: `2@21`. */
+/** Returns the messages that a node received, with arrival times in milliseconds, such as `2@21`. */
 function heard(cluster: Cluster, node = 1): string[] {
   return (cluster.nodes[node]!.state as BeatState).heard.map(([, count, us]) => `${count}@${us / 1000}`);
 }
@@ -61,7 +61,7 @@ const delay = (sentUs: number, byUs: number, more: object = {}): Fault => ({
 });
 
 describe("drop-message", () => {
-  it("loses that one message where it would have arrived, and no other", () => {
+  it("drops only the selected message, at its arrival time", () => {
     const cluster = runWith([[20_500, drop(20_000)]]);
     expect(heard(cluster).slice(0, 3)).toEqual(["1@11", "3@31", "4@41"]);
     expect(heard(cluster, 2)).toHaveLength(9);
@@ -83,13 +83,13 @@ describe("drop-message", () => {
     ["went the other way", [20_500, { ...drop(20_000), from: ["n2"], to: ["n1"] }]],
     ["is of another kind", [20_500, drop(20_000, { type: "Boat" })]],
     ["is not the second of its moment", [20_500, drop(20_000, { nth: 2 })]],
-  ] as const)("hits nothing when the message %s, and says so", (_what, [atUs, fault]) => {
+  ] as const)("annotates that nothing matched if the message %s", (_what, [atUs, fault]) => {
     const cluster = runWith([[atUs, fault]]);
     expect(heard(cluster)).toEqual(heard(runWith([])));
     expect(notes(cluster)[0]).toContain("[no such message is in flight]");
   });
 
-  it("can choose the second of several that were sent at once", () => {
+  it("can select the nth of several messages sent at the same time", () => {
     const twice = { duplicate: 1 };
     const both = [0, 1].map((nth) => rows(runWith([[20_500, drop(20_000, { nth: nth + 1 })]], twice)));
     const fates = both.map((all) =>
@@ -102,7 +102,7 @@ describe("drop-message", () => {
     expect(heard(runWith([[20_500, drop(20_000)]], twice)).filter((one) => one.startsWith("2@"))).toEqual([]);
   });
 
-  it("leaves what another cause has condemned to that cause, and what waits for a paused node alone", () => {
+  it("does not affect a message that is already lost or is buffered at a paused node", () => {
     const lost = runWith([[20_500, drop(20_000)]], { loss: 1 });
     expect(lost.arrivals[EventKind.dropFault]).toBe(0);
     expect(notes(lost)[0]).toContain("[Beat]");
@@ -115,7 +115,7 @@ describe("drop-message", () => {
 });
 
 describe("delay-message", () => {
-  it("makes that one message arrive so much later, by the same cause, behind what was sent after it", () => {
+  it("delays only the selected message, preserving its cause and letting later messages overtake it", () => {
     const cluster = runWith([[20_500, delay(20_000, 25_000)]]);
     expect(heard(cluster).slice(0, 5)).toEqual(["1@11", "3@31", "4@41", "2@46", "5@51"]);
     const late = rows(cluster).find(({ timeUs, to }) => timeUs === 46_000 && to === 1);
@@ -123,12 +123,12 @@ describe("delay-message", () => {
     expect(cluster.kernel.trace.timeUs(late!.cause)).toBe(20_000);
   });
 
-  it("keeps its rank among what happens at its new time: it was sent first", () => {
+  it("preserves send order among events at the new arrival time", () => {
     const cluster = runWith([[20_500, delay(20_000, 10_000)]]);
     expect(heard(cluster).slice(1, 3)).toEqual(["2@31", "3@31"]);
   });
 
-  it("adds up, and can be followed by a drop", () => {
+  it("accumulates, and can be followed by a drop", () => {
     const twice = runWith([
       [20_500, delay(20_000, 5_000)],
       [24_000, delay(20_000, 5_000)],
@@ -142,7 +142,7 @@ describe("delay-message", () => {
     expect(rows(dropped).find(({ kind }) => kind === EventKind.dropFault)!.timeUs).toBe(26_000);
   });
 
-  it("does not save a message from a link that is cut when it arrives", () => {
+  it("does not prevent a drop if the link is cut at the new arrival time", () => {
     const cluster = runWith([
       [20_500, delay(20_000, 15_000)],
       [30_000, { do: "cut", from: ["n1"], to: ["n2"], forUs: 10_000 }],
@@ -151,8 +151,8 @@ describe("delay-message", () => {
   });
 });
 
-describe("faults of one message", () => {
-  it("shift nobody's luck: every other message has the delay that it had", () => {
+describe("single-message faults", () => {
+  it("do not disturb the random streams, so all other messages keep their delays", () => {
     const random = { latency: distribution("uniform(1ms, 9ms)"), loss: 0.1, duplicate: 0.1, reorder: 0.2 };
     const arrivals = (faults: Planned): string[] =>
       rows(runWith(faults, random))
@@ -166,7 +166,7 @@ describe("faults of one message", () => {
     }
   });
 
-  it("are named in words that tell them apart", () => {
+  it("have descriptions that identify the message", () => {
     expect(describeFault(drop(2_097_331, { type: "AppendEntries", nth: 2 }))).toBe(
       "drop-message AppendEntries n1 to n2 sent at 2097.331ms no. 2",
     );
@@ -174,7 +174,7 @@ describe("faults of one message", () => {
   });
 });
 
-describe("faults of messages that are on their way", () => {
+describe("faults on in-flight messages", () => {
   interface Flight {
     readonly from: number;
     readonly to: number;
@@ -202,7 +202,7 @@ describe("faults of messages that are on their way", () => {
     overrides: [],
   };
 
-  it("give, from any checkpoint before them, the run that the whole plan gives from the start", () => {
+  it("give the same run from any earlier checkpoint as from the start", () => {
     let hits = 0;
     const property = fc.property(
       strikes,

@@ -26,7 +26,7 @@ describe("targets", () => {
     { do: "partition", groups: [["random"], ["random"]], forUs: 1 },
     { do: "cut", from: ["random"], to: ["random"], forUs: 1 },
     { do: "cut", from: ["random"], to: ["n2"], forUs: 1 },
-  ])("draws distinct nodes for %j", (fault) => {
+  ])("selects distinct nodes for %j", (fault) => {
     const faults = planned(...Array.from({ length: 40 }, (_, i) => [10 * i, fault] as const));
     const cluster = Cluster.create(specOf(beat, { faults, count: 3, untilUs: 500 }), "1", "off");
     cluster.run(Infinity);
@@ -59,7 +59,7 @@ describe("links", () => {
     expect([network.delayUs, network.dropReason]).toEqual([80, 0]);
   });
 
-  it("keeps the latencies of the kinds that an override does not name", () => {
+  it("keeps the latencies of message kinds that an override does not name", () => {
     const latencyByMessage = { A: distribution("7ms"), B: distribution("8ms") };
     const network = networkOf({ latencyByMessage }, { latencyByMessage: { B: distribution("9ms") } });
     const delays = ["A", "B"].map((kind) => (network.route(0, 1, 0, kind, 100), network.delayUs));
@@ -93,7 +93,7 @@ describe("links", () => {
 });
 
 describe("disks", () => {
-  it("does not flush an older value over one that was synced at once", () => {
+  it("does not flush an older value over one that was synced immediately", () => {
     const disk = createDisk();
     for (const value of ["lazy", "immediate"]) {
       issueWrite(disk, { do: "write", cell: "vote", value });
@@ -120,7 +120,7 @@ metrics: [latency p50]`),
   it.each([
     ["1500ms", 1],
     ["2500ms", 0],
-  ])("with a flush at 2s and disk-lose from %s, loses %i writes", (at, lost) => {
+  ])("with a flush at 2s and disk-lose-writes from %s, loses %i writes", (at, lost) => {
     expect(
       metricsOf(`cluster: { nodes: 1, program: raft, disk: { fsyncLatency: 1ms, flushInterval: 1s }, options: { initialLeader: n1 } }
 workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
@@ -132,7 +132,7 @@ metrics: [discarded-writes]`),
 });
 
 describe("faults that overlap on one node", () => {
-  /** One write is sent at 1 s, and each message takes 1 ms. */
+  /** Runs a single write, sent at 1 s, with 1 ms network latency. */
   const once = (faults: string, system: string) =>
     run(`network: { latency: 1ms }
 services: { s: ${system} }
@@ -167,7 +167,7 @@ run: { until: 8s }`);
     expect([metrics["latency max"], missedFaults]).toEqual([latencyMs, []]);
   });
 
-  it("does not report a disk-lose whose writes are lost during a later one", () => {
+  it("does not report disk-lose-writes as skipped if its writes are lost during a later one", () => {
     const faults =
       "{ at: 0.5s, disk-lose-writes: s, for: 2s }, { at: 2s, disk-lose-writes: s }, { at: 3s, crash: s, for: 1s }";
     expect(once(faults, STORE).missedFaults).toEqual([]);
@@ -208,7 +208,7 @@ metrics: [goodput]`),
     ).toEqual([0]);
   });
 
-  it("reports a repeated fault whose drawn time is after `until`", () => {
+  it("reports a repeated fault whose sampled time is after `until`", () => {
     const { missedFaults } = run(`services: { s: {} }
 clients: { users: { calls: s, rate: 10/s } }
 faults: [{ at: 1s..2s, every: 100ms, until: 1001ms, crash: s }]

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createRun } from "../../src/scenario/index.ts";
 import { openText } from "../experiments/model-check/open-text.ts";
 
-/** Messages of the ring that have arrived, and the faults that met nothing. */
+/** Runs the ping ring with manual scheduling. Returns the numbers of delivered messages and skipped faults. */
 function pass(faults: string): { readonly arrived: number; readonly missed: number } {
   const run = createRun(
     openText(`cluster: { program: ping }
@@ -15,18 +15,18 @@ run: { until: 1s, scheduling: manual }`),
   return { arrived: run.cluster.arrivals[2]!, missed: run.result().missedFaults.length };
 }
 
-it("lets nothing happen in a planned order that no fault says", () => {
+it("handles no event under manual scheduling unless a fault triggers it", () => {
   expect(pass("[]")).toEqual({ arrived: 0, missed: 0 });
   expect(pass("[{ at: 1ms, fire-timer: n1, timer: pass-on }]")).toEqual({ arrived: 0, missed: 0 });
 });
 
-it("has a timer fire and a message arrive when they are told to", () => {
+it("fires a timer and delivers a message on request", () => {
   const steps = "{ at: 1ms, fire-timer: n1, timer: pass-on }, { at: 2ms, deliver: [n1, n2] }";
   expect(pass(`[${steps}]`)).toEqual({ arrived: 1, missed: 0 });
   expect(pass(`[${steps}, { at: 3ms, deliver: [n1, n2] }]`)).toEqual({ arrived: 1, missed: 1 });
 });
 
-it("has a copy arrive as often as it is told to", () => {
+it("delivers a copy of a message each time one is requested", () => {
   const copy = "deliver: [n1, n2], type: Ping, copy: true";
   const steps = `{ at: 1ms, fire-timer: n1, timer: pass-on }, { at: 2ms, ${copy} }, { at: 3ms, ${copy} }`;
   expect(pass(`[${steps}]`)).toEqual({ arrived: 2, missed: 0 });

@@ -10,7 +10,7 @@ function nodeOf(name: string, program: string, options: unknown = {}): NodeSpec 
   return { name, kind: "replica", program: entry.program, options: entry.options.parse(options) };
 }
 
-/** A store of three nodes beside two services, one of which is called, with all the store's invariants on. */
+/** Runs a three-node store with all its invariants, alongside two services of which only one receives requests. */
 function run(store: string): Cluster {
   const nodes: NodeSpec[] = [
     nodeOf("s1", "service", { serviceTime: "1ms" }),
@@ -30,7 +30,7 @@ function run(store: string): Cluster {
   return cluster;
 }
 
-it.each(["raft", "multi-paxos"])("%s counts and watches its own nodes only", (store) => {
+it.each(["raft", "multi-paxos"])("%s counts and checks only its own nodes", (store) => {
   const cluster = run(store);
   const roles = cluster.nodes.slice(2, 5).map(({ program, state }) => program.roleOf!(state).role);
   expect(roles.filter((role) => role === "leader")).toHaveLength(1);

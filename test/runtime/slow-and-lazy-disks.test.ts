@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { open, resultOf } from "../scenario/open.ts";
 
-it("a slow disk's syncs take longer for a while, and nothing else does", () => {
+it("disk-slow increases only the fsync latency, and only for its duration", () => {
   const source = `lightcone: 2
 title: T
 cluster: { nodes: 1, program: single-node, disk: { fsyncLatency: 2ms } }
@@ -25,7 +25,7 @@ checks: [raft/vote-durability, raft/election-safety]
 metrics: [discarded-writes, discarded-writes to 2300ms, writes-ok]
 `;
 
-it("a disk that is written out every so often loses what it acknowledged since, and keeps votes", () => {
+it("a disk with a flush interval loses writes acknowledged since the last flush, but keeps votes", () => {
   const { metrics, verdict } = resultOf(open(POWER.replace("FLUSH", "900ms")));
   expect(metrics["discarded-writes"]).toBeGreaterThan(2);
   expect(metrics["discarded-writes"]).toBeLessThan(metrics["writes-ok"]! / 2);
@@ -33,7 +33,7 @@ it("a disk that is written out every so often loses what it acknowledged since, 
   expect(verdict).toBe("valid");
 });
 
-it("loses all when power fails before it is written out, and nothing when each sync is real", () => {
+it("loses all writes if power fails before the first flush, and none without a flush interval", () => {
   const never = resultOf(open(POWER.replace("FLUSH", "1min"))).metrics;
   expect(never["discarded-writes"]).toBe(never["writes-ok"]);
   expect(resultOf(open(POWER.replace(", flushInterval: FLUSH", ""))).metrics["discarded-writes"]).toBe(0);
@@ -61,7 +61,7 @@ it.each([
   ["500ms", "2200ms", 0],
   ["1200ms", "2200ms", 1],
   ["1200ms", "2400ms", 0],
-])("keeps the flush schedule after `disk-lose` for %s, with a crash at %s", (span, crashAt, lost) => {
+])("keeps the flush schedule after `disk-lose-writes` for %s, with a crash at %s", (span, crashAt, lost) => {
   const source = `lightcone: 2
 title: T
 cluster: { nodes: 1, program: raft, disk: { fsyncLatency: 1ms, flushInterval: 1s }, options: { initialLeader: n1 } }

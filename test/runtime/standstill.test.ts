@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { Cluster, type Program } from "../../src/runtime/index.ts";
 import { specOf } from "./chatter.ts";
 
-/** Sets itself a timer of 0, for ever. */
+/** A program that sets a zero-delay timer forever. */
 const restless: Program<null, never> = {
   name: "restless",
   messages: {},
@@ -17,7 +17,7 @@ const restless: Program<null, never> = {
   describe: () => ({ rows: [] }),
 };
 
-it("a run whose time no longer moves ends with an error that says when", () => {
+it("throws if virtual time stops advancing", () => {
   const cluster = Cluster.create(specOf(restless, { count: 1 }), "1", "off");
   expect(() => cluster.run(Infinity)).toThrow("virtual time is not advancing: 22");
 });

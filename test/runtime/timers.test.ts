@@ -2,7 +2,10 @@ import { expect, it } from "vitest";
 import { Cluster, type Fault, type Program } from "../../src/runtime/index.ts";
 import { planned, specOf } from "./chatter.ts";
 
-/** Arms the timers 0 to 3 of one name for 50 ms from its start, and again after a restart; notes which fire. */
+/**
+ * A program that sets four 50 ms timers with the same name and keys 0 to 3, on start and on restart. It annotates each
+ * timer that fires.
+ */
 const alarms: Program<null, never> = {
   name: "alarms",
   messages: {},
@@ -28,13 +31,13 @@ function fired(...faults: readonly (readonly [number, Fault])[]): (readonly [num
 
 const all = (atUs: number): (readonly [number, string])[] => ["0", "1", "2", "3"].map((key) => [atUs, key]);
 
-it("a crash disarms every timer, with a key or without, and each can be set again", () => {
+it("a crash cancels all timers, keyed or not, and they can be set again", () => {
   expect(fired()).toEqual(all(50_000));
   expect(fired([20_000, { do: "crash", nodes: ["n1"] }])).toEqual([]);
   expect(fired([20_000, { do: "crash", nodes: ["n1"], forUs: 10_000 }])).toEqual(all(80_000));
 });
 
-it("a crash of a paused node disarms those that were due meanwhile, too", () => {
+it("a crash of a paused node also cancels timers that became due during the pause", () => {
   const pause: Fault = { do: "pause", nodes: ["n1"] };
   const crash: Fault = { do: "crash", nodes: ["n1"], forUs: 10_000 };
   expect(fired([20_000, pause], [60_000, crash])).toEqual(all(120_000));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createRun, parseScenario, type RunResult } from "../../src/scenario/index.ts";
 
-/** One client writes three keys in the first second. The consumers, "w", have no store behind them. */
+/** Runs one client that writes three keys in the first second. The consumer "w" has no store behind it. */
 function run(front: string, faults: string, worker = "serviceTime: 5ms", rest = ""): RunResult {
   const text = `lightcone: 2
 title: Test
@@ -76,7 +76,7 @@ describe("acknowledged work without a store behind it", () => {
       );
     });
 
-    it("is pending if its holder is paused", () => {
+    it("is pending if the node that holds it is paused", () => {
       expect(run(front, "{ at: 900ms, pause: q }", "serviceTime: 3s").summary).toMatchObject(pending);
     });
 
@@ -91,7 +91,7 @@ describe("acknowledged work without a store behind it", () => {
     );
   });
 
-  it("is not pending before its delay is over", () => {
+  it("is not pending before its delay has elapsed", () => {
     expect(run(`${QUEUE}, deliveryDelay: 1h`, "").summary).toMatchObject(CLEAN);
     expect(run(cache("1h"), "").summary).toMatchObject(CLEAN);
   });

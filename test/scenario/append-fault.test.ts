@@ -10,7 +10,7 @@ function append(text: string, atUs: number, fault: string): string {
   return added.value;
 }
 
-describe("a fault by hand", () => {
+describe("an interactively added fault", () => {
   it.each([
     ["below the others", `${HEAD}faults:\n  - { at: 1s, crash: n1 } # first\n\n# the end\nseed: 3\n`],
     ["below others in several lines", `${HEAD}faults:\n- at: 1s\n  crash: n1\n  for: 2s\nseed: 3\n`],
@@ -18,7 +18,7 @@ describe("a fault by hand", () => {
     ["where the list is in brackets", `${HEAD}faults: [{ at: 1s, crash: n1 }]\n`],
     ["where the list is empty", `${HEAD}faults: []\n`],
     ["at the very end of the text", `${HEAD}faults:\n  - { at: 1s, crash: n1 }`],
-  ])("is added %s, and nothing else changes", (_where, before) => {
+  ])("is appended %s, with no other change", (_where, before) => {
     const after = append(before, 2_173_001, "cut: [n1, n2]\nfor: 2s");
     const faults = compile(open(after)).faults;
     expect(faults.at(-1)).toEqual({
@@ -30,18 +30,18 @@ describe("a fault by hand", () => {
     expect(after).toContain("# three nodes");
   });
 
-  it("keeps comments and layout where the plan is a list of lines", () => {
+  it("preserves comments and layout in a block sequence", () => {
     const before = `${HEAD}faults:\n  - { at: 1s, crash: n1 } # first\n\n# the end\nseed: 3\n`;
     expect(append(before, 2_000_000, "{ pause: n2 }")).toBe(
       `${HEAD}faults:\n  - { at: 1s, crash: n1 } # first\n  - { at: 2s, pause: n2 }\n\n# the end\nseed: 3\n`,
     );
   });
 
-  it("takes its time from the playhead, whatever it says itself", () => {
+  it("uses the playhead time instead of its own `at`", () => {
     expect(append(HEAD, 5_000, "{ at: 9s, heal: all }")).toContain("{ at: 5ms, heal: all }");
   });
 
-  it.each([["crash: [n1"], ["- crash: n1"], [""], ["crash"]])("refuses %j", (fault) => {
+  it.each([["crash: [n1"], ["- crash: n1"], [""], ["crash"]])("rejects %j", (fault) => {
     const added = appendFault(HEAD, "f.yaml", 1, fault);
     expect(added.ok).toBe(false);
     if (!added.ok) expect(added.error[0]!.file).toBe("the fault");

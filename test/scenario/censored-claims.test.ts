@@ -26,7 +26,7 @@ describe.each([undefined, "least"] as const)("record: %s", (record) => {
     return result;
   }
 
-  it("does not confirm a limit on a part of the latency while requests wait for a paused service", () => {
+  it("does not confirm a bound on a latency component while requests wait for a paused service", () => {
     const { claims } = expectVerdicts(service("20/s", "", "{ at: 10s, pause: s1 }"), {
       "metric(queue-time) < 50ms": "unknown",
       "metric(store-time) < 50ms": "unknown",
@@ -38,8 +38,9 @@ describe.each([undefined, "least"] as const)("record: %s", (record) => {
     expect(claims[0]!.found).toContain("the requests in flight at the end can raise it without limit");
   });
 
-  it("does not take the age of a backlog for its final latency", () => {
-    // At twice the capacity, a request that starts at t takes t: the final mean is 15 s, and that of the completed half is 7.5 s.
+  it("does not mistake the age of a backlog for its final latency", () => {
+    // At twice the capacity, a request that starts at time t has latency t. The final mean is 15 s, and the mean of the
+    // completed half is 7.5 s.
     expectVerdicts(service("200/s", "", ""), {
       "metric(latency mean) < 10s": "unknown",
       "not (metric(latency mean) >= 10s)": "unknown",
@@ -50,14 +51,14 @@ describe.each([undefined, "least"] as const)("record: %s", (record) => {
     });
   });
 
-  it("decides latencies in a healthy run", () => {
+  it("decides latency claims in a healthy run", () => {
     expectVerdicts(service("50/s", "", ""), {
       "metric(latency mean) < 100ms and metric(latency max) < 1s": "valid",
       "metric(queue-time) < 100ms and metric(backoff-time) == 0ms": "valid",
     });
   });
 
-  it("does not confirm a limit on a message age that is still rising", () => {
+  it("does not confirm a bound on a message age that is still rising", () => {
     const queue = (fault: string): string => `
 services: { q: { program: queue, consumer: w }, w: { serviceTime: 10ms } }
 clients: { users: { calls: q, rate: 20/s, mix: { write: 1 } } }
@@ -73,7 +74,7 @@ run: { until: 30s }`;
   });
 
   it.each([false, true])(
-    "bounds a time until an event that did not happen, in a search: %s",
+    "bounds the time until an event that did not happen (search objective: %s)",
     (isObjective) => {
       expectVerdicts(
         CRASH,

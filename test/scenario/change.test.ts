@@ -3,7 +3,10 @@ import { valuesOf } from "../../src/base/index.ts";
 import { parseScenario } from "../../src/scenario/index.ts";
 import { runOf } from "../services/answers-of.ts";
 
-/** Answers in time in each of six spans of ten seconds; the service can do 20 a second. */
+/**
+ * Returns the number of successful requests in each of six 10 s intervals. The service's capacity is 20 requests per
+ * second.
+ */
 function served(fault: string, clients = "policy: { timeout: 1s }", rate = "26/s"): number[] {
   const { cluster } = runOf(
     "s: { concurrency: 1, serviceTime: exponential(50ms) }",
@@ -16,8 +19,8 @@ function served(fault: string, clients = "policy: { timeout: 1s }", rate = "26/s
   return spans;
 }
 
-describe("a service that is changed while it runs", () => {
-  it("has no answers in time under overload until its queue is turned round, or shorter, or it has more slots", () => {
+describe("a reconfigured service", () => {
+  it("regains goodput under overload with LIFO, a shorter queue, a queue timeout or more concurrency", () => {
     expect(served("")[4]).toBe(0);
     for (const to of ["queueDiscipline: lifo", "maxInFlight: 4", "queueTimeout: 200ms", "concurrency: 3"]) {
       const spans = served(`{ at: 30s, reconfigure: s, to: { ${to} } }`);
@@ -27,7 +30,7 @@ describe("a service that is changed while it runs", () => {
   });
 });
 
-it("a changed setting survives a restart, and is there after one", () => {
+it("a reconfiguration survives a restart, and applies even if the node is down at the time", () => {
   for (const at of ["5s", "11s"]) {
     const spans = served(
       `{ at: ${at}, reconfigure: s, to: { concurrency: 3 } }, { at: 10s, crash: s, for: 3s }`,
@@ -36,11 +39,11 @@ it("a changed setting survives a restart, and is there after one", () => {
   }
 });
 
-describe("clients whose policy is changed while they run", () => {
+describe("clients with a reconfigured policy", () => {
   const storm = "{ at: 10s, pause: s, for: 3s }";
   const three = "policy: { timeout: 1s, retry: { maxAttempts: 3 }, circuitBreaker: { minCalls: 100000 } }";
 
-  it("end a storm when they ask no more than once", () => {
+  it("end a retry storm by disabling retries or adding a retry budget", () => {
     expect(served(storm, three, "12/s")[5]).toBe(0);
     for (const policy of [
       "{ timeout: 1s }",
@@ -57,7 +60,7 @@ describe("clients whose policy is changed while they run", () => {
   });
 });
 
-it("what cannot be changed is an error with its place", () => {
+it("reports invalid reconfigurations with their line numbers", () => {
   const parsed = parseScenario(
     `lightcone: 2
 title: Wrong changes
@@ -84,7 +87,7 @@ run: { until: 2s }
   ]);
 });
 
-it("does not reject a change because another service has an error", () => {
+it("does not reject a reconfiguration because another service has an error", () => {
   const parsed = parseScenario(
     `lightcone: 2
 title: Typo

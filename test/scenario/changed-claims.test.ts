@@ -51,7 +51,7 @@ it("compares a series of edits with the original scenario", () => {
   expect([after("serviceTime", "20ms"), after("title", "Other"), after("serviceTime", "5ms")]).toEqual([true, true, false]);
 });
 
-it("quotes the condition of an undecided claim, not its text, if the settings have changed", () => {
+it("quotes the condition of an undecided claim, not its description, if the settings have changed", () => {
   const run = createRun(parse([["serviceTime", "1s"]]));
   run.advance();
   const { summary } = run.result();

@@ -3,7 +3,7 @@ import { formatInputError } from "../../src/base/index.ts";
 import { createRun, evaluateRun, parseScenario } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
-/** A leader that answers reads by itself is cut off together with a client: it reads the past. */
+/** A leader that serves reads locally is partitioned together with a client, which then reads a stale value. */
 const STALE = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1, reads: local } }
@@ -24,8 +24,8 @@ function withChecks(checks: string, claims = ""): string {
   return STALE.replace("CHECKS", checks) + claims;
 }
 
-describe("checks by the names of consistency levels", () => {
-  it("are judged with the verdict, why and the witness's entries", () => {
+describe("checks named after consistency levels", () => {
+  it("report a verdict, an explanation and the witness entries", () => {
     const [causal, linearizable] = resultOf(open(withChecks("causal, linearizable"))).checks;
     expect(causal).toMatchObject({ name: "causal", verdict: "valid" });
     expect(linearizable).toMatchObject({
@@ -37,7 +37,7 @@ describe("checks by the names of consistency levels", () => {
     expect(linearizable!.event).toBeGreaterThan(0);
   });
 
-  it("lets a claim ask for a level that is not checked, without the run being bad for it", () => {
+  it("can be used in a claim without being listed or affecting the run's verdict", () => {
     const expected = "check(linearizable) == invalid and check(sequential) == valid";
     const claims = `claims: [{ description: The past is read, expect: ${expected} }]\n`;
     const result = resultOf(open(withChecks("causal", claims)));
@@ -46,13 +46,13 @@ describe("checks by the names of consistency levels", () => {
     expect(result.verdict).toBe("valid");
   });
 
-  it("lets a claim ask for a property of the program that is not checked", () => {
+  it("can be omitted for a program invariant that a claim uses", () => {
     const claims = `claims: [{ description: Logs match, expect: "check(raft/log-matching) == valid" }]\n`;
     const result = resultOf(open(withChecks("causal", claims)));
     expect(result.claims[0]).toMatchObject({ verdict: "valid" });
   });
 
-  it("refuses what is no level of the workload's family, with the nearest that is", () => {
+  it("reject a level that does not apply to the workload, and suggest the nearest name", () => {
     const parsed = parseScenario(withChecks("casual"), "t.yaml");
     expect(!parsed.ok && parsed.error.map(formatInputError).join()).toMatch(
       /unknown check "casual"[^]*"causal"/,
@@ -61,7 +61,7 @@ describe("checks by the names of consistency levels", () => {
     expect(other.ok).toBe(false);
   });
 
-  it("are known from the start, before anything was asked", () => {
+  it("can be evaluated before any operation has run", () => {
     const text = `lightcone: 2
 title: T
 cluster: { program: single-node, nodes: 3 }
@@ -76,7 +76,7 @@ checks: [serializable]
   });
 });
 
-it("a run to which none of its checks applies is not valid", () => {
+it("a run has an unknown verdict if none of its checks is applicable", () => {
   const text = (checks: string): string => `lightcone: 2
 title: Nobody is answered
 cluster: { program: raft, nodes: 1 }
@@ -93,7 +93,7 @@ checks: [${checks}]
 });
 
 describe("a check that expects a violation", () => {
-  it("is as it should be when the violation occurs", () => {
+  it("passes if the violation occurs", () => {
     const result = resultOf(open(withChecks("linearizable: invalid, causal")));
     expect(result.checks).toMatchObject([
       { name: "linearizable", verdict: "invalid", expected: "invalid" },
@@ -102,7 +102,7 @@ describe("a check that expects a violation", () => {
     expect(result.verdict).toBe("valid");
   });
 
-  it("makes the run invalid when the violation does not occur", () => {
+  it("makes the run invalid if the violation does not occur", () => {
     const result = resultOf(open(withChecks("causal: invalid")));
     expect(result.checks).toMatchObject([{ verdict: "valid", expected: "invalid" }]);
     expect(result.verdict).toBe("invalid");
@@ -113,13 +113,13 @@ describe("a check that expects a violation", () => {
     ["raft/*: invalid", '"raft/*" matches several checks: name the one that is violated'],
     ["linearizable: vaild", 'unknown verdict "vaild"'],
     ["linearizable: invalid, linearizable: valid", '"linearizable" is expected to be both valid and invalid'],
-  ])("%s is refused", (checks, problem) => {
+  ])("rejects %s", (checks, problem) => {
     const parsed = parseScenario(withChecks(checks), "t.yaml");
     expect(parsed.ok ? [] : parsed.error.map((error) => error.problem)).toEqual([problem]);
   });
 });
 
-describe("a property that the program promises under a condition", () => {
+describe("a conditional invariant", () => {
   const withOptions = (options: string, checks = "primary-backup/*"): string => `lightcone: 2
 title: T
 cluster: { nodes: 3, program: primary-backup, options: { ${options} } }
@@ -132,7 +132,7 @@ checks: [${checks}]
     ["mode: async, fencing: true", "a write is acknowledged by 1 of 3 replicas, which is not a majority"],
     ["mode: sync, fencing: false", "without fencing an acknowledged write may be discarded"],
     ["mode: sync, unreachable: skip", "a write does not wait for backups that are unreachable"],
-  ])("does not apply with %s", (options, why) => {
+  ])("is not applicable with %s", (options, why) => {
     const result = resultOf(open(withOptions(options)));
     expect(result.checks.at(-1)).toEqual({
       name: "primary-backup/durability",
@@ -142,12 +142,12 @@ checks: [${checks}]
     expect(result.verdict).toBe("valid");
   });
 
-  it("is checked where the condition is met", () => {
+  it("is checked if its condition is met", () => {
     const result = resultOf(open(withOptions("mode: semi-sync, fencing: true")));
     expect(result.checks.map(({ verdict }) => verdict)).toEqual(["valid", "valid", "valid"]);
   });
 
-  it("cannot be violated as expected where it does not apply", () => {
+  it("fails an expected violation if it is not applicable", () => {
     const checks = "primary-backup/durability: invalid";
     expect(resultOf(open(withOptions("mode: async", checks))).verdict).toBe("invalid");
   });

@@ -26,8 +26,8 @@ function judge(set: readonly (readonly [string, string])[]): { own: string[]; el
   };
 }
 
-describe("a claim that names settings", () => {
-  it("judges the run that has them, and no other", () => {
+describe("a claim with settings", () => {
+  it("applies only to the run with those settings", () => {
     expect(judge([])).toEqual({
       own: ["valid: Ten come"],
       elsewhere: ["A hundred come", "One node answers them, too"],
@@ -43,7 +43,7 @@ describe("a claim that names settings", () => {
     expect(judge(both).own).toEqual(["valid: One node answers them, too"]);
   });
 
-  it("names a parameter or a path, with the nearest one when it does not", () => {
+  it("rejects an unknown parameter and suggests the nearest name", () => {
     const wrong = `  - { description: "x", with: { laod: 100/s }, expect: "metric(operations) > 30" }`;
     const parsed = parseScenario(text(wrong), "claims.yaml");
     expect(parsed.ok ? [] : parsed.error).toMatchObject([{ line: 8, column: 25, nearest: "load" }]);

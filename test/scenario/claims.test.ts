@@ -41,7 +41,7 @@ function judge(expression: string): string {
   return evaluateClaim(claim.value, judged).verdict;
 }
 
-describe("claims over a run", () => {
+describe("claims about a run", () => {
   it.each([
     "check(linearizable) == valid",
     'check("linearizable") != invalid',
@@ -75,7 +75,7 @@ describe("claims over a run", () => {
     "1 == 2",
     "outcome(c1, 1) == info",
     "violated(raft/election-safety)",
-  ])("%s is not so", (expression) => {
+  ])("%s is false", (expression) => {
     expect(judge(expression)).toBe("invalid");
   });
 
@@ -93,14 +93,14 @@ describe("claims over a run", () => {
     expect(claim.ok && evaluateClaim(claim.value, judged).failed).toBe(failed);
   });
 
-  it("says what was found", () => {
+  it("reports the observed values", () => {
     const claim = parseClaim("", "metric(operations-ok) == 3 and leader(at=501ms) == n1", known);
     expect(claim.ok && evaluateClaim(claim.value, judged).found).toBe(
       "metric(operations-ok) is 2, leader(at=501ms) is none",
     );
   });
 
-  it("is unknown when what it depends on is", () => {
+  it("is unknown if it depends on an unknown verdict", () => {
     const unknown = {
       view,
       checks: [{ name: "raft/log-matching", verdict: "unknown" as const, why: "no steps left" }],
@@ -117,7 +117,7 @@ describe("claims over a run", () => {
   });
 });
 
-describe("an expression that makes no sense", () => {
+describe("an invalid expression", () => {
   it.each([
     ["", "0: unexpected end of the claim"],
     ["5", "0: a claim must be a condition that is true or false"],
@@ -174,13 +174,13 @@ describe("an expression that makes no sense", () => {
     expect(nearestIn("metric(eletions) == 0")).toBe("elections");
   });
 
-  it("is one about a leader where there are no roles", () => {
+  it("includes leader() for a program without roles", () => {
     const text = `lightcone: 2\ntitle: T\ncluster: { program: quorum }\nrun: { until: 1s }\nclaims: [{ description: a, expect: leader() == none }]\n`;
     const parsed = parseScenario(text, "f.yaml");
     expect(parsed.ok ? [] : parsed.error).toMatchObject([{ line: 5, problem: /role/ }]);
   });
 
-  it("points into the document", () => {
+  it("is reported with its location in the scenario", () => {
     const text = `lightcone: 2\ntitle: T\ncluster: { program: raft }\nrun: { until: 1s }\nclaims:\n  - { description: a, expect: "leaders() == one" }\n  - description: b\n    expect: leader() == n4\n`;
     const parsed = parseScenario(text, "f.yaml");
     const places = parsed.ok

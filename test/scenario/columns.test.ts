@@ -14,7 +14,7 @@ claims:
   - { description: n1 leads, expect: leader() == n2 }
 `;
 
-test("a scenario's table has a column for each metric, check and claim, each with a name of its own", () => {
+test("a scenario's table has a uniquely named column for each metric, check and claim", () => {
   const scenario = open(SOURCE);
   const result = resultOf(scenario);
   const row = columnsOf(scenario).map((column) => [column.kind, column.name, column.valueOf(result)]);

@@ -6,7 +6,7 @@ import { open } from "./open.ts";
 
 const HEAD = "lightcone: 2\ntitle: T\nrun: { until: 10s }\n";
 
-/** The latency of a directed link, µs, after all overrides. */
+/** Returns the latency of a directed link after all overrides, in microseconds. */
 function latencyUs(text: string, from: string, to: string): number | undefined {
   const { nodes, network } = compile(open(HEAD + text));
   const idOf = (name: string): number => nodes.findIndex((node) => node.name === name);
@@ -18,7 +18,7 @@ function latencyUs(text: string, from: string, to: string): number | undefined {
 }
 
 describe("a cluster", () => {
-  it("has replicas first, then clients, each with its options, clock and processor", () => {
+  it("lists replicas before clients, each with its options, clock and CPU cost", () => {
     const spec = compile(
       open(`${HEAD}cluster:
   program: raft
@@ -51,7 +51,7 @@ workload: { clients: 2, thinkTime: 1s, target: b, overrides: { c2: { target: sti
     expect(spec.disk.fsyncLatency).toEqual({ kind: "constant", us: 3_000 });
   });
 
-  it("watches the invariants that its checks name", () => {
+  it("checks the invariants that its checks name", () => {
     const spec = compile(
       open(`${HEAD}cluster: { program: raft }\nchecks: [linearizable, raft/log-matching]\n`),
     );
@@ -61,7 +61,7 @@ workload: { clients: 2, thinkTime: 1s, target: b, overrides: { c2: { target: sti
   it.each([
     ["2", ["n4", "n5"]],
     ["[n2]", ["n2"]],
-  ])("starts with %s down, before anything else of the plan", (down, nodes) => {
+  ])("starts with %s down, before any other fault", (down, nodes) => {
     const { faults } = compile(
       open(
         `${HEAD}cluster: { program: raft, nodes: 5, initiallyDown: ${down} }\nfaults: [{ at: 0, pause: n1 }]\n`,
@@ -97,7 +97,7 @@ network:
     ["n1", "n5", 7_000],
     ["n5", "n1", 1_000],
     ["n1", "n4", 9_000],
-  ])("%s to %s: the last entry that names them wins", (from, to, us) => {
+  ])("%s to %s uses the last matching entry", (from, to, us) => {
     expect(latencyUs(text, from, to)).toBe(us);
   });
 });
@@ -107,7 +107,7 @@ describe("a fault plan", () => {
   const planOf = (text: string, seed: string): readonly PlannedFault[] =>
     compile(open(HEAD + CLUSTER + text), seed).faults;
 
-  it("draws a time once from the seed; what comes later in the plan does not change it", () => {
+  it("samples a fault time from the seed, independently of later faults", () => {
     const one = planOf('faults: [{ at: "uniform(1s, 2s)", crash: n1 }]\n', "7");
     const two = planOf(
       'faults: [{ at: "uniform(1s, 2s)", crash: n1 }, { at: exponential(1s), pause: n2 }]\n',
@@ -119,7 +119,7 @@ describe("a fault plan", () => {
     expect(planOf('faults: [{ at: "uniform(1s, 2s)", crash: n1 }]\n', "8")[0]!.atUs).not.toBe(one[0]!.atUs);
   });
 
-  it("repeats what is to be repeated", () => {
+  it("expands repeated faults", () => {
     const times = planOf(
       "faults: [{ at: 1s, every: 3s, crash: n1 }, { at: 1s, every: 1s, until: 3s, cut: [n1, n2], for: 500ms }]\n",
       "1",
@@ -127,7 +127,7 @@ describe("a fault plan", () => {
     expect(times).toEqual([1, 4, 7, 1, 2]);
   });
 
-  it("reads every form", () => {
+  it("compiles every kind of fault", () => {
     const faults = planOf(
       `faults:
   - { at: 1s, crash: [n1, leader], for: 1s }
@@ -187,12 +187,12 @@ describe("a nemesis", () => {
   const planOf = (settings: string, seed: string): readonly PlannedFault[] =>
     compile(open(`${HEAD}cluster: { program: raft, nodes: 5 }\nnemesis: ${settings}\n`), seed).drawnFaults!;
 
-  it("follows from the seed", () => {
+  it("is determined by the seed", () => {
     expect(planOf("{}", "1")).toEqual(planOf("{}", "1"));
     expect(planOf("{}", "1")).not.toEqual(planOf("{}", "2"));
   });
 
-  it("strikes between its beginning and its end, lets go by then, and leaves a quiet tail", () => {
+  it("starts and ends its faults within its time window, and leaves a quiet period", () => {
     for (const seed of ["1", "2", "3", "4", "5"]) {
       const plan = planOf("{ from: 2s, quietPeriod: 3s, every: exponential(200ms), for: exponential(2s) }", seed);
       const tail = plan.slice(-3);
@@ -210,7 +210,7 @@ describe("a nemesis", () => {
     }
   });
 
-  it.each(NEMESIS_KINDS)("knows %s, on nodes that there are", (kind) => {
+  it.each(NEMESIS_KINDS)("generates %s faults on existing nodes", (kind) => {
     const plan = planOf(`{ kinds: [${kind}], every: 100ms, until: 5s }`, "3").slice(0, -3);
     expect(plan).toHaveLength(49);
     const run = open(
@@ -221,7 +221,7 @@ describe("a nemesis", () => {
     expect(words.every((word) => ["n1", "n2", "n3", "n4", "n5", "leader", "all"].includes(word))).toBe(true);
   });
 
-  it("cuts links between two different nodes, each as likely to be any", () => {
+  it("cuts links between every ordered pair of distinct nodes", () => {
     const cuts = planOf("{ kinds: [cut], every: 5ms, until: 9s }", "4").flatMap(({ fault }) =>
       fault.do === "cut" ? [`${fault.from[0]} ${fault.to[0]}`] : [],
     );
@@ -229,7 +229,7 @@ describe("a nemesis", () => {
     expect(cuts.filter((cut) => cut.slice(0, 2) === cut.slice(3))).toEqual([]);
   });
 
-  it("leaves nobody slow, down, stalled or adrift in the quiet tail, however its faults overlapped", () => {
+  it("leaves all nodes healthy in the quiet period, even if its faults overlapped", () => {
     const kinds = "[crash, pause, isolate, slow-link, slow-node, clock-drift, disk-stall]";
     const nemesis = `{ kinds: ${kinds}, every: exponential(50ms), for: exponential(3s), until: 5s }`;
     const run = createRun(open(`${HEAD}cluster: { program: raft, nodes: 3 }\nnemesis: ${nemesis}\n`));
@@ -241,7 +241,7 @@ describe("a nemesis", () => {
     }
   });
 
-  it("draws halves that are never empty, and every replica on one side or the other", () => {
+  it("partitions all replicas into two nonempty groups", () => {
     for (const { fault } of planOf("{ kinds: [partition], every: 20ms, until: 9s }", "4").slice(0, -3)) {
       const groups = fault.do === "partition" && typeof fault.groups !== "string" ? fault.groups : [];
       expect(groups).toHaveLength(2);

@@ -3,7 +3,10 @@ import { createRun, parseScenario, type CheckResult } from "../../src/scenario/i
 
 const add = (client: string, amount: number): object => ({ at: "1s", client, add: ["x", amount] });
 
-/** What the check says of a counter's replicas; gossip leaves them a while to differ. */
+/**
+ * Returns the result of the convergence check for a replicated counter. The gossip interval lets the replicas diverge
+ * briefly.
+ */
 function convergence(more: Record<string, unknown>, program: object = {}): CheckResult {
   const document = {
     lightcone: 2,
@@ -33,7 +36,7 @@ function convergence(more: Record<string, unknown>, program: object = {}): Check
 }
 
 describe("convergence", () => {
-  it("is valid when all replicas hold the same at the end", () => {
+  it("is valid if all replicas agree at the end", () => {
     const found = convergence({});
     expect(found).toEqual({
       name: "convergence",
@@ -42,13 +45,13 @@ describe("convergence", () => {
     });
   });
 
-  it.each([1, 3])("does not apply to %i replicas without keys", (nodes) => {
+  it.each([1, 3])("is not applicable to %i replicas without keys", (nodes) => {
     const workload = { kind: "counter", clients: 1, script: [{ at: "1s", client: "c1", read: "x" }] };
     const cluster = { program: "multi-leader", nodes, options: { crdt: "g-counter" } };
     expect(convergence({ workload, cluster }).verdict).toBe("inapplicable");
   });
 
-  it("is unknown when the last update is too young, or two replicas are cut off from each other", () => {
+  it("is unknown if the last update is too recent or two replicas are partitioned", () => {
     const young = convergence({ run: { until: "1.01s" } });
     expect(young.verdict).toBe("unknown");
     expect(young.why).toMatch(
@@ -69,7 +72,7 @@ describe("convergence", () => {
     expect(apart.why).toBe("x is 1 at n1 and 2 at n2, but n2 is cut off from n1");
   });
 
-  it("counts from the end of the last fault", () => {
+  it("measures the settling time from the end of the last fault", () => {
     const faults = [
       {
         at: "500ms",
@@ -84,13 +87,13 @@ describe("convergence", () => {
     expect(convergence({ faults, run: { until: "3.5s" } })).toMatchObject({ verdict: "valid" });
   });
 
-  it("is invalid when replicas had a second to agree and did not", () => {
+  it("is invalid if replicas still disagree after a second", () => {
     const found = convergence({}, { bug: "merge-by-sum" });
     expect(found.verdict).toBe("invalid");
     expect(found.why).toMatch(/^x is \d+ at n1 and \d+ at n\d, .*s after the last update or fault$/);
   });
 
-  it("looks at replicas that are up, and knows nothing of one alone", () => {
+  it("compares only replicas that are up, and is unknown if only one is", () => {
     const others = convergence({ faults: [{ at: "500ms", crash: "n3" }] });
     expect(others).toMatchObject({ verdict: "valid", why: "n1, n2 agree on 1 key" });
     const alone = convergence({ faults: [{ at: "2s", crash: ["n2", "n3"] }] });

@@ -25,7 +25,7 @@ describe.each([
   ["idempotency", SERVICE, false],
 ])("`%s`", (option, services, coversCas) => {
   it.each(["write: [x, 1]", "cas: [x, null, 1]", "delete: x", "write: [x, null]"])(
-    "drops the retry of %s, or there is a warning",
+    "deduplicates the retry of %s, or warns that it cannot",
     (operation) => {
       // The cut drops the first response, so the client sends the update twice.
       const text = scenarioText(

@@ -53,7 +53,7 @@ function resultOf(text: string, untilMs: number) {
   return run.result();
 }
 
-it("never withdraws a violation or a loss when the run continues", () => {
+it("never retracts a violation or a loss when the run continues", () => {
   let violations = 0;
   for (let index = 0; index < CASES; index++) {
     const text = generate(STORES[index % STORES.length]!, `${index}`);

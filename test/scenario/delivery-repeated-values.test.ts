@@ -1,4 +1,7 @@
-/** Writes are routed by key and never by value, so a run with repeated values must lose, duplicate and reorder what one with unique values does. */
+/**
+ * Writes are routed by key and never by value, so a run with repeated values must lose, duplicate and reorder the same
+ * writes as a run with unique values.
+ */
 import seedrandom from "seedrandom";
 import { expect, it } from "vitest";
 import { isThorough } from "../thorough.ts";

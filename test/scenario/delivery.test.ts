@@ -4,7 +4,7 @@ import { open, resultOf } from "./open.ts";
 
 const CHECKS = ["at-least-once", "at-most-once", "ordered-delivery"];
 
-/** Verdicts of the three checks, and their reasons. */
+/** Returns the verdict and explanation of each of the three delivery checks. */
 function judged(services: string, clients: string, faults = ""): readonly (readonly [string, string])[] {
   const run = createRun(
     open(`lightcone: 2
@@ -27,8 +27,8 @@ const step = (atMs: number, value: number, key = "k"): string =>
 const people = (...steps: string[]): string =>
   `people: { calls: s, count: [c], script: [${steps.join(", ")}] }`;
 
-describe("the fate of updates behind a queue", () => {
-  it("is good where nothing happens", () => {
+describe("delivery of updates through a queue", () => {
+  it("is valid without faults", () => {
     const found = judged(
       `s: { program: queue, consumer: bank }, ${BANK}`,
       people(step(1000, 1), step(1100, 2)),
@@ -36,7 +36,7 @@ describe("the fate of updates behind a queue", () => {
     expect(found).toEqual(CHECKS.map(() => ["valid", "it holds for bank"]));
   });
 
-  it("is told by name: lost, doubled, in another order", () => {
+  it("is invalid for a lost, duplicated or reordered update, which the explanation names", () => {
     const before = `s: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1s, calls: bank }, ${BANK}`;
     expect(judged(before, people(step(1000, 1)), "{ at: 1500ms, crash: w, for: 1s }")[0]).toEqual([
       "invalid",
@@ -51,7 +51,7 @@ describe("the fate of updates behind a queue", () => {
     expect(found[2]).toEqual(["invalid", "write k 1 (at 1 s) took effect after a later one in bank"]);
   });
 
-  it("does not count a compare-and-set that found another value as an effect", () => {
+  it("does not count a failed compare-and-set as an effect", () => {
     const cas = (atMs: number, from: number, to: number): string =>
       `{ at: ${atMs}ms, client: c, cas: [k, ${from}, ${to}] }`;
     const verdicts = (queue: string, work: string, ...steps: string[]): string[] =>
@@ -59,7 +59,7 @@ describe("the fate of updates behind a queue", () => {
         `s: { program: queue, consumer: w, ${queue} }, w: { replicas: 2, serviceTime: ${work}, calls: bank }, ${BANK}`,
         people(...steps),
       ).map(([verdict]) => verdict);
-    // The comparison fails in all five deliveries, some of which come after the later write.
+    // The comparison fails in all five deliveries, some of which occur after the later write.
     expect(verdicts("maxDeliveries: 5", "100ms", cas(1000, 9, 1), step(1150, 2))).toEqual([
       "valid",
       "valid",
@@ -67,12 +67,12 @@ describe("the fate of updates behind a queue", () => {
     ]);
   });
 
-  it("is open while a message waits somewhere", () => {
+  it("is not violated while a message is still pending", () => {
     const dead = `s: { program: queue, consumer: w }, w: { serviceTime: 100ms, calls: bank }, ${BANK}`;
     expect(judged(dead, people(step(1000, 1)), "{ at: 500ms, crash: w }")[0]![0]).toBe("valid");
   });
 
-  it("is that of the newest value, where a cache writes only that to the store", () => {
+  it("follows the newest value if a write-behind cache coalesces writes", () => {
     const cache = `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK}`;
     const steps = people(step(1000, 1), step(1100, 2), step(1200, 3));
     expect(judged(cache, steps)[0]).toEqual(["valid", "it holds for bank"]);
@@ -90,7 +90,7 @@ describe("the fate of updates behind a queue", () => {
     ).toEqual(CHECKS.map(() => "valid"));
   });
 
-  it("is judged for each system that clients call, although both lead to one store", () => {
+  it("is checked separately for each entry point, even if both lead to one store", () => {
     const both = `s: { program: queue, consumer: bank }, db: { nodes: 1, program: single-node, options: { cdc: bank } }, ${BANK}`;
     const others = "others: { calls: db, count: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }";
     expect(judged(both, `${people(step(1000, 1))}, ${others}`).map(([verdict]) => verdict)).toEqual(
@@ -323,7 +323,7 @@ it("counts the writes of a crashed primary as lost if exactly half of the replic
   expect(Object.values(lossesOf(store, faults, "db1", 2).metrics)).toEqual([5, 5, 5]);
 });
 
-it("counts the writes that a failover loses although another replica lags", () => {
+it("counts the writes lost in a failover even though another replica lags", () => {
   const faults = "{ at: 1s, isolate: db5 }, { at: 2050ms, isolate: db1 }, { at: 2550ms, crash: db1 }";
   const { metrics } = lossesOf("program: primary-backup, options: { mode: async }", faults, "db1", 5);
   expect(Object.values(metrics)).toEqual([5, 5, 5]);
@@ -378,7 +378,7 @@ run: { until: 1700ms }`),
   });
 });
 
-it("does not take the last of two equal writes for the coalesced first one", () => {
+it("does not mistake the last of two equal writes for the coalesced first one", () => {
   const [, , inOrder] = judged(
     `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 150ms }, ${BANK}`,
     people(step(1000, 7), step(1050, 1), step(2000, 7)),
@@ -386,7 +386,7 @@ it("does not take the last of two equal writes for the coalesced first one", () 
   expect(inOrder![0]).toBe("valid");
 });
 
-it("does not let a write-behind cache excuse a loss in a store that is not behind it", () => {
+it("does not attribute a loss to a write-behind cache that is not in front of the store", () => {
   const [delivered] = judged(
     `s: { serviceTime: 1ms, calls: [cache, jobs] }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 5s }, ${BANK},
   jobs: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 100ms, calls: audit }, audit: { program: single-node, nodes: 1 }`,
@@ -396,7 +396,7 @@ it("does not let a write-behind cache excuse a loss in a store that is not behin
   expect(delivered).toEqual(["invalid", "write k 1 (at 1 s) lost in audit"]);
 });
 
-it("does not take coalesced writes of one value for a possible loss", () => {
+it("does not mistake coalesced writes of the same value for a possible loss", () => {
   const [delivered] = judged(
     `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK}`,
     people(step(1100, 1), step(1200, 2), step(1300, 1), step(1400, 3)),
@@ -404,7 +404,7 @@ it("does not take coalesced writes of one value for a possible loss", () => {
   expect(delivered![0]).toBe("valid");
 });
 
-it("does not let a deduplicated redelivery excuse the loss of a later write", () => {
+it("does not let a deduplicated redelivery hide the loss of a later write", () => {
   const [delivered] = judged(
     `s: { program: queue, consumer: w, visibilityTimeout: 500ms, durable: false }, w: { replicas: 2, serviceTime: 700ms, calls: db },
   db: { program: single-node, nodes: 1, options: { idempotency: 2s } }`,
@@ -448,7 +448,7 @@ it.each([
   expect(delivered).toEqual(expected);
 });
 
-it("treats a message that is blocked at a full queue as pending, although its sender has given up", () => {
+it("treats a message that is blocked at a full queue as pending, even after its sender has timed out", () => {
   const [delivered] = judged(
     `s: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1ms, concurrency: 9, calls: full },
   full: { program: queue, consumer: bank, maxLength: 1, overflow: block, deliveryDelay: 1h }, ${BANK}`,
@@ -537,7 +537,7 @@ describe("an update that a service holds behind an at-most-once queue", () => {
 });
 
 it.each(["100ms", "1s"])(
-  "finds the write that a client's retry replaces in a cache with a delay of %s",
+  "finds the write that a client's retry replaces in a cache with a flush interval of %s",
   (delay) => {
     const [delivered] = judged(
       `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: ${delay} }, bank: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
@@ -549,7 +549,7 @@ it.each(["100ms", "1s"])(
 );
 
 it("finds an old write that overwrites the replacement of a newer, coalesced write", () => {
-  // The cache receives the writes in the order 3, 2, 1. Write 2 is concurrent with the others, and replaces write 3.
+  // The cache receives the writes in the order 3, 2, 1. Write 2 is concurrent with the others and replaces write 3.
   const [delivered, , inOrder] = judged(
     `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 2s }, ${BANK}`,
     `people: { calls: s, count: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
@@ -561,7 +561,7 @@ it("finds an old write that overwrites the replacement of a newer, coalesced wri
   ]);
 });
 
-it("follows replacements through two caches if the second one also has clients of its own", () => {
+it("follows replacements through two caches if the second one also has its own clients", () => {
   const [delivered] = judged(
     `s: { program: cache, calls: second, writePolicy: write-behind, flushInterval: 500ms }, second: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 5s }, ${BANK}`,
     `${people(step(1000, 1), step(1100, 2), step(2000, 3))},
@@ -570,7 +570,7 @@ it("follows replacements through two caches if the second one also has clients o
   expect(delivered).toEqual(["valid", "it holds for bank"]);
 });
 
-it("finds a write that an older one replaces by way of a concurrent one", () => {
+it("finds a write that an older one replaces through a concurrent one", () => {
   // The cache receives the writes in the order 3, 2, 1, and flushes only the last. Write 2 is concurrent with the others.
   const [delivered] = judged(
     `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 9s }, ${BANK}`,
@@ -602,7 +602,7 @@ it.each([
   expect(once![0]).toBe(verdict);
 });
 
-describe("a request that arrives after a later one of the restarted caller", () => {
+describe("a request that arrives after a later one from the restarted caller", () => {
   const FAULTS =
     "{ at: 990ms, slow-link: [api, db], add: 2s, for: 30ms }, { at: 1050ms, crash: api, for: 100ms }";
   const verdicts = (queue: string, store: string) =>
@@ -639,7 +639,7 @@ run: { until: 20s }`),
     ["has been applied", ""],
     ["is waiting for the disk", ", { at: 2s, disk-stall: db, for: 1500ms }"],
     ["was applied before a restart of the store", ", { at: 2700ms, crash: db, for: 100ms }"],
-  ])("does not use up its idempotency key if the later one %s", (_, fault) => {
+  ])("does not consume its idempotency key if the later one %s", (_, fault) => {
     const [delivered] = judged(
       `s: { program: queue, consumer: api, visibilityTimeout: 5s, prefetch: 9 }, api: { serviceTime: 1ms, calls: db }, db: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
       people(step(1000, 1), step(2500, 2)),
@@ -691,7 +691,7 @@ it.each([
   ["[audit, other]", "invalid"],
   ["[audit, other, bank]", "valid"],
 ])(
-  "excuses a failed compare-and-set only in the stores that the skipped calls of %s write to",
+  "exempts a failed compare-and-set only in the stores that the skipped calls of %s write to",
   (calls, verdict) => {
     const [delivered] = judged(
       `s: { serviceTime: 1ms, calls: [a, b] }, a: { program: queue, consumer: v, delivery: at-most-once }, v: { serviceTime: 1ms, calls: ${calls} },
@@ -761,7 +761,7 @@ it.each([
   );
 });
 
-it("says why `discarded-writes` has no value for a store without a log", () => {
+it("explains why `discarded-writes` has no value for a store without a log", () => {
   const { metrics, whyUnknown } = resultOf(
     open(`lightcone: 2
 title: T

@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import type { Value } from "../../src/history/index.ts";
 import { findDifference } from "../../src/scenario/evaluate/difference.ts";
 
-/** What is told of n1 and n2 that hold these values of x; undefined for nothing. */
+/**
+ * Describes the difference between n1 and n2 if they store these values for x. An undefined value means that the key is
+ * absent.
+ */
 function difference(one: Value | undefined, other: Value | undefined): string | undefined {
   const copies = [one, other].map((value, id) => ({
     id,
@@ -13,7 +16,7 @@ function difference(one: Value | undefined, other: Value | undefined): string | 
   return findDifference(copies);
 }
 
-test("a difference names the key and what two copies hold, of sets an element", () => {
+test("a difference names the key and both values, or a differing element for sets", () => {
   expect(difference(1, 1)).toBeUndefined();
   expect(difference(1, 2)).toBe("x is 1 at n1 and 2 at n2");
   expect(difference(undefined, "a")).toBe('x is nothing at n1 and "a" at n2');

@@ -23,7 +23,7 @@ const write = (client: string, atS: number, value: number | null): string =>
   `{ at: ${atS}s, client: ${client}, write: [k, ${value}] }`;
 
 const QUORUM = "program: quorum, options: { versions: physical }";
-// Client d asks db1 first.
+// Client d tries db1 first.
 const SLOW_CLOCK = "{ at: 0s, clock-step: db1, by: -5s }";
 
 describe.each([QUORUM, "program: multi-leader, options: { clock: physical }"])(
@@ -43,7 +43,7 @@ describe.each([QUORUM, "program: multi-leader, options: { clock: physical }"])(
 );
 
 it("does not count a write as discarded if its retry may have won", () => {
-  // The first attempt loses, and so does its response. The retry gets its timestamp from another node.
+  // The first attempt loses the conflict, and its response is dropped. The retry gets its timestamp from another node.
   const faults = `${SLOW_CLOCK}, { at: 1500ms, cut: [db1, d], for: 2s }`;
   expect(outcome(QUORUM, write("c", 1, 1), write("d", 2, 2), faults)).toContain("may also have taken effect");
 });

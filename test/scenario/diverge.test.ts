@@ -19,7 +19,7 @@ function between(before: string, after: string, seeds: readonly [string, string]
   return divergeUs({ scenario: open(before), seed: seeds[0] }, { scenario: open(after), seed: seeds[1] });
 }
 
-describe("where runs part", () => {
+describe("the divergence time of two runs that differ in", () => {
   const plan = (...entries: string[]): string => `${HEAD}faults: [${entries.join(", ")}]\n`;
   const one = "{ at: 2s, crash: n1 }";
   const two = "{ at: 5s, restart: n1 }";
@@ -59,7 +59,7 @@ describe("where runs part", () => {
     expect(between(after, before)).toBe(us);
   });
 
-  it("another seed", () => {
+  it("the seed", () => {
     expect(between(plan(one), plan(one), ["1", "2"])).toBe(0);
   });
 });
@@ -97,7 +97,7 @@ function edited(
   return [...plan.toSpliced(place, 1), old];
 }
 
-/** Every record before a time, in words. */
+/** Formats every trace record before `untilUs`. */
 function past({ trace }: { readonly trace: Trace }, untilUs: number): string[] {
   const words: string[] = [];
   for (let index = 0; index < trace.length && trace.timeUs(index) < untilUs; index++)
@@ -115,7 +115,7 @@ function past({ trace }: { readonly trace: Trace }, untilUs: number): string[] {
 }
 
 describe("two runs", () => {
-  it("are equal event for event before they may differ, whatever was edited in the plan", () => {
+  it("have identical events before their divergence time, for any edit of the fault plan", () => {
     const nemesis = fc.constantFrom(undefined, {
       every: "exponential(300ms)",
       from: "500ms",

@@ -27,26 +27,26 @@ const remove = (text: string, name: string): string => done(removeNode(text, "f.
 const place = (text: string, name: string, x: number, y: number): string =>
   done(setNodePosition(text, "f.yaml", name, [x, y]));
 
-describe("a node more", () => {
-  it("is counted", () => expect(add(counted)).toBe(counted.replace("3 #", "4 #")));
-  it("is named where the nodes have names", () => {
+describe("adding a node", () => {
+  it("increments the node count", () => expect(add(counted)).toBe(counted.replace("3 #", "4 #")));
+  it("appends a name if the nodes are named", () => {
     const text = doc("cluster: { program: raft, nodes: [n1, n3] }\n");
     expect(open(add(text)).replicas).toEqual(["n1", "n3", "n4"]);
   });
-  it("keeps the comments of a list in lines", () => {
+  it("preserves the comments in a block sequence", () => {
     const text = doc("cluster:\n  nodes:\n    - n1 # the first\n    - n2\n  program: raft\n");
     expect(add(text)).toContain("- n1 # the first\n    - n2\n    - n3\n");
   });
-  it("comes to the usual three where the document does not count", () => {
+  it("starts from the default of three if the scenario has no node count", () => {
     expect(open(add(doc("cluster: { program: raft }\n"))).replicas).toHaveLength(4);
   });
-  it("can be the last node of JSON", () => {
+  it("works on a JSON scenario", () => {
     const json = '{"lightcone":2,"title":"T","cluster":{"nodes":2,"program":"raft"},"run":{"until":"1s"}}';
     expect(open(add(json)).replicas).toHaveLength(3);
   });
 });
 
-describe("a text whose lines end in CR LF", () => {
+describe("a scenario with CRLF line endings", () => {
   const withReturns = (text: string): string => text.replaceAll("\n", "\r\n");
   const lines = doc("cluster:\n  nodes:\n    - n1 # the first\n    - n2\n  program: raft\n");
   it.each<[string, (text: string) => string, string]>([
@@ -54,28 +54,28 @@ describe("a text whose lines end in CR LF", () => {
     ["a node less", (text) => remove(text, "n1"), lines],
     ["a place", (text) => place(text, "n1", 0.5, 0.25), lines],
     ["a place in a view of lines", (text) => place(text, "n1", 0.5, 0.25), `${lines}view:\n  selected: n1\n`],
-  ])("keeps them: %s", (_what, edit, text) => {
+  ])("keeps them after an edit: %s", (_what, edit, text) => {
     expect(edit(withReturns(text))).toBe(withReturns(edit(text)));
   });
 });
 
-describe("a node less", () => {
-  it("is not counted when it was the last", () =>
+describe("removing a node", () => {
+  it("decrements the count if it is the last node", () =>
     expect(remove(counted, "n3")).toBe(counted.replace("3 #", "2 #")));
-  it("leaves names when it was in the middle", () =>
+  it("replaces the count with a list of names if the node is in the middle", () =>
     expect(remove(counted, "n2")).toBe(counted.replace("3 #", "[n1, n3] #")));
-  it("takes what the view said of it along", () => {
+  it("also removes it from the view", () => {
     const text = doc(
       "cluster: { program: raft }\n",
       "view: { selected: n2, positions: { n2: [0, 1], n1: [1, 1] } }\n",
     );
     expect(open(remove(text, "n2")).document.view).toEqual({ positions: { n1: [1, 1] } });
   });
-  it("is refused when it is the only one, or there is none such", () => {
+  it("fails if it is the only node or does not exist", () => {
     expect(removeNode(doc("cluster: { program: raft, nodes: 1 }\n"), "f.yaml", "n1").ok).toBe(false);
     expect(removeNode(counted, "f.yaml", "n9")).toMatchObject({ error: [{ accepted: ["n1", "n2", "n3"] }] });
   });
-  it("is an error where a fault names it, at that fault", () => {
+  it("causes an error at any fault that names it", () => {
     const text = doc("cluster: { program: raft }\n", "faults:\n  - { at: 1ms, crash: n3 }\n");
     const parsed = parseScenario(remove(text, "n3"), "f.yaml");
     expect(parsed).toMatchObject({
@@ -85,10 +85,10 @@ describe("a node less", () => {
   });
 });
 
-describe("where a node stands", () => {
-  it("is the last line of a document without a view", () =>
+describe("a node position", () => {
+  it("is appended as the last line if the scenario has no view", () =>
     expect(place(counted, "n1", 0.25, 0.50049)).toBe(`${counted}view: { positions: { n1: [0.25, 0.5] } }\n`));
-  it("joins what the view says already", () => {
+  it("is merged into an existing view", () => {
     const text = doc("cluster: { program: raft }\n", "view: { selected: n2 } # look here\nseed: 4\n");
     const twice = place(place(text, "n1", 0.1, 2), "n3", 1, 0);
     expect(open(twice).document.view).toEqual({ selected: "n2", positions: { n1: [0.1, 1], n3: [1, 0] } });
@@ -97,12 +97,12 @@ describe("where a node stands", () => {
       "view: { selected: n2 } # look here\nseed: 4\n",
     );
   });
-  it("is refused for a node that there is not", () =>
+  it("is rejected for an unknown node", () =>
     expect(parseScenario(place(counted, "n7", 0, 0), "f.yaml")).toMatchObject({
       ok: false,
       error: [{ problem: 'unknown node "n7"' }],
     }));
-  it("changes nothing of a run", () => {
+  it("does not affect the run", () => {
     const print = (text: string): string => {
       const run = createRun(open(text), {});
       run.advance({});
@@ -113,7 +113,7 @@ describe("where a node stands", () => {
   });
 });
 
-it("every scenario of the gallery stays one when a node is added and placed", () => {
+it("every gallery scenario stays valid after a node is added or positioned", () => {
   const files = readdirSync("scenarios", { recursive: true, encoding: "utf8" }).filter((one) =>
     one.endsWith(".yaml"),
   );
@@ -130,23 +130,23 @@ it("every scenario of the gallery stays one when a node is added and placed", ()
   }
 });
 
-describe("a system of several", () => {
+describe("one of several systems", () => {
   const systems = (store: string): string =>
     doc(
       `services:\n  store: { program: raft, ${store} }\n  spare: { program: raft, nodes: 1 }\nclients:\n  people: { calls: store, rate: 1/s }\n  robots: { calls: spare, rate: 1/s }\n`,
     );
   const addTo = (text: string, system: string): string => done(addNode(text, "f.yaml", system));
-  it("has a node more", () => {
+  it("can gain a node", () => {
     expect(addTo(systems("nodes: 3"), "store")).toBe(systems("nodes: 4"));
     expect(addTo(systems("nodes: [a, b]"), "store")).toBe(systems("nodes: [a, b, store3]"));
     expect(open(addTo(systems("nodes: 3"), "spare")).replicas).toHaveLength(5);
   });
-  it("has a node less", () => {
+  it("can lose a node", () => {
     expect(remove(systems("nodes: 3"), "store3")).toBe(systems("nodes: 2"));
     expect(open(remove(systems("nodes: 3"), "store1")).replicas).toEqual(["store2", "store3", "spare1"]);
     expect(removeNode(systems("nodes: 3"), "f.yaml", "spare1")).toMatchObject({ ok: false });
   });
-  it("is one that the document has", () =>
+  it("must exist in the scenario", () =>
     expect(addNode(systems("nodes: 3"), "f.yaml", "stor")).toMatchObject({
       error: [{ problem: 'there is no system "stor"', accepted: ["store", "spare"] }],
     }));
@@ -154,7 +154,7 @@ describe("a system of several", () => {
 
 const flat = Object.keys(services).filter((name) => services[name]!.isFlat === true && name !== "stream");
 
-it.each(flat)("a %s has a node more, and its own key for it", (program) => {
+it.each(flat)("adds a replica to a %s", (program) => {
   const text = doc(
     `services:\n  s: { program: ${program}${program === "service" ? "" : `, ${program === "queue" ? "consumer" : "calls"}: t`} }\n  t: { concurrency: 2 }\nclients:\n  people: { calls: s, rate: 1/s }\n  others: { calls: t, rate: 1/s }\n`,
   );

@@ -30,8 +30,8 @@ const setAt = (data: Data, [key, ...rest]: readonly string[], value: unknown): D
   [key!]: rest.length === 0 ? value : setAt((data[key!] ?? {}) as Data, rest, value),
 });
 
-describe("a document's text follows its data", () => {
-  it("line by line", () => {
+describe("editing a scenario's data", () => {
+  it("changes only the affected lines", () => {
     expect(edited((data) => setAt(data, ["clients", "people", "rate"], "300/s"))).toBe(
       text.replace("200/s", "300/s"),
     );
@@ -42,7 +42,7 @@ describe("a document's text follows its data", () => {
       text.replace("program: raft }\n", "program: raft }\n  mail: { concurrency: 4 }\n"),
     );
   });
-  it("in lists", () => {
+  it("updates lists in place", () => {
     expect(edited((data) => setAt(data, ["services", "orders", "calls"], ["stock"]))).toBe(
       text.replace("[stock, store]", "[stock]"),
     );
@@ -59,14 +59,14 @@ describe("a document's text follows its data", () => {
       })),
     ).toBe(text.replace("store1", "store2"));
   });
-  it("a renamed key keeps its place and its comment", () => {
+  it("preserves the position and comment of a renamed key", () => {
     const renamed = edited((data) => {
       const { people } = data["clients"] as { readonly people: unknown };
       return { ...data, clients: { visitors: people } };
     });
     expect(renamed).toBe(text.replace("people:", "visitors:"));
   });
-  it("not where that would need another layout", () => {
+  it("fails if it would require a different layout", () => {
     const aliased = text
       .replace("stock: {}", "stock: &a { concurrency: 1 }")
       .replace("{ program: raft }", "*a");
@@ -76,7 +76,7 @@ describe("a document's text follows its data", () => {
   });
 });
 
-it("what cannot be read has no data", () => {
+it("returns empty data for invalid YAML", () => {
   expect(dataOf("a: [")).toEqual({});
   expect(dataOf(text)["title"]).toBe("Shop");
 });

@@ -27,7 +27,7 @@ function problemOf(edited: Edited): string {
   return edited.ok ? `edited: ${edited.value}` : edited.error.map(formatInputError).join("\n");
 }
 
-/** The plan in words. */
+/** Formats each planned fault with its time in seconds. */
 function planOf(text: string): string[] {
   const scenario = open(text);
   return plannedFaults(scenario, scenario.seed).map(
@@ -35,7 +35,7 @@ function planOf(text: string): string[] {
   );
 }
 
-/** The same plan of three in every layout. */
+/** The same three faults in each YAML layout. */
 const LAYOUTS: readonly (readonly [string, string])[] = [
   [
     "a list of lines",
@@ -59,14 +59,14 @@ const LAYOUTS: readonly (readonly [string, string])[] = [
   ],
 ];
 
-describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
+describe.each(LAYOUTS)("a fault plan written as %s", (_name, faults) => {
   const before = HEAD + faults;
 
-  it("is the plan it should be", () => {
+  it("parses to the expected faults", () => {
     expect(planOf(before)).toEqual(["1 crash n1 for 2s", "2 cut n1 to n2", "3 heal all"]);
   });
 
-  it("has each fault moved, and nothing else", () => {
+  it("allows moving each fault without other changes", () => {
     [0, 1, 2].forEach((index) => {
       const after = textOf(moveFault(before, "f", index, 4_173_001));
       expect(planOf(after)).toEqual(
@@ -76,7 +76,7 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
     });
   });
 
-  it("has each fault muted and heard again, and nothing else", () => {
+  it("allows disabling and re-enabling each fault without other changes", () => {
     [0, 1, 2].forEach((index) => {
       const after = textOf(setFaultDisabled(before, "f", index, true));
       expect(planOf(after)).toEqual(planOf(before).with(index, `${planOf(before)[index]!} muted`));
@@ -91,7 +91,7 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
     ["restart: n1", "restart n1"],
     ["partition: [[n1, leader], [rest]]\nfor: 4ms", "partition n1 leader | rest for 4ms"],
     ["{ slow-link: all, factor: 3, add: 2ms, for: 1s }", "slow-link all to all ×3 +2ms for 1s"],
-  ])("has each fault replaced by %s, its time and muting kept", (yaml, words) => {
+  ])("allows replacing each fault with %s, preserving its time and disabled state", (yaml, words) => {
     [0, 1, 2].forEach((index) => {
       const after = textOf(replaceFault(before, "f", index, yaml));
       expect(planOf(after)).toEqual(planOf(before).with(index, `${index + 1} ${words}`));
@@ -102,7 +102,7 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
     });
   });
 
-  it("has each fault removed, down to none, and grows again", () => {
+  it("allows removing every fault and then appending one", () => {
     [0, 1, 2].forEach((index) => {
       const after = textOf(removeFault(before, "f", index));
       expect(planOf(after)).toEqual(planOf(before).toSpliced(index, 1));
@@ -112,7 +112,7 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
     expect(planOf(textOf(appendFault(empty, "f", 5, "crash: n3")))).toEqual(["0.000005 crash n3"]);
   });
 
-  it("has the line ends that it had, each edit being the same as with line feeds alone", () => {
+  it("preserves CRLF line endings in every edit", () => {
     const edits: readonly ((text: string) => Edited)[] = [0, 1, 2].flatMap((index) => [
       (text) => moveFault(text, "f", index, 4_173_001),
       (text) => setFaultDisabled(text, "f", index, true),
@@ -125,7 +125,7 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
       expect(textOf(edit(withReturns(before)))).toBe(withReturns(textOf(edit(before))));
   });
 
-  it("keeps the document around it", () => {
+  it("preserves the surrounding comments", () => {
     const comments = (text: string): string[] => Array.from(text.matchAll(/#.*/g), String);
     const edits: readonly Edited[] = [
       moveFault(before, "f", 1, 1),
@@ -141,10 +141,10 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
   });
 });
 
-describe("a fault that is edited", () => {
+describe("an edited fault", () => {
   const before = `${HEAD}faults:\n  - { at: 1s, crash: n1, for: 2s } # first\n  # below\n  - at: 2s # when\n    cut: [n1, n2] # the link\n    for: 1s # long\nseed: 3\n`;
 
-  it("keeps its comments and the places of its keys", () => {
+  it("keeps its comments and key order", () => {
     expect(textOf(replaceFault(before, "f", 0, "{ for: 2s, pause: n2 }"))).toBe(
       before.replace("crash: n1", "pause: n2"),
     );
@@ -159,7 +159,7 @@ describe("a fault that is edited", () => {
     );
   });
 
-  it("goes where it is an alias, from every layout", () => {
+  it("can be removed from any layout if it is an alias", () => {
     const lines = `${HEAD}faults:\n  - &a { at: 1s, crash: n1 }\n  - *a # again\nseed: 3\n`;
     expect(textOf(removeFault(lines, "f", 1))).toBe(lines.replace("  - *a # again\n", ""));
     const brackets = `${HEAD}faults: [&a { at: 1s, crash: n1 }, *a, { at: 2s, heal: all }]\n`;
@@ -168,16 +168,16 @@ describe("a fault that is edited", () => {
     expect(textOf(removeFault(only, "f", 0))).toContain("faults: []\n");
   });
 
-  it("leaves, when it goes, the comments above it", () => {
+  it("leaves the comments around it in place when it is removed", () => {
     expect(textOf(removeFault(before, "f", 0))).toBe(before.replace(/ {2}- \{.*\n/, ""));
   });
 
-  it("leaves an empty list behind", () => {
+  it("leaves an empty list if it was the only one", () => {
     const one = `${HEAD}faults: # the plan\n  - { at: 1s, crash: n1 } # first\n  # below\nseed: 3\n`;
     expect(textOf(removeFault(one, "f", 0))).toBe(`${HEAD}faults: [] # the plan\n  # below\nseed: 3\n`);
   });
 
-  it("stays JSON in a document that is", () => {
+  it("remains JSON in a JSON scenario", () => {
     const json = JSON.stringify({
       lightcone: 2,
       title: "T",
@@ -201,7 +201,7 @@ describe("a fault that is edited", () => {
     expect(planOf(last)).toEqual([]);
   });
 
-  it("moves the beginning of what repeats", () => {
+  it("moves the first occurrence if it repeats", () => {
     const text = `${HEAD}faults: [{ at: 1s, every: 3s, crash: n1 }]\n`;
     expect(planOf(textOf(moveFault(text, "f", 0, 2_000_000)))).toEqual([
       "2 crash n1",
@@ -210,7 +210,7 @@ describe("a fault that is edited", () => {
     ]);
   });
 
-  it("is refused with its place and a reason, and never throws", () => {
+  it("returns an error with a location and reason instead of throwing", () => {
     const anchored = `${HEAD}faults:\n  - { at: &t 1s, crash: n1 }\n  - { at: *t, crash: n2 }\n`;
     expect(problemOf(moveFault(anchored, "f", 0, 5))).toContain(
       "f:6:5: this fault cannot be edited in place",
@@ -238,8 +238,8 @@ describe("a fault that is edited", () => {
   });
 });
 
-describe("a document that is spoilt", () => {
-  it("is edited or refused, whatever it is", () => {
+describe("a corrupted scenario", () => {
+  it("is edited or rejected, but never causes an exception", () => {
     let count = 0;
     const spoil = fc.record({
       layout: fc.constantFrom(
@@ -272,8 +272,8 @@ describe("a document that is spoilt", () => {
   });
 });
 
-describe("an entry in one line", () => {
-  it("says what was meant, whatever its texts are", () => {
+describe("formatFlowYaml", () => {
+  it("round-trips any JSON value on one line", () => {
     const property = fc.property(fc.jsonValue(), (value) => {
       const text = `[{ at: 1s, key: ${formatFlowYaml(value)} }, 1]`;
       expect(readYaml(text, "f")).toMatchObject({ ok: true, value: { data: [{ at: "1s", key: value }, 1] } });
@@ -286,8 +286,8 @@ describe("an entry in one line", () => {
   });
 });
 
-describe("what a timeline marks", () => {
-  it("is the document's faults with their entries, then what nobody wrote", () => {
+describe("timeline markers", () => {
+  it("list the scenario's faults with their entries, followed by generated faults", () => {
     const scenario = open(`${HEAD.replace("raft", "raft, nodes: 3, initiallyDown: [n3]")}faults:
   - { at: 1s, every: 4s, cut: { from: n1, to: [n2] }, for: 1ms }
   - { at: "uniform(1s, 2s)", crash: leader, disabled: true }
@@ -313,7 +313,7 @@ nemesis: { kinds: [pause-leader], every: 2s, for: 1s, until: 3s }
     ]);
   });
 
-  it("names entries as they stand after settings, each to be put back as it was", () => {
+  it("refer to entries as written, so replacing an entry with its own YAML changes nothing despite overrides", () => {
     const scenario = open(`${HEAD}faults: [{ at: 1s, packet-loss: all, probability: 50% }]\n`, [
       ["faults[0].probability", "10%"],
     ]);

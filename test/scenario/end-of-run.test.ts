@@ -23,7 +23,7 @@ faults: [{ at: ${at}, pause: api }]
 checks: []
 run: { until: 10s }`;
 
-  it("leaves a latency open if requests in flight are older than its bound", () => {
+  it("leaves a latency claim undecided if in-flight requests are older than its bound", () => {
     // About 4% of the requests are in flight, for up to 400 ms. None is overdue.
     const bounds = [
       "p99) < 100ms",
@@ -43,14 +43,14 @@ run: { until: 10s }`;
     );
   });
 
-  it("gives no upper bound for a statistic that overdue requests decide", () => {
+  it("gives no upper bound for a statistic that depends on overdue requests", () => {
     const claims = ["p99) < 1min", "mean) < 1min", "p50) < 100ms", "p99) > 1us"].map(
       (bound) => `metric(latency ${bound}`,
     );
     expect(verdicts(run(paused("8s"), claims, record))).toEqual(["unknown", "unknown", "valid", "valid"]);
   });
 
-  it("leaves the time to detect open while requests hang", () => {
+  it("leaves the time to detect undecided while requests hang", () => {
     const claims = ["metric(time-to-detect 3d) < 1s", "not (metric(time-to-detect 3d) < 1s)"];
     expect(verdicts(run(paused("5s"), claims, record))).toEqual(["unknown", "unknown"]);
   });
@@ -109,7 +109,7 @@ run: { until: 3s }`);
     },
   );
 
-  it("does not say that a permanently slower consumer has recovered", () => {
+  it("does not report a permanently slower consumer as recovered", () => {
     const { summary } = run(`${services}
 clients: { users: { calls: orders, rate: 3/s, mix: { write: 100 } } }
 faults: [{ at: 10s, reconfigure: worker, to: { serviceTime: 40ms } }]
@@ -132,7 +132,7 @@ run: { until: 8s }`);
   expect(whyUnknown?.["time-to-detect 1h"]).toMatch(reason);
 });
 
-it("says that an immediate recovery does not cover the failures during a burst", () => {
+it("notes that an immediate recovery does not cover the failures during a burst", () => {
   const { summary } = run(`
 services: { api: { concurrency: 100, serviceTime: 1ms, rateLimit: { rate: 100/s, algorithm: token-bucket } } }
 clients: { robot: { calls: api, rate: [[0s, 5/s], [2s, 5/s], [2s, 1000/s], [3s, 1000/s], [3s, 5/s]], mix: { read: 100 }, policy: {} } }

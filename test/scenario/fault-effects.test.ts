@@ -7,7 +7,7 @@ import { programs } from "../../src/scenario/programs.ts";
 const SPAN = { for: "300ms" };
 const LINK = ["s1", "all"];
 
-/** At least one example of every kind of fault, aimed at the system `s` or its clients `c`. */
+/** At least one example of every kind of fault, targeting the system `s` or its clients `c`. */
 const FAULTS: readonly Record<string, unknown>[] = [
   { crash: "s", ...SPAN },
   { restart: "s" },
@@ -45,13 +45,13 @@ const FAULTS: readonly Record<string, unknown>[] = [
   { sync: "s" },
 ];
 
-/** Systems for programs that need one to call. */
+/** Callees for programs that must call another system. */
 const CALLEES: Readonly<Record<string, object>> = {
   service: { serviceTime: "1ms" },
   redis: { program: "redis" },
 };
 
-/** A small valid scenario in which `s` runs the program, with clients if it serves any. */
+/** Returns a small valid scenario in which `s` runs the program, with clients if it serves any. */
 function baseOf(program: string): Record<string, unknown> {
   const { options, calls, isFlat, program: facts } = programs[program]!;
   const forms = [
@@ -126,11 +126,11 @@ describe.each(Object.keys(programs))("a fault on %s", (program) => {
     const { behavior, observed, isIdle } = outcomeOf(base)!;
     const wrong = FAULTS.flatMap((fault) => {
       const outcome = outcomeOf({ ...base, faults: [{ at: "613ms", ...fault }] });
-      // An input error is a report. A new seed is not reported if the run has no further random draws.
+      // An input error counts as a report. A reseed is not reported if the run draws no more random numbers.
       if (outcome === undefined || (isIdle && "reseed" in fault)) return [];
       const isChanged = outcome.behavior !== behavior;
       const isReported = outcome.missed.length > 0;
-      // A clock step also changes stored start times of intervals, even if the node never compares them with anything.
+      // A clock step also changes the stored start times of intervals, even if the node never uses them.
       const hasEffect = "clock-step" in fault ? outcome.observed !== observed : isChanged;
       const problems = [
         hasEffect && (isReported || outcome.warnings.length > 0) && "false report",

@@ -15,7 +15,7 @@ function run(text: string): RunResult {
 it.each([
   ["edge", [true, true, true]],
   ["[edge1, edge3]", [true, false, true]],
-])("drains every backend in about: %s", (about, isIdle) => {
+])("drains every backend in the target %s", (about, isIdle) => {
   const { metrics } =
     run(`services: { lb: { program: load-balancer, calls: edge }, edge: { replicas: 3, serviceTime: 1ms } }
 clients: { c: { calls: lb, rate: 50/s } }
@@ -30,7 +30,7 @@ it.each([
   ["raft", "transfer-leadership", "db", "takes one node"],
   ["raft", "transfer-leadership", "db.followers", "takes one node"],
   ["primary-backup", "promote", "db2", 'takes no "target"'],
-])("rejects %s %s about %s", (program, command, about, problem) => {
+])("rejects %s %s with the target %s", (program, command, about, problem) => {
   const scenario = parse(`services: { db: { program: ${program}, nodes: 3 } }
 clients: { c: { calls: db, rate: 1/s } }
 faults: [{ at: 1s, admin: db1, command: ${command}, target: ${about} }]

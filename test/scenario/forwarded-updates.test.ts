@@ -6,7 +6,7 @@ const outbox = (to: string): string => `{ program: single-node, nodes: 1, option
 const DIRECT = `d: ${outbox("v")}, v: ${STORE}`;
 const CUT = "{ at: 1.5s, partition: [[d1], [v1]], for: 10s }";
 
-/** Runs one operation per second, from 1 s on. Each step is a system and what its client does. */
+/** Runs one operation per second, starting at 1 s. Each step is a system and the operation that its client sends. */
 function run(services: string, steps: readonly (readonly [string, string])[], faults = "") {
   const clients = steps.map(
     ([system, operation], index) =>
@@ -43,11 +43,11 @@ describe("the readers of a store behind an outbox", () => {
     ).toEqual(["valid", 0]);
   });
 
-  it("read a stale value while the outbox is cut off", () => {
+  it("read a stale value while the outbox is partitioned", () => {
     expect(outcome(DIRECT, steps, CUT)).toEqual(["invalid", 1]);
   });
 
-  it("read a deleted key while the outbox is cut off", () => {
+  it("read a deleted key while the outbox is partitioned", () => {
     const { metrics } = run(
       DIRECT,
       [
@@ -60,13 +60,13 @@ describe("the readers of a store behind an outbox", () => {
     expect(metrics["resurrected-keys"]).toBe(1);
   });
 
-  it.each(["0.01%", "99.99%"])("cannot be checked if writes are forwarded with a share of %s", (share) => {
+  it.each(["0.01%", "99.99%"])("cannot be checked if writes are forwarded with a probability of %s", (share) => {
     expect(
       outcome(`d: ${outbox("w")}, w: { calls: [{ to: v, probability: ${share} }] }, v: ${STORE}`, steps),
     ).toEqual(["unknown", null]);
   });
 
-  it("cannot be checked if a compare-and-set meets another writer of its key", () => {
+  it("cannot be checked if the key of a compare-and-set has another writer", () => {
     expect(
       outcome(DIRECT, [
         ["d", "write: [x, 1]"],
@@ -77,7 +77,7 @@ describe("the readers of a store behind an outbox", () => {
     ).toEqual(["unknown", null]);
   });
 
-  it("miss a compare-and-set although another key has its own writer", () => {
+  it("are checked for a missed compare-and-set if only a different key has another writer", () => {
     const all = [
       ["d", "write: [x, 1]"],
       ["d", "cas: [x, 1, 2]"],
@@ -100,7 +100,7 @@ describe("two outboxes that publish to one store", () => {
     ).toEqual(["valid", 0]);
   });
 
-  it("lose nothing if it deduplicates a value that both write", () => {
+  it("lose nothing if both write the same value and the store deduplicates", () => {
     const services = `d: ${outbox("v")}, e: ${outbox("v")}, v: { program: single-node, nodes: 1, options: { idempotency: 1h } }`;
     expect(
       run(services, [

@@ -2,20 +2,21 @@ import { expect, test } from "vitest";
 import { metrics, scenarioReference, serializeScenarioSchema } from "../../src/scenario/index.ts";
 
 /**
- * Two files are made from the schema: one for editors, one for people; a third tells the page's engine of metrics that it
- * does not load before a run is over. When the schema or a metric changes on purpose, renew them:
+ * Checks three generated files: the JSON Schema for editors, the format reference, and a table of the metrics that the
+ * web app's engine does not load until a run ends. After an intentional change to the schema or a metric, regenerate
+ * them:
  *
  *     npx vitest run --project unit test/scenario/generated.test.ts -u
  */
-test("public/scenario.schema.json is what the schema says", async () => {
+test("public/scenario.schema.json is up to date", async () => {
   await expect(serializeScenarioSchema()).toMatchFileSnapshot("../../public/scenario.schema.json");
 });
 
-test("docs/scenario-format.md is what the schema says", async () => {
+test("docs/scenario-format.md is up to date", async () => {
   await expect(scenarioReference()).toMatchFileSnapshot("../../docs/scenario-format.md");
 });
 
-test("src/scenario/metrics/known-metrics.ts is what the metrics say", async () => {
+test("src/scenario/metrics/known-metrics.ts is up to date", async () => {
   const groups = new Map<string, string[]>();
   for (const { name, unit, hasWindow, scope, needsHistory, isSampled, hasLevel, readsRecovery } of metrics) {
     const needs = needsHistory

@@ -27,7 +27,9 @@ const READS = "mix: { read: 1 }";
 const SET = "kind: set, elements: 1";
 const RESTART = "faults=[{ at: 100ms, crash: s, for: 50ms }]";
 
-/** A setting, a scenario in which it has no effect, and optionally a further setting with which it has one. */
+/**
+ * Each case is a setting, a scenario in which it has no effect, and any further settings that each give it an effect.
+ */
 const CASES: readonly (readonly [setting: string, scenario: string, ...enablers: string[]])[] = [
   ["services.s.warmUp={ duration: 1s }", scenarioText("s: {}"), RESTART],
   ["services.s.warmUp={ duration: 1s, initialSpeed: 100% }", scenarioText("s: { coldStart: 1ms }")],
@@ -507,7 +509,10 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ],
 ];
 
-/** Whether these act depends on timing, so a run reports them instead of a warning. */
+/**
+ * Settings whose effect depends on timing. The run reports them as untriggered instead of the parser warning about
+ * them.
+ */
 const REPORTED_BY_RUN = /policy\.(deadline|retry\.)|\.(eviction=fifo|queueDiscipline=lifo|maxInFlight=2|queueSize=1|queueTimeout=2ms)/;
 
 function settingOf(text: string): SettingText {
@@ -520,7 +525,7 @@ describe.for(CASES)("%s (%#)", ([text, source, ...enablers]) => {
     const { operations, fingerprint, metrics } = resultOf(
       open(source, [...set, ["metrics", "[latency mean]"]]),
     );
-    // These change only internal events: other timers for the same service time, or cancellations that are ignored.
+    // These change only internal events: different timers for the same service time, or cancellations that are ignored.
     return /warmUp|cores|cancellable|propagateCancellation/.test(text) ? { operations, metrics } : fingerprint;
   };
   const isReported = (set: readonly SettingText[]): boolean => {
@@ -537,7 +542,7 @@ describe.for(CASES)("%s (%#)", ([text, source, ...enablers]) => {
     );
   };
 
-  it("is reported, and does not change the run", () => {
+  it("is reported and does not change the run", () => {
     expect(isReported([setting])).toBe(true);
     expect(outcome([setting])).toEqual(outcome([]));
   });
@@ -576,7 +581,7 @@ it.each<[target: string, to: string, service: string, reported: string | undefin
   ["s", "concurrency: 3", "", undefined],
   ["s", "rateLimit: { rate: 9/s, algorithm: fixed-window, burst: 2 }", "", "rateLimit.burst"],
   ["p", "policy: { timeoutMultipliers: [1, 2] }", "", "policy.timeoutMultipliers"],
-])("checks a change of %s to { %s } with { %s }", (target, to, service, reported) => {
+])("checks reconfiguring %s to { %s } for a service with { %s }", (target, to, service, reported) => {
   const faults = `faults: [{ at: 100ms, reconfigure: ${target}, to: { ${to} } }]`;
   const warnings = warningsOf(open(scenarioText(`s: { ${service} }`, "policy: {}", faults)));
   expect(warnings.map((warning) => warning.split(" has no effect")[0])).toEqual(
@@ -630,7 +635,7 @@ it.each([
   ["algorithm", "s: { program: load-balancer, calls: b, algorithm: random }, b: {}"],
   ["calls", `s: { calls: { to: b, probability: 0 } }, ${BACKEND}`],
 ])(
-  "does not say that `%s` has no effect if it still changes the order of draws or nodes",
+  "does not report `%s` as ineffective if it still changes the order of random numbers or nodes",
   (key, services) => {
     expect(warningsOf(open(scenarioText(services)))).toContainEqual(
       expect.stringContaining(`\`services.s.${key}\` never applies`),
@@ -641,12 +646,12 @@ it.each([
 it.each([
   ["reconfigure: s, to: { rateLimit: 20/s, concurrency: 2 }", "`faults[0].to.rateLimit` never applies"],
   ["load: p, to: 9/s, ramp: 100ms, for: 0s", "`faults[0]` never applies"],
-])("does not say that { %s } has no effect, because it resets state", (fault, expected) => {
+])("does not report { %s } as ineffective, because it resets state", (fault, expected) => {
   const scenario = open(scenarioText("s: { rateLimit: 20/s }", "", `faults: [{ at: 300ms, ${fault} }]`));
   expect(warningsOf(scenario)).toEqual([expect.stringContaining(expected)]);
 });
 
-it("warns that clients lose their identity behind a balancer, unless they name a tenant", () => {
+it("warns that clients lose their identity behind a load balancer unless they set a tenant", () => {
   const services = "s: { program: load-balancer, calls: b }, b: { rateLimit: { rate: 20/s, per: tenant } }";
   expect(warningsOf(open(scenarioText(services)))).toEqual([
     expect.stringContaining('behind "s", clients without `tenant` count as one'),
@@ -666,7 +671,7 @@ it.each([
   ["policy.retry.retryOn=[]", "policy: { retry: {} }", undefined],
   ["policy.propagateCancellation=true", TIMEOUT, "never applies"],
   ["timeout=2s", "deadline: 1s, rate: 5/s", "never applies"],
-])("does not call %s ineffective, because it changes the run", (text, clients, wording) => {
+])("does not report %s as ineffective, because it changes the run", (text, clients, wording) => {
   const service = text.includes("retry") ? "rateLimit: { rate: 50/s }" : "serviceTime: 2s";
   const source = scenarioText(`s: { ${service} }`, clients).replace("600ms", "2s");
   const setting = settingOf(`clients.p.${text}`);
@@ -676,7 +681,7 @@ it.each([
   );
 });
 
-it("does not call `disk.flush` ineffective if a node crashes without restarting", () => {
+it("does not report `disk.flushInterval` as ineffective if a node crashes without restarting", () => {
   const services = `s: { program: queue, consumer: db, disk: { flushInterval: 5s } }, ${DB}`;
   const warnings = (rest: string) => warningsOf(open(scenarioText(services, "mix: { write: 1 }", rest)));
   expect(warnings("")).toEqual([expect.stringContaining("no node crashes")]);
@@ -742,14 +747,14 @@ it.each([
   expect(resultOf(scenario).metrics["requests-retried"] === 0).toBe(isReported);
 });
 
-it("does not call a timer of a single node ineffective if it takes CPU time", () => {
+it("does not report a timer of a single node as ineffective if it takes CPU time", () => {
   const source = scenarioText(
     "s: { program: raft, nodes: 1, cpuPerEvent: 1ms, options: { heartbeatInterval: 2ms } }",
   );
   expect(warningsOf(open(source))).toEqual([expect.stringContaining("heartbeatInterval` never applies")]);
 });
 
-it("warns that a change of the queue discipline disables `newestFirst`", () => {
+it("warns that changing the queue discipline disables `adaptiveLifo`", () => {
   const service = "s: { loadShedding: { algorithm: timeout, adaptiveLifo: true } }";
   const faults =
     "faults: [{ at: 100ms, reconfigure: s, to: { queueDiscipline: fair } }, { at: 200ms, reconfigure: s, to: { queueDiscipline: fifo } }]";
@@ -758,7 +763,7 @@ it("warns that a change of the queue discipline disables `newestFirst`", () => {
   ]);
 });
 
-it("applies `cpu` to a client that it names", () => {
+it("applies `cpuPerEvent` to a client that it names", () => {
   const latencyMs = (cpu: string) =>
     resultOf(
       open(
@@ -776,14 +781,14 @@ it.each([
   ["100/s", "", true],
   ["101/s", "", false],
   ["100/s", ", { at: 100ms, load: p, to: 9/s }", false],
-])("reports a load of %s%s only if it keeps the rate", (rate, other, isReported) => {
+])("reports a load of %s%s only if it leaves the rate unchanged", (rate, other, isReported) => {
   const scenario = open(scenarioText("s: {}", "", `faults: [{ at: 200ms, load: p, to: ${rate} }${other}]`));
   expect(warningsOf(scenario)).toEqual(
     isReported ? [expect.stringContaining("already have this `rate`")] : [],
   );
 });
 
-it("does not report a retry schedule that updates follow after a conflict", () => {
+it("does not report a retry schedule that updates use after a conflict", () => {
   const policy = "policy: { deadline: 50ms, retry: { initialBackoff: 60ms, jitter: 100% } }";
   const [updates, writes] = ["update", "write"].map((f) =>
     warningsOf(open(scenarioText(store("single-node"), `${policy}, mix: { ${f}: 1 }`))),
@@ -791,7 +796,7 @@ it("does not report a retry schedule that updates follow after a conflict", () =
   expect([updates, writes]).toEqual([[], [expect.stringContaining("before the first retry")]]);
 });
 
-it("runs a Spanner node without peers identically for every `inquiry`", () => {
+it("runs a Spanner node without peers identically for every `retransmitInterval`", () => {
   const [short, long] = ["1ms", "1s"].map(
     (inquiry) =>
       resultOf(
@@ -805,7 +810,7 @@ it("runs a Spanner node without peers identically for every `inquiry`", () => {
   expect(short).toBe(long);
 });
 
-it("warns if a stream leaves some slots unused", () => {
+it("warns if a stream cannot use all of its consumer's concurrency", () => {
   const warnings = (slots: number): readonly string[] =>
     warningsOf(
       open(
@@ -819,7 +824,7 @@ it("warns if a stream leaves some slots unused", () => {
   expect(warnings(7)).toEqual([expect.stringMatching(/^`services.b.concurrency` is 7, .* at most 6 /)]);
 });
 
-it("warns if `prefetch` leaves some slots unused", () => {
+it("warns if `prefetch` is below the consumer's concurrency", () => {
   const warnings = (slots: number): readonly string[] =>
     warningsOf(
       open(
@@ -851,7 +856,7 @@ it("warns about `retryAfter` only if no rate limit is behind the call", () => {
   expect(warnings("rateLimit: 5/s")).toEqual([]);
 });
 
-it("does not list an `until` that the run passes after its last event", () => {
+it("does not list an `until` that falls after the run's last event but before its end", () => {
   const scenario = open(
     scenarioText("s: { serviceTime: 1ms }", "count: 1, rate: 4/s, arrivals: constant, until: 590ms"),
   );

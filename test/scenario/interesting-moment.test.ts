@@ -16,13 +16,13 @@ ${more}`;
 
 const crash = "faults: [{ at: 2s, crash: leader }]\n";
 
-it("of a time to the next leader is when it was there", () => {
+it("the key event for time-to-leader is the election of the new leader", () => {
   const { atUs } = momentOf(crash, "time-to-leader");
   expect(atUs).toBeGreaterThan(2_000_000);
   expect(atUs).toBeLessThan(3_000_000);
 });
 
-it("of a latency is the end of the slowest operation, of a rate the first fault, without faults the start", () => {
+it("the key event is the slowest operation's end for a latency, and the first fault or the start for a rate", () => {
   const workload = "workload: { clients: 1, rate: 20/s }\n";
   const { atUs } = momentOf(crash + workload, "latency max");
   expect(atUs).toBeGreaterThan(2_000_000);
@@ -30,7 +30,7 @@ it("of a latency is the end of the slowest operation, of a rate the first fault,
   expect(momentOf(workload, "goodput")).toEqual({ atUs: 0 });
 });
 
-it("is the first violation wherever there is one", () => {
+it("the key event is the first violation if there is one", () => {
   const file = "scenarios/known-bad/skip-log-check.yaml";
   const parsed = parseScenario(readFileSync(file, "utf8"), file);
   if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
@@ -39,7 +39,7 @@ it("is the first violation wherever there is one", () => {
   const events = run.result().checks.flatMap(({ verdict, event }) => (verdict === "invalid" ? [event!] : []));
   const { atUs, event } = findKeyEvent(parsed.value, "1", "operations-ok");
   expect(event).toBe(Math.min(...events));
-  // n5 is back at 1.001 s, and n1's write is read at 1.5 s.
+  // n5 rejoins at 1.001 s, and n1's write is read at 1.5 s.
   expect(atUs).toBeGreaterThan(1_001_000);
   expect(atUs).toBeLessThan(1_500_000);
 });

@@ -11,7 +11,10 @@ type Schema = ReturnType<typeof scenarioJsonSchema> & {
   readonly propertyNames?: Schema;
 };
 
-/** Whether a value satisfies a schema: the part of JSON Schema that ours uses, as an editor would apply it. */
+/**
+ * Returns whether a value satisfies a schema, as an editor would. Supports only the subset of JSON Schema that the
+ * scenario format uses.
+ */
 function accepts(schema: Schema, value: unknown): boolean {
   const { anyOf, oneOf, enum: values, type } = schema;
   if (anyOf !== undefined && !anyOf.some((one) => accepts(one, value))) return false;
@@ -71,7 +74,7 @@ describe("the JSON Schema for editors", () => {
     expect(accepts(schema, parse(readFileSync(`scenarios/${file}`, "utf8")))).toBe(true);
   });
 
-  it("agrees with the parser on one spoilt key or value after the other", () => {
+  it("agrees with the parser on each invalid key or value", () => {
     const base = {
       lightcone: 2,
       title: "T",

@@ -9,7 +9,7 @@ workload: { clients: 4, rate: 100/s, arrivals: constant }
 run: { until: 60s }
 `;
 
-/** Operations begun in each ten seconds. */
+/** Returns the number of operations started in each 10 s interval, rounded to a multiple of 20. */
 function begun(more: string, set: readonly (readonly [string, string])[] = []): (number | null)[] {
   const spans = ["0s to 10s", "10s to 20s", "20s to 30s", "30s to 40s", "40s to 50s", "50s to 60s"];
   const metrics = `metrics: [${spans.map((span) => `operations from ${span}`).join(", ")}]\n`;
@@ -18,8 +18,8 @@ function begun(more: string, set: readonly (readonly [string, string])[] = []): 
   return Object.values(run.result().metrics).map((count) => Math.round(count! / 20) * 20);
 }
 
-describe("the load of clients", () => {
-  it("is changed by the plan: at once, for a while, or in a straight line", () => {
+describe("client load", () => {
+  it("can be changed by a fault permanently, temporarily or with a ramp", () => {
     const plan = `faults:
   - { at: 10s, load: clients, to: 200/s }
   - { at: 30s, load: [c1, c2], to: 300/s, for: 10s }
@@ -28,13 +28,13 @@ describe("the load of clients", () => {
     expect(begun(plan)).toEqual([1000, 2000, 2000, 4000, 2000, 0]);
   });
 
-  it("follows a curve of its own", () => {
+  it("follows a piecewise linear rate", () => {
     expect(begun("", [["workload.rate", "[[0s, 0/s], [20s, 200/s], [20s, 50/s]]"]])).toEqual([
       500, 1500, 500, 500, 500, 500,
     ]);
   });
 });
 
-it("is a client's, not a replica's", () => {
+it("rejects a load fault that targets a replica", () => {
   expect(() => open(`${text}faults: [{ at: 1s, load: n1, to: 5/s }]\n`)).toThrow('unknown client "n1"');
 });

@@ -11,7 +11,7 @@ workload: { clients: 1, script: [{ at: 2s, client: c1, write: [x, 1] }] }
 run: { until: 3s }
 `;
 
-/** From a client's call to its answer, µs. */
+/** Returns the time from a client's request to its response, in microseconds. */
 function roundTripUs(network: string): number {
   const run = createRun(open(scenario(network)));
   run.advance();
@@ -19,7 +19,7 @@ function roundTripUs(network: string): number {
   return answer!.timeUs - call!.timeUs;
 }
 
-it("some kinds of message take another time than the rest of the link's", () => {
+it("latencyByMessage overrides a link's latency for specific message types", () => {
   expect(roundTripUs("{ latency: 3ms }")).toBe(6_000);
   expect(roundTripUs("{ latency: 3ms, latencyByMessage: { Request: 10ms } }")).toBe(13_000);
   expect(
@@ -29,7 +29,7 @@ it("some kinds of message take another time than the rest of the link's", () => 
   expect(roundTripUs(`{ latency: 3ms, ${links} }`)).toBe(23_000);
 });
 
-it("a kind of message that nobody sends is refused, and the nearest is named", () => {
+it("rejects an unknown message type and suggests the nearest name", () => {
   const parsed = parseScenario(scenario("{ latencyByMessage: { Requst: 1ms } }"), "f.yaml");
   expect(parsed.ok ? [] : parsed.error).toMatchObject([
     { line: 4, problem: 'unknown message type "Requst"', nearest: "Request" },

@@ -17,7 +17,7 @@ nemesis: { kinds: [crash-leader, partition, pause-leader, cut], every: exponenti
 run: { until: 6s }
 `;
 
-/** What a run was at every event, found without notes: by looking at all nodes after each. */
+/** Reference values for a run, computed by inspecting every node after each event instead of from annotations. */
 interface Seen {
   readonly cluster: Cluster;
   readonly terms: Set<number>;
@@ -61,11 +61,11 @@ function compute(name: string, cluster: Cluster): number | null {
   return findMetric(name)!.compute(view);
 }
 
-describe.each(["1", "2", "3", "4"])("metrics of a run in trouble, seed %s", (seed) => {
+describe.each(["1", "2", "3", "4"])("metrics of a run with faults, seed %s", (seed) => {
   const { cluster, terms, candidates, leaderships, leaderlessUs } = watch(open(SOURCE), seed);
   const { trace } = cluster.kernel;
 
-  it("agree with the nodes looked at after every event", () => {
+  it("agree with the node states sampled after every event", () => {
     expect(compute("max-term", cluster)).toBe(Math.max(...terms));
     expect(compute("terms", cluster)).toBe(terms.size);
     expect(compute("elections", cluster)).toBe(candidates.size);
@@ -92,7 +92,7 @@ describe.each(["1", "2", "3", "4"])("metrics of a run in trouble, seed %s", (see
     const openSince = new Map<number, number>();
     for (const { type, process, timeUs, error } of history) {
       if (type === "invoke") openSince.set(process, timeUs);
-      // A cas that found another value has a response too.
+      // A cas that fails its comparison also counts as a response.
       if (type === "ok" || (type === "fail" && error === undefined))
         latencies.push((timeUs - openSince.get(process)!) / 1000);
     }
@@ -129,34 +129,34 @@ describe("time-to-leader", () => {
     return [compute("time-to-leader", cluster), compute("time-to-leader-known", cluster)];
   };
 
-  it("is from the crash of a leader to the next election, and 5 ms later it is heard", () => {
+  it("runs from the leader's crash to the next election, and the leader is known 5 ms later", () => {
     const [elected, heard] = measure("{ at: 1s, crash: n1 }");
     expect(elected).toBeGreaterThan(150);
     expect(elected).toBeLessThan(400);
     expect(heard).toBe(elected! + 5);
   });
 
-  it("is from the partition that an election followed", () => {
+  it("runs from the partition that caused an election", () => {
     expect(measure("{ at: 1s, partition: [[n1, n2], [n3, n4, n5]] }, { at: 3s, heal: all }")[0]).toBeLessThan(
       400,
     );
   });
 
-  it("is none when the leader is gone for good", () => {
+  it("is null if no new leader is ever elected", () => {
     expect(measure("{ at: 1s, crash: [n2, n3, n4] }, { at: 2s, crash: n1 }")).toEqual([null, null]);
   });
 
-  it("is none when nobody ever had to be elected", () => {
+  it("is null if no election was needed", () => {
     expect(measure("{ at: 1s, crash: n5 }")).toEqual([null, null]);
   });
 
-  it("is from the last of several losses that an election followed", () => {
+  it("runs from the last leader failure that caused an election", () => {
     const [elected] = measure("{ at: 1s, crash: n1 }, { at: 2s, crash: leader, for: 10ms }");
     expect(elected).toBeLessThan(400);
   });
 });
 
-/** Stale by its definition, in the most direct way. */
+/** Counts stale reads directly from the definition. */
 function countStaleNaively(operations: readonly Operation[]): number {
   const written = ({ f, input }: Operation): string =>
     toCanonicalJson(f === "cas" ? (input as readonly Value[])[1]! : input);
@@ -211,7 +211,7 @@ describe("stale reads", () => {
         const view = { operations, cluster: { nodes: [] } } as unknown as Parameters<
           typeof staleReads.compute
         >[0];
-        // There is no count if every read returned a value that nobody wrote.
+        // The count is null if every read returned a value that was never written.
         expect(staleReads.compute(view) ?? 0).toBe(countStaleNaively(operations));
       }),
       { numRuns: tries(500), seed: 11 },

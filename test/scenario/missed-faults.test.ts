@@ -35,7 +35,7 @@ it.each([
   expect(missed(fault)).toEqual([[6, text, why, 1]]);
 });
 
-it("what a node that is down cannot do is told with its line", () => {
+it("reports a fault on a crashed node with its line number", () => {
   const down = "{ at: 1s, crash: n2 }";
   expect(missed(down, "{ at: 2s, pause: n2 }")).toEqual([[7, "pause n2", "n2 is down", 1]]);
   expect(missed(down, "{ at: 2s, admin: n2, command: transfer-leadership }")).toEqual([
@@ -70,7 +70,7 @@ it("reports a second crash only if it does not prolong the outage", () => {
   expect(missed("{ at: 1s, crash: n1, for: 1500ms }", "{ at: 2s, crash: n1 }")).toEqual([]);
 });
 
-it("reports a fault whose drawn time is after the end of the run", () => {
+it("reports a fault whose sampled time is after the end of the run", () => {
   for (const repeat of ["", ", every: 1s"])
     expect(missed(`{ at: 2s + exponential(1000h), crash: n1${repeat} }`)).toEqual([
       [6, "crash n1", "the sampled time is after the end of the run", 1],
@@ -83,7 +83,7 @@ it("reports a link fault that another one made redundant", () => {
   ]);
 });
 
-it("an entry that repeats is listed once, and the metric counts every time", () => {
+it("lists a repeated fault once, but counts every occurrence in the metric", () => {
   const source = SOURCE.replace("FAULTS", "  - { at: 1s, every: 500ms, restart: n1 }");
   const { missedFaults, metrics } = resultOf(open(source));
   expect(missedFaults).toMatchObject([{ timeUs: 1_000_000, count: 4 }]);
@@ -146,7 +146,7 @@ it.each([
   ["isolate: s1", null],
   ["packet-loss: all, probability: 50%", null],
   ["disk-stall: s1", 1],
-])("has a recovery verdict only if a fault without effect can be injected: %s", (fault, comesBack) => {
+])("has a recovery verdict only if the ineffective fault could be injected: %s", (fault, comesBack) => {
   const { metrics, missedFaults, recovery } = resultOf(
     open(
       `lightcone: 2\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 5s, ${fault}, for: 1s }]\nmetrics: [recovered]\nrun: { until: 12s }`,
@@ -218,7 +218,7 @@ metrics: [recovery-time, recovered]`);
       [CRASH],
       ["at: 50s, disk-lose-writes: s1, for: 8s", "at: 55s, disk-lose-writes: s1"],
     ],
-  ])("reports %s and leaves the verdict alone", (_, effective, unapplied) => {
+  ])("reports %s without changing the verdict", (_, effective, unapplied) => {
     const [plain, result] = [run(effective), run([...effective, ...unapplied])];
     expect(plain.missedFaults).toEqual([]);
     expect(result.missedFaults).toHaveLength(unapplied.length);
@@ -226,7 +226,7 @@ metrics: [recovery-time, recovered]`);
     expect(result.recovery?.kind).toBe(plain.recovery!.kind);
   });
 
-  it("counts a change of a group only on the nodes that apply it", () => {
+  it("counts a reconfiguration of a group only on the nodes that apply it", () => {
     const [plain, result] = ["s2", "[s1, s2]"].map((nodes) =>
       run([CRASH, change("20s", nodes), change("25s", "s2", "10ms")]),
     );
@@ -249,7 +249,7 @@ metrics: [recovery-time, recovered]`);
     });
   });
 
-  it("finds that no fault had an effect if a changed spare never starts", () => {
+  it("finds that no fault had an effect if a reconfigured spare never starts", () => {
     const { missedFaults, recovery } = resultOf(
       open(`lightcone: 2
 title: T
@@ -275,7 +275,7 @@ it.each([
   "{ at: 2s + exponential(1000h), crash: n1 }",
   "{ at: 2s + exponential(1000h), every: 1s, crash: n1 }",
   "{ at: 1s..2s, every: 100ms, until: 1001ms, crash: n1 }",
-])("counts a fault whose drawn time is too late: %s", (fault) => {
+])("counts a fault whose sampled time is too late: %s", (fault) => {
   const { metrics, missedFaults } = resultOf(open(SOURCE.replace("FAULTS", `  - ${fault}`)));
   expect(missedFaults).toHaveLength(1);
   expect(metrics["skipped-faults"]).toBe(1);
@@ -285,7 +285,7 @@ it.each([
   ["nothing", "", ["pause c1 for 2s"]],
   ["a load", ", { at: 13s, load: c, to: 100/s }", []],
   ["an operation", ", { at: 13s, operation: c1, do: { read: x } }", ["operation c1 read x"]],
-])("reports the pause of an idle client according to whether it holds back %s", (_, other, expected) => {
+])("reports the pause of an idle client according to whether it delays %s", (_, other, expected) => {
   const { missedFaults } = resultOf(
     open(`lightcone: 2
 title: T

@@ -7,10 +7,10 @@ import {
   type SettingText,
 } from "../../src/scenario/index.ts";
 
-/** The last few that were read: loops open one text again and again. */
+/** Cache of recently parsed scenarios, because many tests parse the same text in a loop. */
 const opened = new Map<string, Scenario>();
 
-/** A scenario that must be readable. */
+/** Parses a scenario, and throws if it is invalid. */
 export function open(source: string, set: readonly SettingText[] = [], file = "test.yaml"): Scenario {
   const key = JSON.stringify([source, set, file]);
   const known = opened.get(key);
@@ -22,7 +22,7 @@ export function open(source: string, set: readonly SettingText[] = [], file = "t
   return parsed.value;
 }
 
-/** Its result after a whole run. */
+/** Runs a scenario to its end and returns the result. */
 export function resultOf(scenario: Scenario, seed?: string): RunResult {
   const run = createRun(scenario, seed === undefined ? {} : { seed });
   run.advance();

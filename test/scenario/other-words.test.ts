@@ -4,7 +4,7 @@ import { documentJsonSchema } from "../../src/scenario/schema/json-schema.ts";
 import { metricNames } from "../../src/scenario/metrics/metric-names.ts";
 import { TERM_ALIASES } from "../../src/scenario/schema/aliases.ts";
 
-it("leads from every word of another tool to a key, value or metric that the format has", () => {
+it("maps every alias from another tool to an existing key, value or metric", () => {
   const format = JSON.stringify(documentJsonSchema());
   const names = Object.values(TERM_ALIASES).flatMap((candidates) =>
     candidates.flatMap((candidate) => (metricNames.includes(candidate) ? [] : candidate.split("."))),

@@ -47,7 +47,7 @@ const MODELS: readonly (readonly [name: string, model: Model, backlog: string])[
   [
     "the CPU of a balancer",
     { services: `s: { program: load-balancer, cpuPerEvent: 5ms, calls: api }, ${API}` },
-    // The backlog of a balancer includes the requests that wait for its CPU.
+    // The backlog of a load balancer includes the requests that wait for its CPU.
     'the backlog of "s"',
   ],
   [
@@ -77,7 +77,7 @@ const MODELS: readonly (readonly [name: string, model: Model, backlog: string])[
 ];
 
 describe.each(MODELS)("%s", (_, model, backlog) => {
-  it("leads the summary and prevents a steady state when overloaded", async () => {
+  it("is the summary's headline and prevents a steady state when overloaded", async () => {
     const simulation = run(model, "110/s");
     const { title, detail } = simulation.result().summary;
     expect(title).toBe("Backlog is still growing at the end");
@@ -98,7 +98,7 @@ describe.each(MODELS)("%s", (_, model, backlog) => {
 });
 
 it("reports the work that exceeds the capacity", () => {
-  // Each second, 110 messages that take 10 ms to send leave 100 ms of work.
+  // Each second, 110 messages that each take 10 ms to send add 100 ms to the backlog.
   const { detail } = run(LINK, "110/s").result().summary;
   expect(Number(/to ([\d.]+) s of work at 20 s/.exec(detail)![1])).toBeCloseTo(2, 1);
 });

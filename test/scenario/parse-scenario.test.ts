@@ -10,7 +10,7 @@ function errorsOf(source: string | Uint8Array): readonly InputError[] {
   return parsed.ok ? [] : parsed.error;
 }
 
-/** `line:column problem`, with the nearest name behind `~`. */
+/** Formats each error as `line:column problem`, followed by `~` and the nearest name if there is one. */
 function told(errors: readonly InputError[]): string[] {
   return errors.map(
     ({ line, column, problem, nearest }) =>
@@ -20,7 +20,7 @@ function told(errors: readonly InputError[]): string[] {
 
 const bytes = (text: string): number[] => [...new TextEncoder().encode(text)];
 
-/** Malformed documents; what is told must be exactly this, in this order. */
+/** Malformed scenarios, each with its exact errors in order. */
 const malformed: readonly (readonly [
   what: string,
   source: string | Uint8Array,
@@ -461,12 +461,12 @@ const malformed: readonly (readonly [
   ],
 ];
 
-describe("a malformed document", () => {
+describe("a malformed scenario", () => {
   it.each(malformed)("%s", (_what, source, expected) => {
     expect(told(errorsOf(source))).toEqual(expected);
   });
 
-  it("ends with a few errors, however it is made", () => {
+  it("produces at most 20 errors, even for hostile input", () => {
     const nine = (name: string): string => `[${Array.from({ length: 9 }, () => `*${name}`).join(",")}]`;
     const bomb = [
       "a: &a [x]",
@@ -489,7 +489,7 @@ describe("a malformed document", () => {
     }
   });
 
-  it("lists every form of a field that has several", () => {
+  it("lists every accepted form of a union field", () => {
     const [error] = errorsOf(HEAD.replace("raft", "raft, options: { heartbeatInterval: 50 }"));
     expect(error).toMatchObject({
       problem: "the duration 50 has no unit",
@@ -497,7 +497,7 @@ describe("a malformed document", () => {
     });
   });
 
-  it("lists what is accepted", () => {
+  it("lists the accepted values", () => {
     const [error] = errorsOf(`${HEAD}faults: [{ at: 1ms, crash: n9 }]\n`);
     expect(formatInputError(error!)).toBe(
       'f.yaml:5:28: unknown node "n9"\n  did you mean "n1"?\n  expected: n1, n2, n3, leader, follower, followers, random, all',
@@ -505,8 +505,8 @@ describe("a malformed document", () => {
   });
 });
 
-describe("a document that can be read", () => {
-  it("has what it leaves out", () => {
+describe("a valid scenario", () => {
+  it("gets defaults for omitted keys", () => {
     const parsed = parseScenario(HEAD, "f.yaml");
     expect(parsed.ok).toBe(true);
     if (!parsed.ok) return;
@@ -531,18 +531,18 @@ describe("a document that can be read", () => {
       JSON.stringify({ lightcone: 2, title: "T", cluster: { program: "raft" }, run: { until: "1s" } }),
     ],
     ["as bytes", new TextEncoder().encode(HEAD)],
-  ])("%s", (_what, source) => {
+  ])("parses %s", (_what, source) => {
     expect(parseScenario(source, "f.yaml").ok).toBe(true);
   });
 
-  it("resolves an alias to the anchor last before it", () => {
+  it("resolves an alias to the most recent preceding anchor", () => {
     const [error] = errorsOf(
       `${HEAD}faults: [{ at: &y 10ms, crash: n1 }, &x { at: 2s, crash: n2 }, { at: &y 30ms, pause: n1 }, { at: *y, crash: n9 }]\n`,
     );
     expect(told([error!])).toEqual(["5:47 the fault is at 2s, but the run ends at 1s"]);
   });
 
-  test("the lesson is asked for by its path, and must be there", () => {
+  test("loads its lesson by path, and fails if the file is missing", () => {
     const source = `${HEAD}lesson: ./l.md\n`;
     const found = parseScenario(source, "f.yaml", { readLesson: (path) => `text of ${path}` });
     expect(found.ok && found.value.lesson).toBe("text of ./l.md");
@@ -551,7 +551,7 @@ describe("a document that can be read", () => {
   });
 });
 
-it("offers the kinds of workload by their names, the one that is meant when none is given included", () => {
+it("lists the workload kinds by name, including the default kind", () => {
   const text = `lightcone: 2\ntitle: T\ncluster: { program: raft }\nworkload: { kind: stream, rate: 20/s }\nrun: { until: 5s }\n`;
   const parsed = parseScenario(text, "f.yaml");
   const accepted = parsed.ok ? [] : parsed.error[0]!.accepted;

@@ -28,7 +28,7 @@ metrics: [${METRICS.join(", ")}, stale-reads]`),
   };
 }
 
-/** One write per second from 1 s on. */
+/** Returns a client group that writes one value per second, starting at 1 s. */
 function writes(values: readonly (number | null)[], calls = "q", group = "p"): string {
   const steps = values.map((value, index) => {
     const operation = value === null ? "delete: x" : `write: [x, ${value}]`;
@@ -45,7 +45,7 @@ describe("updates that are pending at the end of a run", () => {
   it.each([
     ["a durable queue", "{ program: queue, consumer: w }", 0],
     ["a durable stream", "{ program: stream, durable: true, consumerGroups: { g: { consumer: w } } }", 0],
-    // The first of the three is still with the worker.
+    // The first of the three writes is still in service at the worker.
     ["a queue without a disk", "{ program: queue, consumer: w, durable: false }", 2],
   ])("in %s that is down: %s loses %i", (_, broker, lost) => {
     const { verdicts, counts } = outcome(
@@ -57,7 +57,7 @@ describe("updates that are pending at the end of a run", () => {
     expect(counts).toEqual([lost, 0, 0, lost, lost]);
   });
 
-  it("are lost if the disk did not keep them", () => {
+  it("are lost if the disk loses them", () => {
     const faults = "{ at: 1500ms, disk-lose-writes: q }, { at: 5s, crash: q }";
     const { counts } = outcome(
       `q: { program: queue, consumer: w }, ${SLOW_WORKER}`,
@@ -117,7 +117,7 @@ describe("updates that repeat a value", () => {
     expect([verdicts, counts[3]]).toEqual([VALID, 0]);
   });
 
-  it("show a loss", () => {
+  it("do not hide a loss", () => {
     const found = outcome(
       `${queue(", delivery: at-most-once")}, ${worker}`,
       writes([1, 0, 1]),
@@ -126,19 +126,19 @@ describe("updates that repeat a value", () => {
     expect(found).toMatchObject({ verdicts: ["invalid", "valid", "valid"], counts: [1, 0, 0, 1, 1] });
   });
 
-  it("show a duplicate", () => {
+  it("do not hide a duplicate", () => {
     // The acknowledgment of the last message has not reached the disk yet.
     const found = outcome(`${queue()}, ${worker}`, writes([1, 0, 1]), "{ at: 3500ms, crash: q, for: 1s }");
     expect(found).toMatchObject({ verdicts: ["valid", "invalid", "valid"], counts: [0, 1, 0, 0, 0] });
   });
 
-  it("show a reordering", () => {
+  it("do not hide a reordering", () => {
     // The store applies 1, 1, 0.
     const found = outcome(`${queue()}, ${worker}`, writes([1, 0, 1]), "{ at: 2010ms, pause: w2, for: 2s }");
     expect([found.verdicts, found.counts[2]]).toEqual([["valid", "valid", "invalid"], 1]);
   });
 
-  it("show a duplicate while an equal update is pending", () => {
+  it("do not hide a duplicate while an equal update is pending", () => {
     const faults = "{ at: 1500ms, crash: q, for: 100ms }, { at: 2500ms, crash: w }";
     expect(outcome(`${queue()}, ${worker}`, writes([1, 0, 1]), faults).verdicts).toEqual([
       "valid",
@@ -202,12 +202,12 @@ run: { until: 8s }`),
     const stream =
       "q: { program: stream, partitions: 2, consumerGroups: { g: { consumer: w, commit: before } } }";
     const services = `${stream}, w: { serviceTime: 5s, concurrency: 2, calls: db }`;
-    // The consumer holds one message of each partition, and the next heartbeat is at 9 s.
+    // The consumer holds one message from each partition, and the next heartbeat is at 9 s.
     expect(metricsOf(services, "{ at: 6500ms, crash: w, for: 500ms }", "updates-undelivered")).toEqual([2]);
   });
 
   it.each(["1s", "7.5s"])(
-    "are not 0 lost messages while a delivery that was dropped at %s has a lease",
+    "leave lost messages unknown until the visibility timeout of a delivery dropped at %s expires",
     (at) => {
       const fault = `{ at: ${at}, cut: [q, w] }`;
       expect(metricsOf(`${QUEUE}, w: { serviceTime: 1ms, calls: db }`, fault, LOSSES)).toEqual([1, null]);

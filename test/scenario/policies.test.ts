@@ -31,12 +31,12 @@ function errorsOf(source: string): string {
   return parsed.ok ? "" : parsed.error.map(formatInputError).join("\n");
 }
 
-describe("a policy in a document", () => {
-  it("may have every layer at once", () => {
+describe("a policy in a scenario", () => {
+  it("can combine all layers", () => {
     expect(errorsOf(scenario(FULL))).toBe("");
   });
 
-  it("decides how much of an overload is left after a pause", () => {
+  it("determines whether an overload persists after a pause", () => {
     const answered = (policy: string): number => {
       const { operations } = resultOf(open(scenario(policy)));
       return operations.ok / operations.invoke;
@@ -64,11 +64,11 @@ describe("a policy in a document", () => {
       /7:56: decorrelated jitter multiplies the previous backoff/,
     ],
     ["{ circuitBreaker: { consecutiveFailures: 0.5 } }", /expected a whole number of at least 1, found 0\.5/],
-  ])("is refused with its place: %s", (policy, message) => {
+  ])("is rejected with a source location: %s", (policy, message) => {
     expect(errorsOf(scenario(policy))).toMatch(message);
   });
 
-  it("takes the place of the settings that it has in its own words", () => {
+  it("cannot be combined with the client settings that it replaces", () => {
     const beside = "  backoff: 10ms\n  overrides: { c1: { timeout: 1s } }";
     const errors = errorsOf(scenario("{ preset: aws-sdk }", beside));
     expect(errors).toMatch(

@@ -106,7 +106,7 @@ describe("a dual write", () => {
   });
 });
 
-describe("a store without a log beside one with a log", () => {
+describe("a store without a log alongside one with a log", () => {
   const run = (program: string, faults: string) =>
     resultOf(
       open(`lightcone: 2

@@ -27,7 +27,7 @@ const fault = fc.oneof(
   fc.record({ at, operation: fc.constant("c1"), do: operation }),
 );
 
-/** A document, as JSON. */
+/** Arbitrary scenarios, as JSON data. */
 const scenario = fc.record({
   lightcone: fc.constant(2),
   title: fc.constant("Random"),
@@ -64,7 +64,7 @@ const scenario = fc.record({
 });
 
 describe("random scenarios", () => {
-  it("read the same as YAML and as JSON, run the same twice, and from any checkpoint", () => {
+  it("give the same fingerprint when run twice or resumed from any checkpoint", () => {
     fc.assert(
       fc.property(scenario, fc.double({ min: 0, max: 1, noNaN: true }), (document, share) => {
         const read = open(JSON.stringify(document));
@@ -81,7 +81,7 @@ describe("random scenarios", () => {
     );
   });
 
-  it("are safe whatever happens: Raft's invariants hold, histories are linearizable", () => {
+  it("preserve Raft's invariants and linearizability", () => {
     fc.assert(
       fc.property(scenario, (document) => {
         const result = resultOf(open(JSON.stringify(document)));
@@ -91,7 +91,7 @@ describe("random scenarios", () => {
     );
   });
 
-  it("never make the parser or a run throw, even when they are spoilt", () => {
+  it("never make the parser or a run throw, even if they are corrupted", () => {
     const spoil = fc.record({
       document: scenario,
       at: fc.nat(2_000),

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import type * as scenarios from "../../src/scenario/index.ts";
 
-// The page has the gallery's documents with their data; what opens them there must not ask for the parser.
+// The web app bundles the gallery scenarios as preparsed data, so opening one must not need the YAML parser.
 
 let isThere = true;
 
@@ -21,14 +21,14 @@ beforeAll(async () => {
   vi.resetModules();
   room = await import("../../src/scenario/index.ts");
 });
-// Other files of this worker need the parser.
+// Other test files in this worker need the real parser.
 afterAll(() => vi.resetModules());
 
 const files = readdirSync("scenarios", { recursive: true, encoding: "utf8" }).filter((file) =>
   file.endsWith(".yaml"),
 );
 
-it("opens every document of the gallery, as its text does", () => {
+it("opens every gallery scenario from preparsed data, with the same result as from text", () => {
   expect(files.length).toBeGreaterThan(50);
   files.forEach((file, index) => {
     const text = readFileSync(`scenarios/${file}`, "utf8");
@@ -40,7 +40,7 @@ it("opens every document of the gallery, as its text does", () => {
   });
 });
 
-it("says what is wrong as soon as the parser is there", () => {
+it("reports error locations once the YAML parser is loaded", () => {
   const text = "lightcone: 2\ntitle: T\ncluster: { program: raaft }\nrun: { until: 1s }\n";
   isThere = false;
   expect(room.parseScenario(text, "f", { data: parse(text) })).toMatchObject({ ok: false });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { open, resultOf } from "./open.ts";
 
-it("spreads reads with `reads: leader-hint` over replicas that have no leader", () => {
+it("spreads reads with `readTarget: leader-hint` over replicas that have no leader", () => {
   const { metrics } = resultOf(
     open(`lightcone: 2
 title: T

@@ -15,14 +15,16 @@ const GALLERY = [
 const COUNTED: SettingTexts = [["run.record", "metrics"]];
 type SettingTexts = readonly (readonly [string, string])[];
 
-/** A gallery scenario with every metric that counting can give, also of parts of the run. */
+/**
+ * Opens a gallery scenario with every metric that needs no history, including its variants for a node and a time span.
+ */
 function openWithMetrics(name: string, set: SettingTexts = []): Scenario {
   const path = `scenarios/${name}.yaml`;
   const text = readFileSync(path, "utf8");
   const { clients, replicas, untilUs } = open(text);
   const names = metrics.flatMap(({ name: metric, scope, hasWindow, needsHistory }) => {
     if (needsHistory) return [];
-    // Some metrics are sampled ten times a second.
+    // Some metrics are sampled every 100 ms.
     const tenth = (us: number): number => Math.floor(us / 100_000) * 100;
     const span = ` from ${tenth(untilUs / 4)}ms to ${tenth(untilUs / 2)}ms`;
     const node = scope === "clients" ? clients[0] : scope === "replicas" ? replicas[0] : undefined;
@@ -36,18 +38,18 @@ function openWithMetrics(name: string, set: SettingTexts = []): Scenario {
   return open(text, [["metrics", JSON.stringify(names)], ...set], path);
 }
 
-describe.each(GALLERY)("%s, recorded in full and counted", (name) => {
+describe.each(GALLERY)("%s with record: full and record: metrics", (name) => {
   const full = resultOf(openWithMetrics(name));
   const counted = resultOf(openWithMetrics(name, COUNTED));
 
-  it("is the same run", () => {
+  it("gives the same run", () => {
     expect(counted.fingerprint).toBe(full.fingerprint);
     expect(counted.events).toBe(full.events);
     expect(counted.operations).toEqual(full.operations);
     expect(counted.missedFaults).toEqual(full.missedFaults);
   });
 
-  it("gives the same numbers, quantiles within 1/128", () => {
+  it("gives the same metrics, with quantiles within 1/128", () => {
     expect(full.operations.ok).toBeGreaterThan(0);
     for (const [metric, value] of Object.entries(full.metrics)) {
       const other = counted.metrics[metric]!;
@@ -57,7 +59,7 @@ describe.each(GALLERY)("%s, recorded in full and counted", (name) => {
     }
   });
 
-  it("judges what it can, and says what it cannot", () => {
+  it("gives the same verdicts, or explains that they need a history", () => {
     for (const check of counted.checks) {
       const inFull = full.checks.find((one) => one.name === check.name)!;
       if (check.verdict === "inapplicable" && inFull.verdict !== "inapplicable")
@@ -81,7 +83,7 @@ run: { until: 2s }
 `;
 
 describe("run.record: metrics", () => {
-  it("refuses a metric that only a history can tell", () => {
+  it("rejects a metric that needs a history", () => {
     const parsed = parseScenario(`${SMALL}metrics: [goodput, staleness p99]\n`, "a.yaml", {
       set: COUNTED,
     });
@@ -91,7 +93,7 @@ describe("run.record: metrics", () => {
     });
   });
 
-  it("takes no expected violation for missing that it could not look for", () => {
+  it("does not fail on an expected violation that it cannot check", () => {
     const scenario = open(`${SMALL}checks: [linearizable: invalid]\n`, COUNTED);
     expect(resultOf(scenario)).toMatchObject({
       verdict: "valid",
@@ -112,7 +114,7 @@ clients:
 run: { until: 3s }
 `;
 
-  it("are the same run when it is counted, and no level of theirs is judged", () => {
+  it("give the same run with record: metrics, without consistency checks", () => {
     const full = resultOf(open(source));
     const counted = resultOf(open(source, COUNTED));
     expect(counted.fingerprint).toBe(full.fingerprint);
@@ -127,14 +129,14 @@ run: { until: 3s }
     expect(counted.verdict).toBe("valid");
   });
 
-  it("keep their history for the check that replicas agree, which looks at each system's last update", () => {
+  it("keep their history for the convergence check, which needs each system's last update", () => {
     const run = createRun(open(`${source}checks: [convergence]\n`), { record: "least" });
     run.advance();
     expect(run.cluster.history.length).toBeGreaterThan(0);
   });
 });
 
-describe("a run of which only the result counts", () => {
+describe("a run with record: least", () => {
   const run = (more: string): { readonly length: number; readonly result: unknown } => {
     const scenario = open(SMALL + more);
     const sparing = createRun(scenario, { record: "least" });
@@ -143,11 +145,11 @@ describe("a run of which only the result counts", () => {
     return { length: sparing.cluster.history.length, result: sparing.result() };
   };
 
-  it("keeps no history where counters give exactly the same", () => {
+  it("keeps no history if counters give the same result", () => {
     expect(run("checks: [raft/*, convergence]\nmetrics: [goodput, elections, latency max]\n").length).toBe(0);
   });
 
-  it("asks the nodes for their numbers only where a metric is made from them", () => {
+  it("samples nodes only if a metric needs the samples", () => {
     const source = `lightcone: 2
 title: T
 services: { s: {} }
@@ -172,7 +174,7 @@ run: { until: 2s }
     "checks: []\nclaims: [{ description: a, expect: 'outcome(c1, 1) == ok' }]\n",
     "checks: []\nclaims: [{ description: a, expect: 'check(sequential) == valid' }]\n",
     "checks: []\nclaims: [{ description: a, expect: 'metric(stale-reads) == 0' }]\n",
-  ])("keeps it for %s", (more) => {
+  ])("keeps the history for %s", (more) => {
     expect(run(more).length).toBeGreaterThan(0);
   });
 });

@@ -41,12 +41,12 @@ it.each([
   ],
   ["services.lb.weights", "{ east: 4 }", "{ web1: 4, web2: 4 }"],
   ["clients.p.overrides", "{ east: { maxOperations: 1 } }", "{ p1: { maxOperations: 1 } }"],
-])("a region in %s stands for its nodes: %s", (path, withRegion, withNodes) => {
+])("expands a region in %s to its nodes: %s", (path, withRegion, withNodes) => {
   const fingerprint = (value: string): string => resultOf(open(SOURCE, [[path, value]])).fingerprint;
   expect(fingerprint(withRegion)).toBe(fingerprint(withNodes));
 });
 
-it("a metric of a region counts its clients or its replicas", () => {
+it("computes a metric of a region over its clients or its replicas", () => {
   const names = ["operations-ok of east", "requests of east", "operations-ok of p1", "requests of web1 web2"];
   const values = Object.values(resultOf(open(SOURCE, [["metrics", JSON.stringify(names)]])).metrics);
   expect(values.slice(0, 2)).toEqual(values.slice(2));

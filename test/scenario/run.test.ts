@@ -28,7 +28,7 @@ metrics: [recovery-time, recovery-time from 0s]
 `;
 
 describe("a run", () => {
-  it("gives the reason why a metric has no value", () => {
+  it("explains why a metric has no value", () => {
     const { metrics, whyUnknown } = resultOf(open(TWO_PAUSES));
     expect(metrics["recovery-time from 0s"]).toBeNull();
     expect(whyUnknown).toEqual({
@@ -44,7 +44,7 @@ describe("a run", () => {
     expect(run.result()).toEqual(resultOf(open(TWO_PAUSES)));
   });
 
-  it("comes to everything that a face may show", () => {
+  it("returns a complete, JSON-serializable result", () => {
     const result = resultOf(open(RAFT), "a seed");
     expect(result).toMatchObject({
       seed: "a seed",
@@ -70,7 +70,7 @@ describe("a run", () => {
     expect(JSON.parse(JSON.stringify(result))).toEqual(result);
   });
 
-  it("names the client of a witness, and its process where the client has several", () => {
+  it("names the client of a witness, and also the process if the client has several", () => {
     const file = "scenarios/consensus/lease-read.yaml";
     const text = readFileSync(file, "utf8");
     const read = "    - { at: 1550ms, client: c1, read: x }\n";
@@ -82,7 +82,7 @@ describe("a run", () => {
     );
   });
 
-  it("is the same in slices of any size", () => {
+  it("has the same result when advanced in slices of any size", () => {
     const whole = resultOf(open(RAFT));
     const run = createRun(open(RAFT));
     let events = 0;
@@ -94,7 +94,7 @@ describe("a run", () => {
     expect(byTime.result()).toEqual(whole);
   });
 
-  it("has the same fingerprint and result at any trace level, and others for other seeds", () => {
+  it("has the same result at every trace level, and a different fingerprint for each seed", () => {
     const results = (["off", "summary", "full"] as const).map((trace) => {
       const run = createRun(open(RAFT), { trace });
       run.advance();
@@ -106,7 +106,7 @@ describe("a run", () => {
     expect(prints.size).toBe(3);
   });
 
-  it("makes every note that a claim counts, though nobody asks for a trace", () => {
+  it("records the annotations that a claim counts even if no trace is requested", () => {
     const file = "scenarios/consensus/dueling-proposers.yaml";
     const text = readFileSync(file, "utf8");
     const scenario = open(text, [["cluster.options.backoff", "exponential(50ms)"]], file);
@@ -124,13 +124,13 @@ describe("a run", () => {
     expect(uncounted.cluster.fingerprint()).toBe(untraced.fingerprint);
   });
 
-  it("may end earlier than its document says", () => {
+  it("can end earlier than its scenario specifies", () => {
     const run = createRun(open(RAFT), { untilUs: 1_000_000 });
     expect(run.advance()).toBe("done");
     expect(run.result()).toMatchObject({ virtualTimeUs: 1_000_000, verdict: "valid" });
   });
 
-  it("leaves its claims open until it is over", () => {
+  it("reports its claims as unknown until it ends", () => {
     const run = createRun(open(RAFT));
     run.advance({ untilUs: 1_000_000 });
     const judgement = evaluateRun(open(RAFT), run.cluster);
@@ -140,7 +140,7 @@ describe("a run", () => {
   });
 });
 
-/** A chain of systems, each of which calls the next one twice at once: a request makes 2^16 others. */
+/** A chain of services, each of which calls the next one twice in parallel, so one request fans out to 2^16. */
 const DOUBLING = `lightcone: 2
 title: T
 services:
@@ -149,8 +149,8 @@ clients: { people: { calls: a, rate: 5/s } }
 run: { until: 5s }
 `;
 
-describe("a budget", () => {
-  it("ends a run whose virtual time stands still, from a checkpoint at the same event", () => {
+describe("a run limit", () => {
+  it("ends a livelocked run, at the same event when resumed from a checkpoint", () => {
     const scenario = open(`lightcone: 2
 title: T
 cluster: { nodes: 2, program: ping, options: { interval: 0ms } }
@@ -167,7 +167,7 @@ run: { until: 1s }
     expect(again.cluster.events).toBe(run.cluster.events);
   });
 
-  it("ends a run whose requests multiply, at the same event however it is advanced", () => {
+  it("ends a run whose requests multiply, at the same event regardless of slice size", () => {
     const run = createRun(open(DOUBLING));
     expect(run.advance()).toBe("budget");
     const result = run.result();
@@ -179,7 +179,7 @@ run: { until: 1s }
     expect(again.result()).toEqual(result);
   });
 
-  it("leaves a long queue alone", () => {
+  it("does not end a run that only has a long queue", () => {
     const text = `lightcone: 2
 title: T
 services: { web: { serviceTime: 1s, queueTimeout: 1h } }
@@ -191,7 +191,7 @@ run: { until: 1s, record: metrics }
     expect(run.cluster.kernel.queue.count).toBeGreaterThan(100_000);
   });
 
-  it("counts what nodes keep", () => {
+  it("counts node state as memory", () => {
     const settings = [
       ["cluster.options.initialLog", "[20000, 20000, 20000]"],
       ["run.limits", "{ memory: 2MB }"],
@@ -201,7 +201,7 @@ run: { until: 1s, record: metrics }
     expect(run.result()).toMatchObject({ budget: "2 MB of memory" });
   });
 
-  it("of events ends a run as unknown, and says so", () => {
+  it("on events ends a run as unknown and is named in the result", () => {
     const run = createRun(open(RAFT, [["run.limits", "{ events: 500 }"]]));
     expect(run.advance()).toBe("budget");
     expect(run.advance()).toBe("budget");
@@ -209,7 +209,7 @@ run: { until: 1s, record: metrics }
     expect(run.result().claims[0]!.verdict).toBe("unknown");
   });
 
-  it("of memory does, too", () => {
+  it("on memory ends a run and is named in the result", () => {
     const run = createRun(open(RAFT, [["run.limits", "{ memory: 1kB }"]]), { trace: "full" });
     let events = 0;
     let how = run.advance({ maxEvents: (events += 100) });
@@ -218,13 +218,13 @@ run: { until: 1s, record: metrics }
     expect(run.result().budget).toMatch(/memory/);
   });
 
-  it("of wall time is the caller's", () => {
+  it("on wall-clock time is set by the caller", () => {
     const run = createRun(open(RAFT, [["run.until", "1min"]]));
     expect(run.advance({ shouldStop: () => true })).toBe("budget");
     expect(run.result()).toMatchObject({ verdict: "unknown", budget: "wall time" });
   });
 
-  it("keeps a program that never ends from hanging: no time passes, events do", () => {
+  it("stops a program that generates events forever without advancing time", () => {
     const endless = open(
       "lightcone: 2\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s, limits: { events: 10000 } }\n",
     );
@@ -239,7 +239,7 @@ describe("a bug", () => {
     ping.onMessage = original;
   });
 
-  it("in a program ends the run with seed, event and a command to see it again", () => {
+  it("in a program ends the run and reports the seed, the event and a replay command", () => {
     ping.onMessage = (state, from, message, ctx) => {
       if (state.received > 5) throw new Error("the sixth is one too many");
       original(state, from, message, ctx);
@@ -263,7 +263,7 @@ describe("a bug", () => {
     expect(() => checkDeterminism(open(PING))).toThrow(InternalError);
   });
 
-  it("of a program that remembers what it should not is found by running twice", () => {
+  it("that keeps hidden state in a program is detected by running twice", () => {
     let calls = 0;
     ping.onMessage = (state, from, message, ctx) => {
       original(state, from, message, ctx);
@@ -275,7 +275,7 @@ describe("a bug", () => {
     expect(difference).toMatch(/^event \d+ is kind \d+ .* in one execution and kind \d+ .* in the other$/);
   });
 
-  it("that changes a state but no event is found as well", () => {
+  it("that changes state but no event is also detected", () => {
     let calls = 0;
     ping.onMessage = (state, from, message, ctx) => {
       original(state, from, message, ctx);
@@ -288,7 +288,7 @@ describe("a bug", () => {
   });
 });
 
-it("a run that is the same twice has the fingerprint that a run has", () => {
+it("reports the run's fingerprint from a passing determinism check", () => {
   const verification = checkDeterminism(open(RAFT));
   expect(verification).toEqual({
     same: true,
@@ -298,7 +298,7 @@ it("a run that is the same twice has the fingerprint that a run has", () => {
   });
 });
 
-it("a comparison that a budget ends is not known to be the same", () => {
+it("reports a determinism check as unknown if a limit stops it", () => {
   const events = checkDeterminism(open(RAFT, [["run.limits", "{ events: 500 }"]]));
   expect(events).toMatchObject({ same: null, events: 500, budget: "500 events" });
   const memory = checkDeterminism(open(RAFT, [["run.limits", "{ memory: 1kB }"]]));

@@ -28,7 +28,7 @@ describe("settings", () => {
     expect(open(SOURCE, [["faults.0.for", "50ms"]]).document.faults[0]).toMatchObject({ for: 50_000 });
   });
 
-  it("change what is there, what the format knows, and what parameters stand for", () => {
+  it("override existing keys, omitted keys and parameters", () => {
     const { document, replicaOptions, params } = open(SOURCE, [
       ["network.loss", "10%"],
       ["network.latency", "lognormal(5ms, 0.4)"],
@@ -47,19 +47,19 @@ describe("settings", () => {
     ]);
   });
 
-  it("may be whole lists and maps", () => {
+  it("can be entire lists and maps", () => {
     expect(open(SOURCE, [["checks", "[raft/log-matching]"]]).checks).toEqual(["raft/log-matching"]);
     expect(open(SOURCE, [["workload", "{ thinkTime: 10ms, clients: 2 }"]]).clients).toEqual(["c1", "c2"]);
   });
 
-  it("stand in the text, which reads the same again", () => {
+  it("are written into the text, which parses to the same scenario", () => {
     const scenario = open(SOURCE, [["network.loss", "0.25"]]);
     expect(scenario.text).toContain("loss: 0.25");
     const again = open(scenario.text);
     expect(again.document).toEqual(scenario.document);
   });
 
-  it("leave comments and layout of all else as they are", () => {
+  it("preserve all other comments and formatting", () => {
     const source = `# first
 lightcone: 2
 title:   T   # spaces
@@ -101,7 +101,7 @@ run: {until: 1s}
     expect(open(source, [["network.duplicate", "0.2"]]).document.network).toMatchObject({ duplicate: 0.2 });
   });
 
-  it("add no part of a system that is not there: its name is misspelt", () => {
+  it("suggest an existing name instead of adding an unknown service or client group", () => {
     const text =
       "lightcone: 2\ntitle: T\nservices: { store: { program: raft } }\nclients: { people: { calls: store, rate: 1/s } }\nrun: { until: 1s }\n";
     const read = (path: string) => parseScenario(text, "f.yaml", { set: [[path, "5"]] });
@@ -110,11 +110,11 @@ run: {until: 1s}
     expect(read("clients.peopel.count")).toMatchObject({ error: [{ nearest: "clients.people.count" }] });
   });
 
-  it("leave the text as it was when there are none", () => {
+  it("leave the text unchanged if there are none", () => {
     expect(open(SOURCE).text).toBe(SOURCE);
   });
 
-  it("show a parameter's value where the document leaves it out", () => {
+  it("report a parameter's default value if the scenario omits it", () => {
     expect(open(SOURCE).params.map(({ value }) => value)).toEqual(["150ms..300ms", "100ms"]);
   });
 

@@ -20,14 +20,14 @@ const fingerprint = (text: string, seed?: string): string => {
   return run.result().fingerprint;
 };
 
-describe("a document that stands alone", () => {
-  it("has no lesson, and all else as it was", () => {
+describe("a standalone scenario", () => {
+  it("omits the lesson and is otherwise unchanged", () => {
     expect(alone(before, "42")).toBe(before.replace("lesson: ./t.md # beside this file\n", ""));
     const without = before.replace(/lesson.*\n/, "");
     expect(alone(without, "42")).toBe(without);
   });
 
-  it("has the seed of the run, at its place or as a last line, and gives its fingerprint by itself", () => {
+  it("includes the run's seed, replacing or appending it, and reproduces the fingerprint", () => {
     expect(alone(before, "9")).toContain("seed: 9 # drawn by hand\n");
     const unsaid = before.replace(/seed.*\n/, "");
     expect(alone(unsaid, "1")).not.toContain("seed");
@@ -37,7 +37,7 @@ describe("a document that stands alone", () => {
     }
   });
 
-  it("keeps line ends, JSON, and what anchors in it mean", () => {
+  it("preserves line endings, JSON syntax and the values of anchors", () => {
     const withReturns = (text: string): string => text.replaceAll("\n", "\r\n");
     expect(alone(withReturns(before), "9")).toBe(withReturns(alone(before, "9")));
     const json =

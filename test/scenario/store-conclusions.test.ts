@@ -42,7 +42,7 @@ describe("claim expressions", () => {
     expect(() => expectVerdicts(RAFT, { [claim]: "valid" })).toThrow(problem);
   });
 
-  it("does not round the evidence onto the limit", () => {
+  it("does not round the reported value to the threshold", () => {
     const { claims } = expectVerdicts(
       `cluster: { program: single-node }
 workload: { kind: key-value, clients: 1, thinkTime: 1ms, mix: { read: 1 }, maxOperations: 1 }
@@ -54,7 +54,7 @@ run: { until: 10000s }`,
 });
 
 describe("election metrics", () => {
-  it("keeps the terms and leaders of different systems apart", () => {
+  it("tracks terms and leaders separately for each system", () => {
     // The three nodes of "a" are down from 1 s on. Each system has one election, in term 1.
     expectVerdicts(
       `services:
@@ -91,14 +91,14 @@ run: { until: 3s }`,
     );
   });
 
-  it("does not count a pause that causes no election as a loss", () => {
+  it("does not count a pause that causes no election as a leader loss", () => {
     expectVerdicts(
       "cluster: { program: raft, nodes: 3 }\nfaults: [{ at: 1s, pause: leader, for: 10ms }]\nrun: { until: 4s }",
       { "metric(time-to-leader) < 350ms": "valid", "metric(time-to-leader from 500ms) > 2s": "unknown" },
     );
   });
 
-  it("does not count the crash of a replaced leader as a loss", () => {
+  it("does not count the crash of a replaced leader as a leader loss", () => {
     expectVerdicts(
       `cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
 faults: [{ at: 1s, isolate: n1 }, { at: 2s, crash: n1 }]
@@ -128,7 +128,7 @@ run: { until: 650ms }`,
   it.each([
     ["pn-counter", "counter"],
     ["text", "text"],
-  ])("does not call the reads of an isolated %s fresh", (data, kind) => {
+  ])("does not report the reads of an isolated %s as fresh", (data, kind) => {
     expectVerdicts(
       `cluster: { program: multi-leader, nodes: 3, options: { crdt: ${data} } }
 workload: { kind: ${kind}, clients: 3, rate: 50/s }
@@ -141,7 +141,7 @@ run: { until: 1s }`,
     );
   });
 
-  it("leaves the reads of a stateless service out of a store's staleness", () => {
+  it("excludes the reads of a stateless service from a store's staleness", () => {
     expectVerdicts(
       `services: { db: { program: single-node }, web: {} }
 clients: { a: { calls: db, kind: key-value, rate: 50/s }, b: { calls: web, kind: key-value, rate: 50/s } }

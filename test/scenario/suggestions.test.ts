@@ -67,7 +67,7 @@ it.each([
   expect(errors.find(({ found }) => found === "algorithm" || found === "strategy")?.nearest).toBe(nearest);
 });
 
-it("suggests slow-node when slow names a node", () => {
+it("suggests slow-node when slow-link names a node", () => {
   const parsed = parseScenario(SOURCE.replace("crash: shop", "slow-link: shop1, factor: 2"), "test.yaml");
   expect(parsed.ok ? "" : parsed.error[0]!.problem).toContain('use "slow-node"');
 });
@@ -91,7 +91,7 @@ it.each([
   ["lb", ["serviceTime", "rateLimit"]],
   ["[lb1, c]", ["serviceTime"]],
   ["p", ["policy"]],
-])("lists the settings that a change of %s accepts", (target, accepted) => {
+])("lists the settings that a reconfiguration of %s accepts", (target, accepted) => {
   const source = SOURCE.replace("crash: shop", `reconfigure: ${target}, to: { timeout: 5ms }`).replace(
     "services: {",
     "services: { lb: { program: load-balancer, calls: c }, c: { program: cache, calls: shop },",
@@ -99,7 +99,7 @@ it.each([
   expect(errorsOf(source).map((error) => error.accepted)).toEqual([accepted]);
 });
 
-it("points from a distribution in `keys` to `popularity`", () => {
+it("suggests `keyDistribution` for a distribution in `keys`", () => {
   expect(errorsOf(SOURCE.replace("1/s", "1/s, keys: zipf(1000)"))[0]!.problem).toContain('"keyDistribution"');
 });
 

@@ -42,7 +42,7 @@ const check = (
 const service = (settings: string, clients: string, rest = ""): string =>
   `services: { s: { ${settings} } }\nclients: { c: { calls: s, ${clients} } }\nrun: { until: 10s }\n${rest}`;
 
-describe("the main result of a run", () => {
+describe("the headline of a run's summary", () => {
   it.each([
     [0, 0, "ok"],
     [0, 100, "degraded"],
@@ -72,8 +72,8 @@ describe("the main result of a run", () => {
     }
   });
 
-  it("counts a growing backlog although no request fails", () => {
-    // One server completes 10 requests per second of the 40 that arrive.
+  it("reports a growing backlog even if no request fails", () => {
+    // 40 requests arrive per second, and the server completes 10.
     const { summary, operations } = run(service("serviceTime: 100ms", "rate: 40/s, policy: {}"));
     const { invoke, ok } = operations;
     expect([summary.status, summary.title]).toEqual([
@@ -89,7 +89,7 @@ describe("the main result of a run", () => {
     });
   });
 
-  it("excludes requests in flight from the percentage, however many there are", () => {
+  it("excludes requests in flight from the success percentage", () => {
     expect(summarize({ requests: { started: 1000, succeeded: 200, failed: 600 } })).toMatchObject({
       title: "25% of completed requests succeeded",
       detail: "200 succeeded, 600 failed or timed out, 200 in flight",
@@ -115,7 +115,7 @@ clients: { c: { calls: q, rate: 50/s, keys: 2, mix: { write: 1 } } }
 checks: []
 run: { until: 10s }`).summary;
     expect(summaryOf("flushInterval: 60s", "1ms").title).not.toContain("Backlog");
-    // The first flush is sent at about 1 s and is overdue from the round at 2 s on.
+    // The first flush is sent at about 1 s and becomes overdue when the next one is due, at 2 s.
     expect(summaryOf("flushInterval: 1s, policy: {}", "1h").detail).toMatch(
       /^a flush of "q" is (7\.9\d*|8) s overdue at 10 s/,
     );
@@ -158,7 +158,7 @@ run: { until: 10s }`).summary;
     ["{ read: 100 }", "150/s", /^Recovered after /],
     ["{ read: 100 }", "5/s", /^Recovered immediately$/],
     ["{ read: 99, write: 1 }", "150/s", /^Linearizable$/],
-  ])("leads with the recovery only if the check is vacuous: mix %s at %s", (mix, rate, title) => {
+  ])("is the recovery only if the check is vacuous: mix %s at %s", (mix, rate, title) => {
     const { summary } = run(`cluster: { nodes: 1, program: single-node, cpuPerEvent: 5ms }
 network: { latency: 1ms }
 workload: { clients: 10, rate: ${rate}, mix: ${mix}, timeout: 300ms, retry: false }
@@ -224,7 +224,7 @@ checks: [linearizable]`);
     expect(summarize(facts)).toMatchObject({ title, status });
   });
 
-  it("counts thousands of false claims in one finding", () => {
+  it("combines thousands of false claims into one finding", () => {
     const claims = Array.from(
       { length: 10_000 },
       (_, at) => ({ description: `C${at}`, expect: "", verdict: "invalid", found: "" }) as const,
@@ -238,7 +238,7 @@ checks: [linearizable]`);
     ]);
   });
 
-  it("abridges the nodes of a fault", () => {
+  it("truncates the node list of a fault", () => {
     const pause = "faults: [{ at: 3s, pause: [s1, s2, s3, s4, s5, s6, s7], for: 2s }]";
     const { summary } = run(
       service("replicas: 8, serviceTime: 200ms", "rate: 20/s, arrivals: constant, policy: {}", pause).replace(
@@ -262,7 +262,7 @@ checks: [linearizable]`);
 });
 
 describe("the wording of a check", () => {
-  it("differs by verdict for every check, and marks a violation in words", () => {
+  it("differs by verdict for every check and states a violation explicitly", () => {
     const requests = { started: 0, succeeded: 0, failed: 0 };
     for (const [name] of describeChecks()) {
       const titles = (["valid", "invalid", "unknown", "inapplicable"] as const).map(
@@ -273,12 +273,12 @@ describe("the wording of a check", () => {
     }
   });
 
-  it("names a level that has no adjective", () => {
+  it("names a consistency level that has no adjective form", () => {
     expect(formatLevelVerdict("snapshot-isolation", "invalid")).toBe("Snapshot isolation violated");
   });
 });
 
-it("says why requests count against a run that did not recover", () => {
+it("explains why requests are marked as degraded in a run that did not recover", () => {
   const { others } = summarize({
     requests: { started: 1002, succeeded: 1000, failed: 0 },
     overdue: 2,
@@ -307,20 +307,20 @@ ${rest}`;
     return simulation.result();
   };
 
-  it("leads with the acknowledged updates that a split brain loses", () => {
+  it("reports first the acknowledged updates that a split brain loses", () => {
     const { summary, metrics } = judged("db", `${SPLIT}\nmetrics: [discarded-writes, updates-undelivered]`);
     const title = `${metrics["discarded-writes"]} acknowledged updates discarded`;
     expect(summary).toMatchObject({ status: "failed", title });
   });
 
-  it("leads with lost data even if the system does not recover", () => {
+  it("reports lost data first even if the system does not recover", () => {
     const faults = SPLIT.replace(/]\s*$/, ", { at: 2s, reconfigure: app, to: { serviceTime: 100ms } }]");
     const { summary } = judged("db", faults, "full", 20);
     expect(summary.title).toMatch(/^\d+ acknowledged updates discarded$/);
     expect(summary.others[0]!.title).toMatch(/^No recovery/);
   });
 
-  it("lists the check that is not run, and runs it on request", () => {
+  it("lists the skipped check and runs it on request", () => {
     const { skippedChecks, summary } = judged("db", "");
     expect(summary.status).toBe("ok");
     expect(skippedChecks?.map(({ why }) => why.includes("`checks: [linearizable]`"))).toEqual([true]);
@@ -353,7 +353,7 @@ describe("a count in the summary", () => {
 clients: { c: { calls: s, rate: 10/s, arrivals: constant, mix: { write: 1 } } }
 run: { until: 35s }`;
 
-  it("includes a message once, however many consumer groups lose it", () => {
+  it("includes a message once, even if several consumer groups lose it", () => {
     // All but the last 2 s of the 20 s pause expire: 18 s at 10 messages per second.
     const pause = "faults: [{ at: 5s, pause: [u, v, w], for: 20s }]";
     expect(titles(`${stream("retention: 2s,", "5ms")}\n${pause}`)[0]).toBe("At least 180 messages lost");
@@ -366,20 +366,21 @@ run: { until: 35s }`;
       "10 messages dropped or dead-lettered",
       'in "q" (5 dropped, 5 dead-lettered)',
     ],
-  ])("names the fate of the messages of a queue with %j", (settings, title, detail) => {
-    // Every delivery fails after 200 ms. All 10 messages arrive during the first one, and `room` counts only those that wait.
+  ])("names the outcome of the messages of a queue with %j", (settings, title, detail) => {
+    // Every delivery fails after 200 ms. All 10 messages arrive during the first delivery, and `maxLength` counts only
+    // waiting messages.
     const text = `services: { q: { program: queue, consumer: w, ${settings} prefetch: 1, maxDeliveries: 1 }, w: { calls: db, policy: { timeout: 200ms } }, db: { serviceTime: 1h } }
 clients: { c: { calls: q, rate: 100/s, arrivals: constant, maxOperations: 10, mix: { write: 1 } } }
 run: { until: 20s }`;
     expect(findings(text)).toContainEqual(expect.objectContaining({ title, detail }));
   });
 
-  it("says that the backlog of a stream is a sum over its groups", () => {
+  it("states that the backlog of a stream is summed over its consumer groups", () => {
     expect(findings(stream("", "1s"))[0]!.detail).toContain('"s" (summed over 3 consumer groups)');
   });
 
-  it("does not include refused sends among the discarded messages", () => {
-    // One message is delivered and one waits. The third is refused once, and accepted 1 s later.
+  it("does not include rejected sends among the discarded messages", () => {
+    // One message is delivered and one waits. The third is rejected once and accepted 1 s later.
     const text = `services: { q: { program: queue, consumer: w, maxLength: 1, overflow: reject }, w: { serviceTime: 500ms } }
 clients:
   c: { calls: q, rate: 100/s, arrivals: constant, maxOperations: 3, mix: { write: 1 }, policy: { retry: { initialBackoff: 1s, jitter: 100% } } }
@@ -402,7 +403,7 @@ run: { until: 2s, record: ${record} }`);
     expect(summary.detail).toContain(`; ${operations.fail} compare-and-sets found another value`);
   });
 
-  it("does not include the writes that `share` keeps from a store", () => {
+  it("does not include writes that skip a store because of the call's `probability`", () => {
     const { discarded } = run(`services:
   s: { serviceTime: 1ms, calls: { to: db, probability: 50% } }
   db: { program: single-node, nodes: 1 }
@@ -411,7 +412,7 @@ run: { until: 5s }`);
     expect(discarded).toBeUndefined();
   });
 
-  it("includes the clients that a lost message has blocked in a run without faults", () => {
+  it("includes clients blocked by a lost message in a run without faults", () => {
     const text = service(
       "serviceTime: 1ms",
       "count: 5, thinkTime: 10ms, policy: {}",
@@ -422,7 +423,7 @@ run: { until: 5s }`);
     ]);
   });
 
-  it("does not count against a healthy service whose latency is most of the run", () => {
+  it("does not penalize a healthy service whose latency spans most of the run", () => {
     expect(run(service("serviceTime: 6s, concurrency: 1000", "rate: 10/s, policy: {}")).summary.status).toBe(
       "unknown",
     );
@@ -472,7 +473,7 @@ it("names at most five systems in a finding, including the one with the largest 
   expect(details).toContainEqual(expect.stringMatching(/^300 in "q299"; 299 /));
 });
 
-it("leads with the recovery rather than a passed check if the concept is overload", () => {
+it("reports the recovery before a passed check if the concept is overload", () => {
   const text = `cluster: { nodes: 1, program: single-node, cpuPerEvent: 2ms }
 workload: { clients: 5, rate: 100/s, mix: { read: 90, write: 10 } }
 faults: [{ at: 2s, pause: n1, for: 100ms }]
@@ -484,7 +485,7 @@ run: { until: 6s }`;
   expect(summary.others.map(({ title }) => title)).toContain("Linearizable");
 });
 
-describe("the model that a passed run leads with", () => {
+describe("the consistency model in the headline of a passing run", () => {
   it.each(["objects", "transactions"] as const)("is the stronger of any two models of %s", (family) => {
     const levels = levelsOf(family);
     for (const { name } of levels)
@@ -503,7 +504,7 @@ network: { latency: 10ms }
 run: { until: 1s }
 checks: [raft/*]`);
 
-  it("leads with the lack of a leader if no election was won", () => {
+  it("reports the lack of a leader first if no election was won", () => {
     expect(raft("150ms..150ms").summary).toMatchObject({
       status: "failed",
       title: "No leader was elected",
@@ -511,7 +512,7 @@ checks: [raft/*]`);
     });
   });
 
-  it("leads with its invariants if an election was won", () => {
+  it("reports its invariants first if an election was won", () => {
     expect(raft("150ms..300ms").summary.title).toBe("No invariant violated");
   });
 });
@@ -525,7 +526,7 @@ describe("a scripted client with two reads", () => {
     ["101ms", "none", "convergence", "2 of 2 requests succeeded"],
     ["101ms", "token", "monotonic-reads, linearizable", "Linearizable"],
     ["200ms", "token", "monotonic-reads", "Monotonic reads satisfied"],
-  ])("the second at %s, with session %s and checks %s, leads with: %s", (at, session, checks, title) => {
+  ])("the second at %s, with session %s and checks %s, has the headline: %s", (at, session, checks, title) => {
     const { summary } = run(`cluster: { program: causal, nodes: 3 }
 network: { latency: 5ms }
 workload:
@@ -559,7 +560,7 @@ it("counts the messages that expire between the last event and the end of the ru
 clients: { a: { calls: q, rate: 100/s, arrivals: constant, until: 500ms, mix: { write: 100 } } }
 run: { until: 2500ms }
 metrics: [messages-lost, writes-ok]`);
-  // Only the message that the consumer is working on was delivered in time.
+  // Only the message that the consumer is processing was delivered in time.
   expect(metrics["messages-lost"]).toBe(metrics["writes-ok"]! - 1);
   expect(summary.title).toBe(`${metrics["messages-lost"]!} messages lost`);
 });
@@ -567,7 +568,7 @@ metrics: [messages-lost, writes-ok]`);
 it.each([
   ["", "none succeeded after 4 s"],
   [", for: 5s", undefined],
-])("says since when no request has succeeded, after a crash%s", (duration, expected) => {
+])("reports the time of the last success only if the outage persists, after a crash%s", (duration, expected) => {
   const { summary } = run(`services: { s: { serviceTime: 1ms } }
 clients: { p: { calls: s, rate: 50/s, arrivals: constant, policy: { timeout: 1s } } }
 faults: [{ at: 3990ms, crash: s${duration} }]
@@ -592,7 +593,7 @@ run: { until: 2s }`;
     );
   });
 
-  it("names none if the other one is idle", () => {
+  it("names no store if the other one is idle", () => {
     expect(titles(run(text("0/s")))).toContain("Linearizable");
   });
 });

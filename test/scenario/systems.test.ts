@@ -14,7 +14,7 @@ clients:
 `;
 
 describe("several systems in one run", () => {
-  it("have peers, invariants and clients of their own", () => {
+  it("each have their own peers, invariants and clients", () => {
     const run = createRun(open(TWO_STORES));
     expect(run.advance()).toBe("done");
     const { cluster } = run;
@@ -30,7 +30,7 @@ describe("several systems in one run", () => {
     expect(checks.find(({ name }) => name === "linearizable")!.why).toMatch(/^store: .* backup: /);
   });
 
-  it("are judged each by itself: the same key of two stores is two keys", () => {
+  it("are checked separately, so the same key in two stores is two keys", () => {
     const metrics = "metrics: [stale-reads, lost-updates, discarded-writes, operations-ok of people]";
     const result = resultOf(open(`${TWO_STORES}${metrics}\n`));
     expect(result.metrics).toMatchObject({ "stale-reads": 0, "lost-updates": 0, "discarded-writes": 0 });
@@ -38,7 +38,7 @@ describe("several systems in one run", () => {
     expect(result.metrics["operations-ok of people"]).toBeLessThan(result.operations.ok);
   });
 
-  it("have elections of their own: a system beside the one that lost its leader changes nothing", () => {
+  it("have separate election metrics that an unrelated system does not distort", () => {
     const names = ["time-to-leader of store", "time-to-leader-known of store", "leaderless of store"];
     const text = (systems: string, clients: string): string => `${HEAD}
 services: { store: { program: raft }${systems} }
@@ -57,7 +57,7 @@ metrics: [${names.join(", ")}]
     expect(beside[names[1]!]! - beside[names[0]!]!).toBeLessThan(10);
   });
 
-  it("may be parts of a region as a whole", () => {
+  it("can be assigned to a region by system name", () => {
     const network = (europe: string): string =>
       `network: { regions: { europe: [${europe}] }, links: [{ within: europe, latency: 40ms }] }\n`;
     const short = resultOf(open(TWO_STORES + network("store, people")));
@@ -66,7 +66,7 @@ metrics: [${names.join(", ")}]
     expect(short.fingerprint).not.toBe(resultOf(open(TWO_STORES)).fingerprint);
   });
 
-  it("are not asked for consistency where none of them keeps data", () => {
+  it("are not checked for consistency by default if none stores data", () => {
     const servers = `${HEAD}
 services: { web: { program: service }, mail: { program: service } }
 clients: { people: { calls: web, rate: 5/s }, robots: { calls: mail, rate: 5/s } }
@@ -81,7 +81,7 @@ clients: { people: { calls: web, rate: 5/s }, robots: { calls: mail, rate: 5/s }
     expect(resultOf(open(servers)).verdict).toBe("valid");
   });
 
-  it("give a single system the run that it has alone, but for its nodes' names", () => {
+  it("give a single system the same run as an equivalent `cluster` scenario", () => {
     const alone = resultOf(
       open(
         `${HEAD}cluster: { program: raft, nodes: [s1, s2, s3] }\nworkload: { clients: [p1], rate: 50/s }\n`,
@@ -93,7 +93,7 @@ clients: { people: { calls: web, rate: 5/s }, robots: { calls: mail, rate: 5/s }
     expect(named.fingerprint).toBe(alone.fingerprint);
   });
 
-  it("hide no violation of one behind another that does not promise the property", () => {
+  it("do not let a system without a guarantee mask its violation in another system", () => {
     const result = resultOf(
       open(`${HEAD}
 services:
@@ -112,7 +112,7 @@ checks: [primary-backup/durability]
     expect(result.checks[0]!.verdict).toBe("invalid");
   });
 
-  it("are struck by name and by role", () => {
+  it("can be targeted by faults by name and by role", () => {
     const faults = `faults:
   - { at: 1s, crash: store.leader, for: 1s }
   - { at: 1s, pause: backup, for: 1s }
@@ -128,7 +128,7 @@ checks: [primary-backup/durability]
   });
 });
 
-describe("a document of several systems is refused", () => {
+describe("a multi-system scenario is rejected", () => {
   const errorOf = (text: string): string => {
     const read = parseScenario(HEAD + text, "s.yaml");
     if (read.ok) throw new Error("it was accepted");

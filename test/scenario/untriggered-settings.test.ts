@@ -22,7 +22,7 @@ run: { until: 2s }`);
   return untriggeredSettings(scenario, simulation.cluster, []).map(({ setting }) => setting);
 }
 
-/** These serve 1000 and 20 requests per second. */
+/** Service settings with capacities of 1,000 and 20 requests per second. */
 const [FAST, SLOW] = ["serviceTime: 1ms", "serviceTime: 50ms"];
 
 describe("untriggered settings", () => {
@@ -48,7 +48,7 @@ describe("untriggered settings", () => {
     ["preset: ky, timeout: 10ms", SLOW, true],
     ["preset: grpc", FAST, true],
     ["preset: grpc, timeout: 10ms", SLOW, false],
-    // The preset's `retry.on` prevents the retries.
+    // The preset's `retry.retryOn` prevents the retries.
     ["preset: undici, timeout: 10ms, retry: { maxAttempts: 2 }", SLOW, false],
   ])("include the preset of { %s } in front of { %s }: %s", (policy, service, isListed) => {
     expect(run(`s: { ${service} }`, `{ ${policy} }`).includes("clients.p.policy.preset")).toBe(isListed);
@@ -75,7 +75,7 @@ describe("untriggered settings", () => {
     expect(run(queue("tail"))).not.toContain("services.s.requeue");
   });
 
-  it("include a breaker's percentage only if no call succeeds", () => {
+  it("include a circuit breaker's `failureRateThreshold` only if no call succeeds", () => {
     const policy = "{ timeout: 5ms, circuitBreaker: { failureRateThreshold: 30%, openDuration: 50ms } }";
     expect(run("s: { serviceTime: 10s }", policy)).toContain(
       "clients.p.policy.circuitBreaker.failureRateThreshold",
@@ -85,7 +85,7 @@ describe("untriggered settings", () => {
     );
   });
 
-  it("include `countsRefused` only if the breaker decides the same without it", () => {
+  it("include `countShortCircuited` only if the circuit breaker behaves the same without it", () => {
     const policy = (keeps: string): string =>
       `{ circuitBreaker: { openDuration: 500ms, compat: { countShortCircuited: true, retainOnClose: ${keeps} } } }`;
     const service = `s: { ${FAST}, rateLimit: { rate: 5/s, burst: 1 } }`;
@@ -110,7 +110,7 @@ describe("untriggered settings", () => {
     ["requeue", "tail"],
     ["lateAck", "rejected"],
     ["maxStalledCount", "1"],
-  ])("include a queue's %s only if no lease expires", (key, value) => {
+  ])("include a queue's %s only if no visibility timeout expires", (key, value) => {
     const queue = `s: { program: queue, consumer: w, visibilityTimeout: 30ms, ${key}: ${value} }`;
     expect(run(`${queue}, w: { ${FAST} }`)).toContain(`services.s.${key}`);
     expect(run(`${queue}, w: { ${SLOW} }`)).toEqual([]);
@@ -176,13 +176,13 @@ describe("untriggered settings", () => {
     expect(run(`s: { program: ${triggered} }, w: { ${FAST} }`)).toEqual([]);
   });
 
-  it("include a limit that acted neither before nor after a crash", () => {
+  it("include a limit that was reached neither before nor after a crash", () => {
     expect(run(`s: { ${FAST}, maxInFlight: 2 }`, "{}", "{ at: 1s, crash: s, for: 100ms }")).toEqual([
       "services.s.maxInFlight",
     ]);
   });
 
-  it("include the settings of both policies around a change", () => {
+  it("include the policy settings from both before and after a reconfiguration", () => {
     const change = "{ at: 1s, reconfigure: p, to: { policy: { timeout: 40ms } } }";
     expect(run(`s: { ${FAST} }`, "{ timeout: 30ms }", change)).toEqual([
       "clients.p.policy.timeout",
@@ -191,7 +191,7 @@ describe("untriggered settings", () => {
     expect(run(`s: { ${SLOW} }`, "{ timeout: 30ms }", change)).toEqual([]);
   });
 
-  it("include a timeout that an inherited deadline hides", () => {
+  it("include a timeout that an inherited deadline preempts", () => {
     const services = (timeout: string): string =>
       `s: { concurrency: 100, ${FAST}, calls: w, policy: { timeout: ${timeout}, propagateDeadline: true } }, w: { ${SLOW} }`;
     const policy = "{ timeout: 30ms, propagateDeadline: true }";
@@ -199,14 +199,14 @@ describe("untriggered settings", () => {
     expect(run(services("10ms"), policy)).toEqual([]);
   });
 
-  it("include `propagates` and the limits that it sends only if no service acts on a deadline", () => {
+  it("include `propagateDeadline` and the limits that it propagates only if no service acts on a deadline", () => {
     const services = (work: string): string => `s: { program: load-balancer, calls: w }, w: { ${work} }`;
     const policy = "{ deadline: 30ms, propagateDeadline: true }";
     expect(run(services(FAST), policy)).toEqual([
       "clients.p.policy.deadline",
       "clients.p.policy.propagateDeadline",
     ]);
-    // Every call misses its deadline, but no request waits, so the service never checks it.
+    // Every call misses its deadline, but no request is queued, so the service never checks the deadline.
     expect(run(services(`${SLOW}, concurrency: 99`), policy)).toEqual(["clients.p.policy.propagateDeadline"]);
     expect(run(services(SLOW), policy)).toEqual([]);
   });
@@ -238,13 +238,13 @@ describe("untriggered settings", () => {
     expect(run(`s: { ${SLOW} }`, `{ ${triggered} }`)).not.toContain(`clients.p.policy.${key}`);
   });
 
-  it("include the half of a queue's `back` for which no message was requeued", () => {
+  it("include the part of a queue's `requeue` under which no message was requeued", () => {
     const queue =
       "s: { program: queue, consumer: w, visibilityTimeout: 30ms, requeue: { rejected: tail, expired: tail } }";
     expect(run(`${queue}, w: { ${SLOW} }`)).toEqual(["services.s.requeue.rejected"]);
   });
 
-  it("include the options of a spare, but not those of the primary", () => {
+  it("include the options of a standby, but not those of the primary", () => {
     const services =
       "s: { program: single-node, nodes: 2, nodeOptions: { s1: { replayTime: 1ms }, s2: { replayTime: 1ms } } }";
     expect(run(services)).toEqual(["services.s.nodeOptions.s2.replayTime"]);
@@ -259,7 +259,7 @@ describe("untriggered settings", () => {
     expect(run("s: { program: primary-backup }", policy)).toEqual([]);
   });
 
-  it("leave out a timeout that expires while the response is using the CPU", () => {
+  it("exclude a timeout that expires while the response is using the CPU", () => {
     const services = (timeout: string): string =>
       `s: { program: load-balancer, calls: w, cpuPerEvent: 2ms, timeout: ${timeout} }, w: { serviceTime: 1ms }`;
     expect(run(services("1s"))).toEqual(["services.s.timeout"]);
@@ -278,19 +278,19 @@ describe("untriggered settings", () => {
     ).toEqual([]);
   });
 
-  it("leave out retries that follow only conflicts", () => {
+  it("exclude retries that follow only conflicts", () => {
     const services = "s: { program: single-node, nodes: 1, disk: { fsyncLatency: 30ms } }";
     expect(run(services, "{ retry: { maxAttempts: 3 } }", "", "write")).toEqual(["clients.p.policy.retry"]);
     expect(run(services, "{ retry: { maxAttempts: 3 } }", "", "update")).toEqual([]);
   });
 
-  it("leave out an ejection that has ended", () => {
+  it("exclude an ejection that has ended", () => {
     const services = `s: { program: load-balancer, calls: w, timeout: 50ms, passiveHealthCheck: { ejectionDuration: 100ms } }, w: { replicas: 2, ${FAST} }`;
     expect(run(services)).toEqual(["services.s.timeout", "services.s.passiveHealthCheck"]);
     expect(run(services, "{}", "{ at: 500ms, pause: w1, for: 200ms }")).toEqual([]);
   });
 
-  it("leave out a limit that acted only before a crash, or only on one replica", () => {
+  it("exclude a limit that was reached only before a crash, or only on one replica", () => {
     const slow = "{ at: 0s, slow-node: s1, factor: 100, for: 500ms }";
     expect(run(`s: { ${FAST}, maxInFlight: 2 }`, "{}", `${slow}, { at: 1s, crash: s, for: 100ms }`)).toEqual([]);
     expect(run(`s: { ${FAST}, maxInFlight: 2, replicas: 2 }`, "{}", slow)).toEqual([]);
@@ -373,12 +373,12 @@ run: { until: 2s }`);
     expect(run(services, "{}", "", "write")).toEqual([]);
   });
 
-  it("include warmUp if requests have no work", () => {
+  it("include warmUp if the service time is zero", () => {
     const service = "s: { serviceTime: 0, warmUp: { duration: 1s, initialSpeed: 10% } }";
     expect(listed(service, "{ at: 500ms, crash: s, for: 100ms }")).toContain("warmUp");
   });
 
-  it("include renews only if no entry outlives its TTL", () => {
+  it("include slidingTtl only if no entry outlives its TTL", () => {
     const cache = (ttl: string) =>
       `s: { program: cache, calls: w, slidingTtl: true, ttl: ${ttl} }, w: { ${FAST} }`;
     expect(run(cache("3s"))).toContain("services.s.slidingTtl");
@@ -386,7 +386,7 @@ run: { until: 2s }`);
   });
 });
 
-describe("settings that act only after a failure", () => {
+describe("settings that take effect only after a failure", () => {
   function runWith(set: [string, string][]) {
     const parsed = parseScenario(
       `lightcone: 2
@@ -428,18 +428,18 @@ run: { until: 2s }`,
     ["minCalls", "cockatiel-count", "minCalls: 20"],
     // The preset closes without trial calls.
     ["halfOpenCalls", "brakes", "minCalls: 1, openDuration: 50ms, halfOpenCalls: 3"],
-  ])("leave out a breaker's `%s` that replaces the value of %s", (key, like, breaker) => {
+  ])("exclude a circuit breaker's `%s` that overrides the value of the preset %s", (key, like, breaker) => {
     const policy = `{ preset: ${like}, timeout: 5ms, circuitBreaker: { ${breaker} } }`;
     expect(run("s: { serviceTime: 10s }", policy)).not.toContain(`clients.p.policy.circuitBreaker.${key}`);
   });
 
-  it("include `atLeast` if neither it nor the preset's value kept the breaker closed", () => {
+  it("include `minCalls` if neither it nor the preset's value kept the circuit breaker closed", () => {
     const policy = "{ preset: opossum, timeout: 5ms, circuitBreaker: { minCalls: 1 } }";
     expect(run("s: { serviceTime: 10s }", policy)).toContain("clients.p.policy.circuitBreaker.minCalls");
   });
 });
 
-describe("slots behind a concurrency limit", () => {
+describe("concurrency settings behind an upstream limit", () => {
   const CONSUMER = "concurrency: 3, serviceTime: exponential(20ms)";
   const stream = (groups: string): string =>
     `s: { program: stream, partitions: 4, consumerGroups: { ${groups} } }`;
@@ -523,7 +523,7 @@ run: { until: 5s }`);
 it.each([
   ["100ms", false],
   ["30s", true],
-])("lists `absent` unless it keeps an entry beyond a TTL of %s", (ttl, isListed) => {
+])("lists `negativeTtl` unless it keeps an entry beyond a TTL of %s", (ttl, isListed) => {
   const services = `s: { program: cache, calls: d, ttl: ${ttl}, negativeTtl: 1min }, d: { program: single-node, nodes: 1 }`;
   expect(run(services).includes("services.s.negativeTtl")).toBe(isListed);
 });

@@ -18,7 +18,7 @@ function runOf(nodes: number, rate: string, seed: string, used?: Run, untilUs = 
   return run;
 }
 
-it("a run in the memory of another is the same run, also when the other was left in the middle or needed much more", () => {
+it("produces the same run when reusing the memory of an unfinished or much larger run", () => {
   const fresh = runOf(3, "50/s", "7").result();
   const half = runOf(5, "100/s", "1", undefined, 400_000);
   const second = runOf(3, "50/s", "7", half);
@@ -27,7 +27,7 @@ it("a run in the memory of another is the same run, also when the other was left
   expect(runOf(3, "50/s", "7", large).result()).toEqual(fresh);
 });
 
-it("the next run of a scenario keeps what does not follow from the seed, and is the same run", () => {
+it("produces the same run when reusing the seed-independent state of the previous run", () => {
   const parsed = parseScenario(`${text(3, "50/s")}checks: [raft/*, linearizable]`, "small.yaml");
   if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
   let used: Run | undefined;

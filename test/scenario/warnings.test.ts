@@ -14,7 +14,7 @@ function warningsFor(program: string, workload: object): readonly string[] {
   return warningsOf(open(JSON.stringify(document)));
 }
 
-it("an operation that the program always refuses is named before the run", () => {
+it("warns before the run about an operation that the program does not support", () => {
   const refused = [expect.stringContaining('cas, which the program "abd" does not support')];
   expect(warningsFor("abd", {})).toEqual(refused);
   expect(warningsFor("abd", { mix: { read: 50, write: 50 } })).toEqual([]);
@@ -28,7 +28,7 @@ it("an operation that the program always refuses is named before the run", () =>
   expect(warningsFor("raft", {})).toEqual([]);
 });
 
-it("clients who leave before any answer can come are told so, with the time of the fastest one", () => {
+it("warns with the minimum latency if clients time out before any response can arrive", () => {
   const warnings = (policy: string, calls = "[{ to: b, probability: 50% }, [b, c]]"): readonly string[] =>
     warningsOf(
       open(`lightcone: 2
@@ -42,7 +42,7 @@ network: { latency: 10ms }
 run: { until: 1s }
 `),
     );
-  // The way, the work, and the slower of the two calls that every request needs: 20 + 10 + (20 + 20) ms.
+  // The client round trip, the service time and the slower of the two mandatory calls: 20 + 10 + (20 + 20) ms.
   expect(warnings("{ timeout: 71ms }")).toEqual([]);
   expect(warnings("{ timeout: 70ms }")).toEqual([
     "`clients.people.policy` times out after 70ms, but no response can arrive before 70ms: none will succeed.",
@@ -50,7 +50,7 @@ run: { until: 1s }
   expect(warnings("{ deadline: 15ms }", "[b]")).toHaveLength(1);
 });
 
-it("an operation that a system further on refuses is named with that system", () => {
+it("names the downstream system that does not support an operation", () => {
   const warnings = (services: string, mix = "{ read: 1, write: 1 }"): readonly string[] =>
     warningsOf(
       open(`lightcone: 2
@@ -149,7 +149,7 @@ it("bounds the latency of a long chain of calls", () => {
     network: { latency: "1ms" },
     run: { until: "9s" },
   };
-  // Each service adds a round trip of 2 ms and 1 ms of work.
+  // Each service adds a round trip of 2 ms and a service time of 1 ms.
   expect(warningsOf(open(JSON.stringify(document)))).toContainEqual(
     expect.stringContaining("no response can arrive before 3s"),
   );
@@ -166,7 +166,7 @@ it.each([
   ["exponential(1s)", "maxInFlight: 4", undefined],
   ["5ms", "maxInFlight: 4", undefined],
 ])(
-  "warns about clients in lockstep only if a limit rejects their burst: think %s, %s",
+  "warns about clients in lockstep only if a limit rejects their burst: thinkTime %s, %s",
   (think, limit, path) => {
     const text = `lightcone: 2
 title: T

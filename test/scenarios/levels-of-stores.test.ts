@@ -6,7 +6,7 @@ import { createRun } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 import { isThorough } from "../thorough.ts";
 
-/** Stores that promise little, so that every level holds somewhere and is violated somewhere. */
+/** Stores with a range of guarantees, so that the consistency levels are both satisfied and violated. */
 const STORES = [
   "program: single-node",
   "program: raft, options: { reads: local }",
@@ -33,7 +33,7 @@ run: { until: 3s }
   return toOperations(valuesOf(run.cluster.history));
 }
 
-it("every store's history keeps the hierarchy, each level judged alone", () => {
+it("respects the consistency hierarchy for every store's history when each level is checked separately", () => {
   const verdicts = new Map<string, Set<string>>();
   for (const store of STORES) {
     for (const seed of isThorough ? ["1", "2", "3"] : ["1"]) {
@@ -51,6 +51,7 @@ it("every store's history keeps the hierarchy, each level judged alone", () => {
   }
   const seen = Array.from(verdicts.values(), (all) => [...all].sort().join());
   expect(seen.join()).not.toContain("unknown");
-  // That the writes of one process are seen in the wrong order is rare, and stores may mend what they do.
+  // Not every level is violated: the writes of one process are rarely observed out of order, and stores may repair
+  // anomalies.
   expect(seen.filter((both) => both === "invalid,valid").length).toBeGreaterThanOrEqual(7);
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../src/base/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 
-/** What docs/presets.md tells people to begin with. */
+/** The document that contains the recommended starter configurations. */
 const page = readFileSync("docs/presets.md", "utf8");
 const presets = page
   .split(/^## /m)
@@ -11,7 +11,7 @@ const presets = page
   .map((section) => [section.split("\n", 1)[0]!, /```yaml\n(.*?)```/s.exec(section)![1]!] as const);
 
 describe.each(presets)("the preset for %s", (name, text) => {
-  it("is read and runs", () => {
+  it("parses and runs", () => {
     const parsed = parseScenario(`lightcone: 2\ntitle: ${name}\nrun: { until: 5s }\n${text}`, "preset.yaml");
     if (!parsed.ok) throw new Error(parsed.error.map(formatInputError).join("\n"));
     const run = createRun(parsed.value);
@@ -20,7 +20,7 @@ describe.each(presets)("the preset for %s", (name, text) => {
   });
 });
 
-it("scenarios that the page names exist", () => {
+it("refers only to existing scenarios in docs/presets.md", () => {
   const names = Array.from(page.matchAll(/`([a-z]+\/[a-z-]+)`/g), ([, name]) => name!);
   expect(names.length).toBeGreaterThan(0);
   for (const name of names) expect(() => readFileSync(`scenarios/${name}.yaml`)).not.toThrow();

@@ -16,13 +16,13 @@ import {
 import { compareScenarios, describeTopic } from "../../src/ui/views/scenario-list/topics.ts";
 import { isThorough, sample } from "../thorough.ts";
 
-/** Every file under scenarios/ is gallery, documentation, fixture and regression test at once. */
+/** Every file under scenarios/ serves as a gallery entry, documentation, fixture and regression test. */
 const folder = "scenarios";
 const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".yaml"))
   .sort();
 
-/** Those that are run again. */
+/** The scenarios that are run a second time to check determinism. */
 const repeated = new Set(sample(files));
 
 function open(file: string, set: Scenario["set"] = []): Scenario {
@@ -36,13 +36,13 @@ function open(file: string, set: Scenario["set"] = []): Scenario {
   return parsed.value;
 }
 
-/** By file, of the run as the document asks for it. */
+/** The fingerprint of each unmodified scenario, by file. */
 const fingerprints = new Map<string, () => string>();
 
-/** Every document as it is. */
+/** The unmodified scenarios, by file. */
 const scenarios = new Map(files.map((file) => [file, open(file)]));
 
-/** What `make` gives, made when first asked for. */
+/** Returns a function that calls `make` on first use and caches the result. */
 function lazily<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined;
   return () => (made ??= { value: make() }).value;
@@ -52,14 +52,14 @@ function isKept({ verdict }: CheckResult): boolean {
   return verdict === "valid" || verdict === "inapplicable";
 }
 
-it("there are scenarios", () => {
+it("finds the scenario files", () => {
   expect(files.length).toBeGreaterThan(10);
 });
 
 it.each([
   ["overload/retry-storm.yaml", "rate", "100/s", "Before the pause, every request succeeds."],
   ["overload/retry-storm.yaml", "rate", "200/s", "Before the pause, every request succeeds."],
-] as const)("%s with %s=%s keeps the claim: %s", (file, name, value, say) => {
+] as const)("%s with %s=%s satisfies the claim: %s", (file, name, value, say) => {
   const run = createRun(open(file, [[name, value]]));
   run.advance();
   expect(run.result().claims.find((claim) => claim.description === say)?.verdict).toBe("valid");
@@ -68,7 +68,7 @@ it.each([
 describe.each(files)("%s", (file) => {
   const scenario = scenarios.get(file)!;
 
-  /** The run is computed once; all tests but the one that repeats it look at this one. */
+  /** The run is computed once and shared by the tests below. */
   const whole = lazily(() => {
     const run = createRun(scenario, { trace: repeated.has(file) ? "full" : "off" });
     expect(run.advance()).toBe("done");
@@ -77,7 +77,7 @@ describe.each(files)("%s", (file) => {
 
   fingerprints.set(file, () => whole().fingerprint);
 
-  it("asserts something, and all of it is true", () => {
+  it("has at least one claim, and all its claims hold", () => {
     const { claims } = whole().result;
     expect(claims.length).toBeGreaterThan(0);
     for (const claim of claims) {
@@ -95,7 +95,7 @@ describe.each(files)("%s", (file) => {
       expect(`${verdict}: ${description} (found: ${found})`).toMatch(/^valid/);
   });
 
-  it("violates what it expects to be violated, and nothing else", () => {
+  it("has exactly the expected violations", () => {
     const { checks, verdict } = whole().result;
     const violated = checks.filter((check) => !isKept(check)).map(({ name }) => name);
     expect(violated.toSorted()).toEqual(scenario.violations.toSorted());
@@ -103,7 +103,7 @@ describe.each(files)("%s", (file) => {
     if (file.startsWith("known-bad")) expect(violated).not.toEqual([]);
   });
 
-  it.runIf(repeated.has(file))("gives the same run again, without a trace and from a checkpoint half-way", () => {
+  it.runIf(repeated.has(file))("reproduces the run without a trace and from a midpoint checkpoint", () => {
     const { fingerprint, events } = whole();
     const spec = compile(scenario);
     const half = Cluster.create(spec, scenario.seed, "off");
@@ -113,17 +113,17 @@ describe.each(files)("%s", (file) => {
     expect(rest.fingerprint()).toBe(fingerprint);
   });
 
-  it("has no warnings and no fault without effect unless it claims so", () => {
+  it("has no warnings, and no skipped faults unless a claim expects them", () => {
     expect(warningsOf(scenario)).toEqual([]);
     const isClaimed = scenario.claims.some((claim) => claim.expect.includes("skipped-faults"));
     if (!isClaimed) expect(whole().result.missedFaults).toEqual([]);
   });
 
-  it("has another name by which people look for it", () => {
+  it("has search keywords", () => {
     expect(scenario.document.keywords).not.toEqual([]);
   });
 
-  it("offers a reader nothing that the format refuses", () => {
+  it("offers only valid parameter values", () => {
     const path = join(folder, file);
     for (const { name, choices = [], range = [] } of scenario.params)
       for (const value of isThorough ? [...choices, ...range] : [...choices, ...range].slice(-1)) {
@@ -132,12 +132,12 @@ describe.each(files)("%s", (file) => {
       }
   });
 
-  it("asks with whole choices: a comma that YAML takes for a separator leaves the rest of a sentence", () => {
-    // A continuation begins with a lower-case letter; the name of a node may, too.
+  it("has no prediction choice that YAML split at a comma", () => {
+    // A split-off fragment starts with a lowercase letter. A node name is the only valid lowercase start.
     for (const choice of scenario.document.predict?.choices ?? []) expect(choice).toMatch(/^[\p{Lu}\p{N}"“]|^n\d/u);
   });
 
-  it("has a lesson worth its name if it is in the gallery", () => {
+  it("has a summary and a lesson of reasonable length if it is in the gallery", () => {
     if (scenario.document.lesson === undefined) {
       expect(file).toMatch(/^(known-bad|validation)/);
       return;
@@ -158,7 +158,7 @@ it("runs have the fingerprints that this version of the engine gave them before"
   await expect(`${ENGINE}\n${lines.join("")}`).toMatchFileSnapshot("fingerprints.txt");
 });
 
-it("each lesson leads to the next, from the first scenario that a visitor sees through the whole gallery", () => {
+it("links every lesson into one sequence, in gallery order, starting at the landing scenario", () => {
   const lessons = [...scenarios.values()].filter(({ document }) => document.lesson !== undefined);
   const next = new Map(lessons.map(({ file, document }) => [file.slice("scenarios/".length, -".yaml".length), document.next]));
   const read = new Set<string>();
@@ -204,7 +204,7 @@ ${sections.join("\n")}
 describe("known-bad variants", () => {
   const bad = files.filter((file) => file.startsWith("known-bad"));
 
-  it("there is one for each mistake that a program can be told to make", () => {
+  it("cover every injectable bug of every protocol", () => {
     const shown = bad.map((file) => {
       const { program, options } = scenarios.get(file)!.document.cluster as ProgramChoice;
       return `${program} ${JSON.stringify(options["bug"])}`;
@@ -215,7 +215,7 @@ describe("known-bad variants", () => {
     expect(shown).toEqual(expect.arrayContaining(known));
   });
 
-  it.each(bad)("%s: without its mistake the same schedule does no harm", (file) => {
+  it.each(bad)("%s: passes under the same schedule without its bug", (file) => {
     const path = join(folder, file);
     const [mistake] = scenarios.get(file)!.params;
     const right: [string, string] = [mistake!.name, mistake!.choices![0]!];
@@ -232,7 +232,7 @@ interface ProgramChoice {
   readonly options: Readonly<Record<string, unknown>>;
 }
 
-/** The values of an option `bug`, but for none. */
+/** Returns the values of the `bug` option, except `none`. */
 function bugsOf(options: z.ZodType): readonly unknown[] {
   const { bug } = z.toJSONSchema(options, { io: "input" }).properties ?? {};
   const values = typeof bug === "object" ? (bug.enum ?? []) : [];

@@ -2,10 +2,10 @@ import { valuesOf } from "../../src/base/index.ts";
 import { createRun, type Run } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 
-/** Processes notice at once when another one is killed. */
+/** Marker for the `more` argument that enables connections, so that peers detect a crash immediately. */
 export const WITH_CONNECTIONS = "# with connections";
 
-/** A run of some services with clients whose network takes no time, up to its end. */
+/** Runs services and clients to completion on a network with zero latency. */
 export function runOf(services: string, clients: string, more = "", until = "60s"): Run {
   const connections = more.includes(WITH_CONNECTIONS) ? ", connections: {}" : "";
   const run = createRun(
@@ -23,7 +23,7 @@ ${more}`),
   return run;
 }
 
-/** Answers in order of time: the value asked for or the key, the time in ms, and the error. */
+/** Returns the responses in time order, each as its key, its time in milliseconds and its error, if any. */
 export function answersOf(
   services: string,
   clients: string,
@@ -43,14 +43,14 @@ function indented(text: string): string {
   return text.trim().replaceAll(/^/gm, "  ");
 }
 
-/** The completed operations of a run as `type value`, in order of time: `ok 1`, `info 2`. */
+/** Returns the completed operations in time order as `type value`, such as `ok 1` or `info 2`. */
 export function outcomesOf(services: string, clients: string, more = ""): string[] {
   return valuesOf(runOf(services, clients, more).cluster.history)
     .filter(({ type }) => type !== "invoke")
     .map(({ type, value }) => `${type} ${JSON.stringify(value)}`);
 }
 
-/** The values of metrics at the end of a run, in the order of `names`. */
+/** Returns the values of metrics at the end of a run, in the order of `names`. */
 export function metricsOf(
   names: readonly string[],
   services: string,
@@ -62,7 +62,7 @@ export function metricsOf(
   return names.map((name) => metrics[name]!);
 }
 
-/** One client of `s` that begins the given operations at 1 s, 2 s, and so on: `write: [x, 1]`. */
+/** Returns a client of `s` that starts the given operations, such as `write: [x, 1]`, at 1 s, 2 s, and so on. */
 export function script(operations: readonly string[], settings = "policy: {}"): string {
   const steps = operations.map((operation, index) => `{ at: ${index + 1}s, client: c, ${operation} }`);
   return `p: { calls: s, count: [c], ${settings}, script: [${steps.join(", ")}] }`;

@@ -5,7 +5,9 @@ interface Arrivals {
   sent: number;
 }
 
-/** Calls of the first replica, in an open loop, that nobody remembers: a long run takes no more memory than a short one. */
+/**
+ * An open-loop client that calls the first replica and records no history, so memory use does not grow with run length.
+ */
 export const arrivals: Program<Arrivals, ClientRequest | ClientReply, Pick<Arrivals, "gap">> = {
   name: "arrivals",
   messages: { Request: { family: "client" } },

@@ -14,7 +14,7 @@ const BROKERS = [
   "program: stream, partitions: 2, retention: 1s, consumerGroups: { g: { consumer: w, commit: before, sessionTimeout: 2s } }",
 ];
 
-/** Sends 60 messages. Returns the bounds of `messages-lost`, and the true loss according to the consumer. */
+/** Sends 60 messages. Returns the bounds of `messages-lost` and the actual loss observed at the consumer. */
 function lossesOf(broker: string, consumer: string, faults: readonly string[]) {
   const { metrics, metricBounds } = resultOf(
     open(`lightcone: 2
@@ -78,7 +78,7 @@ describe.each(BROKERS)("messages lost by { %s }", (broker) => {
     });
   });
 
-  it("includes a message of which both copies are rejected", () => {
+  it("includes a message if both of its copies are rejected", () => {
     const faults = ["{ at: 0s, duplicate: [q1, w1], probability: 100% }"];
     const { low, high, actual } = lossesOf(
       broker,
@@ -89,7 +89,7 @@ describe.each(BROKERS)("messages lost by { %s }", (broker) => {
   });
 });
 
-it("remembers a dropped response across a checkpoint", () => {
+it("preserves a dropped response across a checkpoint", () => {
   const spec = compile(
     open(`lightcone: 2
 title: T
@@ -122,7 +122,7 @@ run: { until: 30s }`),
   expect(metrics["messages-processed"]).toBe(metrics["requests-served of w"]);
 });
 
-it("reports a loss of data only if the store lacks the writes of consumers that timed out", () => {
+it("reports data loss only if the store lacks the writes of consumers that timed out", () => {
   const summaryWith = (fault: string) =>
     resultOf(
       open(`lightcone: 2
@@ -150,7 +150,7 @@ it("counts a message as lost although its retransmission to the crashed process 
   expect([low, high]).toEqual([actual, actual]);
 });
 
-it("names a store that `updates-undelivered` leaves out", () => {
+it("names a store that `updates-undelivered` excludes", () => {
   const { metrics, metricNotes, whyUnknown } = resultOf(
     open(`lightcone: 2
 title: T

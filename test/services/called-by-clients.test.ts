@@ -3,7 +3,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import { createRun } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 
-it("a service answers ordinary clients after its service time, and refuses whom it has no room for", () => {
+it("responds to clients after the service time and rejects requests beyond maxInFlight", () => {
   const scenario = open(`lightcone: 2
 title: A service with room for two
 cluster: { nodes: 1, program: service, options: { serviceTime: 20ms, maxInFlight: 2 } }

@@ -5,7 +5,7 @@ import { compile } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 import { isThorough } from "../thorough.ts";
 
-/** Everything by which services protect themselves, at once, under load and faults. */
+/** A scenario that combines the overload protections of all service types, under load and faults. */
 const text = `lightcone: 2
 title: All at once
 network: { latency: 1ms, connections: {} }
@@ -30,7 +30,7 @@ faults:
 run: { until: 4s }
 `;
 
-it("a run goes on from a checkpoint as it went on itself, whatever protects its services", () => {
+it("resumes from a checkpoint identically with all overload protections enabled", () => {
   const scenario = open(text);
   const spec = compile(scenario);
   const whole = Cluster.create(spec, "1", "off");

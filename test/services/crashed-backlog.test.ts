@@ -8,7 +8,7 @@ const STREAM = "program: stream, durable: true, consumerGroups: { g: { consumer:
 /** Ten messages, one every 100 ms from 1 s on. */
 const TEN = `p: { calls: b, count: [c], script: [${Array.from({ length: 10 }, (_, index) => `{ at: ${1000 + 100 * index}ms, client: c, write: [k${index}, 1] }`).join(", ")}] }`;
 
-/** Runs a broker `b` for 10 s. Its consumer takes a minute for a message, so it finishes none. */
+/** Runs a broker `b` for 10 s. By default, its consumer takes a minute per message, so it finishes none. */
 function metricsOf(broker: string, fault: string, names: readonly string[], clients = TEN, work = "60s") {
   const more = `faults: [{ ${fault} }]\nmetrics: [${names.map((name) => `"${name}"`).join(", ")}]`;
   const { metrics } = runOf(
@@ -39,7 +39,7 @@ describe("a crashed broker", () => {
     "counts waiting messages in its memory as lost, once: %s",
     (fault) => {
       const names = ["messages-lost", "queue-length max of b1 from 4s"];
-      // The first message is with the consumer.
+      // The first message has been delivered to the consumer.
       expect(metricsOf(`${QUEUE}, durable: false, prefetch: 1`, fault, names)).toEqual([9, 0]);
     },
   );
@@ -70,13 +70,13 @@ describe("a crashed broker", () => {
     },
   );
 
-  it("applies a retention by count to its disk", () => {
+  it("applies count-based retention to its disk", () => {
     expect(metricsOf(`${STREAM}, retention: { messages: 4 }`, CRASH, ["consumer-lag max from 4s"])).toEqual([
       4,
     ]);
   });
 
-  it("scores no better than one that restarts just before the end", () => {
+  it("has no better metrics than a broker that restarts just before the end", () => {
     const brokers = fc.constantFrom(
       [QUEUE, "queue-length max of b1", "queue-age max"],
       [`${QUEUE}, deliveryDelay: 2s`, "queue-length max of b1", "queue-age max"],
@@ -106,7 +106,7 @@ it("ages the delayed messages of a paused queue", () => {
   expect(late! / 1000).toBeCloseTo(9, 1);
 });
 
-it("does not take the crash of a service for the end of its backlog", () => {
+it("does not treat the crash of a service as draining its backlog", () => {
   const names = ["time-until queue-length <= 0 of w1 from 2500ms"];
   const broker = `${QUEUE}, durable: false, prefetch: 10`;
   expect(metricsOf(broker, "at: 3s, crash: w1", names)).toEqual([null]);
@@ -117,7 +117,7 @@ it("keeps counting the outbox of a crashed store", () => {
   const services =
     "b: { program: single-node, nodes: 1, options: { cdc: { to: w } } }\nw: { serviceTime: 60s }";
   const { cluster } = runOf(services, TEN, "faults: [{ at: 3s, crash: b1 }]", "10s");
-  // Ten messages are pending, and the consumer has sent no response, timely or late.
+  // Ten messages are pending, and the consumer has sent no responses, on time or late.
   expect(measureNode(cluster.nodeNamed("b1")!, cluster.nowUs)).toEqual([10, 0, 0]);
 });
 
@@ -135,7 +135,7 @@ describe("the summary", () => {
     expect(recovery?.kind).toBe("not-recovered");
   });
 
-  it("does not advise a longer run after the clients have stopped", () => {
+  it("does not suggest a longer run after the clients have stopped", () => {
     const { recovery } = resultOf(`b: { ${STREAM} }\nw: { serviceTime: 1ms }`, writes, "at: 5s, crash: b1");
     expect(recovery).toMatchObject({ kind: "inconclusive", needsLongerRun: false });
   });

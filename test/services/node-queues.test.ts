@@ -21,7 +21,7 @@ metrics: [${metrics}]`,
   return started.result();
 }
 
-/** The settings of the programs that need something other than `nodes: 1`. */
+/** Settings for the programs that need something other than `nodes: 1`. */
 const SETTINGS: Readonly<Record<string, string>> = {
   service: "serviceTime: 1ms",
   cache: "calls: back",
@@ -41,7 +41,7 @@ describe.each(SERVERS)("requests that wait at a node of %s", (program) => {
   const metrics =
     "queue-length max of front, requests-queued of front to 8s, time-until queue-length >= 10 of front";
 
-  it("count during a pause", () => {
+  it("are counted during a pause", () => {
     // 20 requests per second for 5 s. The tolerance of 2 is one sampling interval.
     const result = run(front(), "{ at: 3s, pause: front, for: 5s }", metrics).metrics;
     expect(Math.abs(result["queue-length max of front"]! - 100)).toBeLessThanOrEqual(2);
@@ -49,8 +49,9 @@ describe.each(SERVERS)("requests that wait at a node of %s", (program) => {
     expect(Math.abs(result["time-until queue-length >= 10 of front"]! - 3500)).toBeLessThanOrEqual(100);
   });
 
-  it("count while the CPU is busy", () => {
-    // Of 200 requests, a CPU can handle at most 10. Clients spread them over both nodes of a chain until one redirects them.
+  it("are counted while the CPU is busy", () => {
+    // A CPU can handle at most 10 of the 200 requests. Clients spread them over both nodes of a chain until one
+    // redirects them.
     const longest = run(front(", cpuPerEvent: 1s"), "", metrics).metrics["queue-length max of front"];
     expect(longest).toBeGreaterThanOrEqual(200 / (program === "chain" ? 2 : 1) - 12);
     expect(longest).toBeLessThanOrEqual(200);

@@ -35,7 +35,7 @@ const crash = "{ at: 10s, crash: workers }";
 
 // The tolerance of 2 is one message at each end of an interval.
 describe("messages that expire while consumers are down", () => {
-  it("are lost to a stream when they expire, and leave its lag", () => {
+  it("count as lost in a stream when they expire, and no longer count as lag", () => {
     const expected = {
       "messages-lost": 800,
       "messages-lost to 85s": 650,
@@ -55,12 +55,12 @@ describe("messages that expire while consumers are down", () => {
     );
   });
 
-  it("count once when the consumers return", () => {
+  it("are counted once when the consumers return", () => {
     const faults = "{ at: 10s, crash: workers, for: 70s }, { at: 30s, load: api, to: 0/s }";
     expectMetrics(stream("10s"), faults, { "messages-lost to 70s": 200, "messages-lost": 200 }, 2);
   });
 
-  it("count once when the stream restarts", () => {
+  it("are counted once when the stream restarts", () => {
     const faults = `${crash}, { at: 30s, load: api, to: 0/s }, { at: 35s, crash: front, for: 1s }`;
     expectMetrics(stream("10s"), faults, { "messages-lost": 200 }, 2);
   });
@@ -78,7 +78,7 @@ describe("requests that wait for a paused node", () => {
     ["balancer", `front: { program: load-balancer, calls: workers }, ${workers}`],
     ["queue", queue],
     ["stream", stream("60s")],
-  ])("are in the queue of a %s", (_, services) => {
+  ])("count toward the queue length of a %s", (_, services) => {
     expectMetrics(
       services,
       pause,
@@ -87,7 +87,7 @@ describe("requests that wait for a paused node", () => {
     );
   });
 
-  it("count toward the mean number inside, also after a resume or a crash", () => {
+  it("count toward the in-flight mean, even after a resume or a crash", () => {
     // 100 requests wait 5 s on average: 500 request-seconds.
     const services = "front: { serviceTime: 1ms, concurrency: 100 }";
     expectMetrics(services, pause, { "in-flight mean": 5, "in-flight mean from 30s": 0 }, 0.1);

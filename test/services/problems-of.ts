@@ -1,6 +1,9 @@
 import { parseScenario } from "../../src/scenario/index.ts";
 
-/** What is wrong with some services whose first is `s`, each with its place and the nearest name: the first stands in line 4. */
+/**
+ * Returns the validation errors of a `services` section, each with its source location and suggestion. The first
+ * service must be named `s`, and starts on line 4.
+ */
 export function problemsOf(services: string): string[] {
   const text = `lightcone: 2
 title: Services

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { answersOf, runOf } from "./answers-of.ts";
 import { problemsOf } from "./problems-of.ts";
 
-/** Ten requests each at 1 s and at `again`. */
+/** Returns a client that sends ten requests at 1 s and ten more at `again`. */
 function bursts(client: string, again: string, settings = "retry: false, "): string {
   const ten = (at: string): string =>
     Array.from({ length: 10 }, () => `{ at: ${at}, client: ${client}, read: x }`).join(", ");
@@ -19,12 +19,12 @@ describe.each([
   const limited = (limit: string, clients: string): ReturnType<typeof answersOf> =>
     answersOf(services.replace("LIMIT", `rateLimit: ${limit}`), clients);
 
-  it("lets a burst pass, and then so many in a time", () => {
+  it("admits a burst and then limits requests to the rate", () => {
     const answers = limited("{ rate: 4/s, burst: 6 }", bursts("a", "1500ms"));
     expect([errorsAt(answers, 1000), errorsAt(answers, 1500)]).toEqual([4, 8]);
   });
 
-  it("with a window lets twice as many pass around its end, with a log never", () => {
+  it("rejects requests beyond the quota near a window boundary with fixed-window and sliding-log", () => {
     const clients = `${bursts("a", "1999ms")}\n${bursts("b", "2s")}`.replace(
       "at: 1s, client: b",
       "at: 9s, client: b",
@@ -36,25 +36,25 @@ describe.each([
     expect([refused("fixed-window"), refused("sliding-log")]).toEqual([10, 10]);
   });
 
-  it("holds for each tenant by itself if it says so", () => {
+  it("applies to each tenant separately with per: tenant", () => {
     const clients = `${bursts("a", "3s", "retry: false, tenant: many, ")}\n${bursts("b", "3s", "retry: false, tenant: few, ")}`;
     expect(errorsAt(limited("4/s", clients), 1000)).toBe(16);
     expect(errorsAt(limited("{ rate: 4/s, per: tenant }", clients), 1000)).toBe(12);
   });
 });
 
-it("tells callers when to ask again, and they do", () => {
+it("returns a Retry-After delay that callers honor", () => {
   const policy = "policy: { retry: { maxAttempts: 2, initialBackoff: 1ms, jitter: 100% } }, ";
   const answers = answersOf(
     "s: { serviceTime: 0, rateLimit: { rate: 10/s, burst: 1 } }",
     bursts("a", "20s", policy),
   );
-  // The second request may be there after 100 ms, and all others ask at the same time.
+  // The next token is available after 100 ms, and all nine rejected requests retry at that time.
   expect(answers.filter(([, at]) => at === 1100)).toHaveLength(9);
   expect(errorsAt(answers, 1100)).toBe(8);
 });
 
-it("counts what it turned away", () => {
+it("counts throttled requests", () => {
   const run = runOf(
     "s: { serviceTime: 0, rateLimit: 4/s }",
     bursts("a", "3s"),
@@ -70,6 +70,6 @@ it.each([
   ["{ rate: 1.4/s, algorithm: sliding-log }", "such as 7/5s"],
   ["{ rate: 1.9/s, algorithm: sliding-window }", "such as 19/10s"],
   ["{ rate: 5/s, algorithm: fixed-windows }", "fixed-window"],
-])("refuses the limit %s", (limit, problem) => {
+])("rejects the rate limit %s", (limit, problem) => {
   expect(problemsOf(`s: { rateLimit: ${limit} }`)[0]).toContain(problem);
 });

@@ -6,7 +6,7 @@ import { answersOf, metricsOf, runOf } from "./answers-of.ts";
 const change = (who: string, to: string, at = "1500ms"): string =>
   `faults: [{ at: ${at}, reconfigure: ${who}, to: { ${to} } }]`;
 
-/** Reads of the keys a, b, … at 1 s, 1.01 s, …, all by one client. */
+/** Returns one client that reads the keys a, b, … at 1 s, 1.01 s, …. */
 function burst(keys: string, policy = "{}"): string {
   const steps = Array.from(keys, (key, index) => `{ at: ${1000 + index * 10}ms, client: c, read: ${key} }`);
   return `p: { calls: s, count: [c], policy: ${policy}, script: [${steps.join(", ")}] }`;
@@ -30,7 +30,7 @@ q: { calls: s, count: [d], priority: 2, policy: {}, script: [{ at: 1030ms, clien
   );
 });
 
-it("fewer slots never make the utilization exceed 1", () => {
+it("keeps utilization at or below 1 after concurrency is reduced", () => {
   const names = ["utilization from 1500ms to 2s", "utilization from 1500ms to 4s"];
   expect(
     metricsOf(
@@ -42,7 +42,7 @@ it("fewer slots never make the utilization exceed 1", () => {
   ).toEqual([1, 1]);
 });
 
-it("shares the cores among running requests after slots are raised above cores", () => {
+it("shares the cores among running requests after concurrency is raised above the core count", () => {
   // `a` has 500 ms left when `b` starts, and both run at half speed until `a` is done.
   expect(answersOf("s: { cores: 1, serviceTime: 1s }", burst("ab"), change("s", "concurrency: 2"))).toEqual([
     ["a", 2500],
@@ -50,7 +50,7 @@ it("shares the cores among running requests after slots are raised above cores",
   ]);
 });
 
-it("a paused service applies a change when it resumes", () => {
+it("applies a reconfiguration of a paused service when it resumes", () => {
   const faults =
     "faults: [{ at: 1100ms, pause: s, for: 1s }, { at: 2s, reconfigure: s, to: { concurrency: 2 } }]";
   expect(answersOf("s: { serviceTime: 1s, queueTimeout: 1100ms }", burst("ab"), faults)).toEqual([
@@ -67,14 +67,14 @@ it.each([
   "s: { serviceTime: 0, rateLimit: 1000/s }",
   "s: { serviceTime: 0 }",
   "s: { program: load-balancer, calls: t, rateLimit: 1000/s }\nt: { serviceTime: 0 }",
-])("a new rate limit applies in %s", (entry) => {
+])("applies a new rate limit in %s", (entry) => {
   const clients = "p: { calls: s, rate: 100/s, arrivals: constant, mix: { read: 1 }, policy: {} }";
   const names = ["requests-throttled to 1s", "requests-throttled from 2s"];
   const found = metricsOf(names, entry, clients, change("s", "rateLimit: 10/s"), "4s");
   expect(found).toEqual([0, 180]);
 });
 
-it("each system takes only its own settings from a change of several", () => {
+it("applies only the relevant settings to each system when several are reconfigured", () => {
   const services = "s: { program: cache, calls: t }\nt: { serviceTime: 1s }";
   expect(answersOf(services, burst("ab"), change("all", "concurrency: 2, serviceTime: 200ms", "0s"))).toEqual(
     [
@@ -86,10 +86,10 @@ it("each system takes only its own settings from a change of several", () => {
 
 it.each([
   ["timeout: 1s", '"timeout" cannot be changed while a system runs'],
-  // A balancer has no such option.
+  // A load balancer has no such option.
   ["cores: 2", 'unknown key "cores"'],
   ["concurrency: 2", '"concurrency" cannot be changed in s while it runs'],
-])("a change of a balancer to { %s } is rejected with the true reason", (to, problem) => {
+])("rejects a reconfiguration of a load balancer to { %s } with the specific reason", (to, problem) => {
   const parsed = parseScenario(
     `lightcone: 2
 title: A change
@@ -133,7 +133,7 @@ describe("a new policy", () => {
     ]);
   });
 
-  it("sends no hedges if it has none", () => {
+  it("stops hedging if it has no hedging", () => {
     const clients = burst("a", "{ hedging: { delay: 700ms } }");
     expect(
       metricsOf(["attempts", "operations-ok"], "s: { serviceTime: 1s }", clients, change("p", "policy: {}")),
@@ -148,7 +148,7 @@ describe("a new policy", () => {
     "rateLimit: 40/s, adaptiveThrottling: {}, deadline: 200ms, propagateCancellation: true",
   ];
 
-  it.each(POLICIES)("under load ends every call and frees the bulkhead, after { %s }", (before) => {
+  it.each(POLICIES)("completes every call and frees the bulkhead under load, after { %s }", (before) => {
     for (const after of POLICIES) {
       const clients = `p: { calls: s, count: 1, rate: 100/s, until: 1s, mix: { read: 1 }, policy: { ${before} } }`;
       const faults = change("p", `policy: { ${after} }`, "600ms");
@@ -166,7 +166,7 @@ describe("a new policy", () => {
 });
 
 it.each(["cores: 2", "warmUp: { duration: 1s }", "pauses: { interval: 1h, duration: 1s }"])(
-  "{ %s } changes nothing where it never applies",
+  "behaves identically with { %s } if it never applies",
   (option) => {
     const historyOf = (options: string) => {
       const clients =

@@ -75,7 +75,7 @@ describe.each(COMPONENTS)("%s }", (entry) => {
     const isDown = (timeUs: number): boolean => timeUs >= 190_000 && (timeUs + 10_000) % 200_000 < 20_000;
     const sent = history.filter(({ type, timeUs }) => type === "invoke" && !isDown(timeUs));
     const arrived = columns.findIndex(({ node, name }) => node === 0 && ["arrived", "writes"].includes(name));
-    // The cache counts a write after its service time, so a crash can come between arrival and count.
+    // The cache counts a write after its service time, so a crash can occur before an arrived write is counted.
     const counted = sent.filter(({ timeUs }) => !entry.includes("cache") || !isDown(timeUs + 1000));
     expect(samples.at(-1)![arrived]).toBe(counted.length);
     columns.forEach(({ node, name }, column) => {
@@ -107,7 +107,7 @@ describe("Little's law holds when sums exceed 2^53 µs:", () => {
 
 it("does not count the time of a pause toward the warm-up", () => {
   const faults = "faults: [{ at: 0s, crash: s, for: 100ms }, { at: 100001us, pause: s, for: 899ms }]";
-  // The process has run for 1 ms of its 1 s warm-up, so the other 999 ms do 749.5 ms of the work.
+  // The process has run for 1 ms of its 1 s warm-up. The remaining 999 ms complete 749.5 ms of the work.
   const [[, doneMs]] = answersOf(
     "s: { serviceTime: 1s, warmUp: { duration: 1s, initialSpeed: 50% } }",
     ONE_READ,
@@ -116,7 +116,7 @@ it("does not count the time of a pause toward the warm-up", () => {
   expect(doneMs).toBe(Math.round(1000 + 999 + 250.5));
 });
 
-describe("latency parts at a node with CPU time", () => {
+describe("the latency breakdown at a node with CPU time", () => {
   const PARTS = ["queue-time", "service-time", "network-time", "store-time"];
   const readsAt = (...times: string[]): string => {
     const steps = times.map((at, index) => `{ at: ${at}, client: p${index + 1}, read: k${index} }`);
@@ -127,18 +127,18 @@ describe("latency parts at a node with CPU time", () => {
     ["load-balancer", "db: { concurrency: 2, serviceTime: 300ms }", [50, 500, 0, 0]],
     ["cache", "db: { concurrency: 2, serviceTime: 300ms }", [50, 500, 0, 0]],
     ["cache", "db: { program: single-node, nodes: 1 }", [150, 200, 0, 0]],
-  ])("count the wait of requests and responses at a %s before %s", (program, db, expected) => {
-    // Two requests arrive together, so one waits 100 ms. Responses that come back immediately wait another 100 ms each.
+  ])("counts the wait of requests and responses at a %s in front of %s", (program, db, expected) => {
+    // Two requests arrive together, so one waits 100 ms. Responses that return immediately wait another 100 ms each.
     const services = `s: { program: ${program}, cpuPerEvent: 100ms, calls: db }\n${db}`;
     expect(metricsOf(PARTS, services, readsAt("1s", "1s"))).toEqual(expected);
   });
 
-  it("count the wait of a response at a paused client", () => {
+  it("counts the wait of a response at a paused client", () => {
     const faults = "faults: [{ at: 1500ms, pause: p, for: 800ms }]";
     expect(metricsOf(PARTS, "s: { serviceTime: 1s }", readsAt("1s"), faults)).toEqual([300, 1000, 0, 0]);
   });
 
-  it("count a request once if a pause begins while it has the CPU", () => {
+  it("counts a request once if a pause begins while it is using the CPU", () => {
     const faults = "faults: [{ at: 1050ms, pause: s, for: 1s }]";
     const names = ["requests", "network-time"];
     expect(metricsOf(names, "s: { serviceTime: 1s, cpuPerEvent: 100ms }", readsAt("1s"), faults)).toEqual([
@@ -146,13 +146,13 @@ describe("latency parts at a node with CPU time", () => {
     ]);
   });
 
-  it("leave the waits at a store in its own part", () => {
+  it("attributes waits at a store to store-time", () => {
     const store = "s: { program: single-node, nodes: 1, cpuPerEvent: 100ms }";
     expect(metricsOf(PARTS, store, readsAt("1s", "1s"))).toEqual([0, 0, 0, 150]);
   });
 });
 
-/** Reads of the keys `a`, `b`, … from separate clients at the given times, ms. */
+/** Returns separate clients that read the keys `a`, `b`, … at the given times in milliseconds. */
 function readsAtMs(...times: number[]): string {
   const steps = times.map((at, index) => `{ at: ${at}ms, client: p${index + 1}, read: ${"abcd"[index]} }`);
   return `p: { calls: s, count: ${times.length}, policy: {}, script: [${steps.join(", ")}] }`;
@@ -190,7 +190,7 @@ describe.each([
 });
 
 describe("a CPU backlog", () => {
-  it("ends with the added CPU time, so later requests do not overtake it", () => {
+  it("drains when the added CPU time ends, so later requests do not overtake it", () => {
     const faults = "{ at: 0s, slow-node: s, add: 1s, for: 2500ms }";
     expect(
       doneMsOf("s: { program: single-node, nodes: 1 }", readsAtMs(1000, 1001, 1002, 2600), faults),
@@ -198,11 +198,12 @@ describe("a CPU backlog", () => {
   });
 
   it.each([
-    // The CPU handles both requests, and then both completions: at 1100, 2200, 2300 and 2400 ms. The second request waits 1100 ms.
+    // The CPU handles both requests and then both completions, at 1100, 2200, 2300 and 2400 ms. The second request
+    // waits 1100 ms.
     [PAUSE, [550, 800, 0]],
-    // At 1250, 1650, 2050 and 2450 ms. The second request waits 250 ms.
+    // The same events complete at 1250, 1650, 2050 and 2450 ms. The second request waits 250 ms.
     ["{ at: 1050ms, slow-node: s, factor: 4 }", [125, 1125, 0]],
-  ])("is split into latency parts under %s", (fault, expected) => {
+  ])("is attributed to the right latency components under %s", (fault, expected) => {
     const parts = ["queue-time", "service-time", "network-time"];
     const services = "s: { serviceTime: 0, concurrency: 2, cpuPerEvent: 100ms }";
     expect(metricsOf(parts, services, readsAtMs(1000, 1000), `faults: [${fault}]`)).toEqual(expected);
@@ -210,10 +211,10 @@ describe("a CPU backlog", () => {
 });
 
 describe.each([
-  // Two requests share one core: 2 s without a fault.
+  // Two requests share one core, so they take 2 s without a fault.
   ["processor sharing", "s: { serviceTime: 1s, concurrency: 2, cores: 1 }", [1000, 1000], 3000],
   ["a cold start", "s: { serviceTime: 1s, coldStart: 1s }", [1000], 3000],
-  // The request works until 1400 ms, and from 1900 ms until 2500 ms.
+  // The request runs until 1400 ms, and again from 1900 ms to 2500 ms.
   ["`pauses`", "s: { serviceTime: 1s, pauses: { interval: 1400ms, duration: 500ms } }", [1000], 2500],
 ])("%s", (_name, services, times, healthyMs) => {
   it.each([
@@ -235,7 +236,8 @@ it.each([
   "policy: { timeout: 200ms, hedging: { delay: 10s, maxAttempts: 2 } }",
   "policy: { hedging: { delay: 200ms, maxAttempts: 2 } }",
 ])("attributes a store's response to the attempt that was sent before it arrived, with %s", (repeats) => {
-  // The response arrives at 1300 ms. When the client resumes at 2050 ms, it first handles the timer of 1200 ms and sends again.
+  // The response arrives at 1300 ms. When the client resumes at 2050 ms, it first handles the timer that expired at
+  // 1200 ms and sends another attempt.
   const parts = ["store-time", "queue-time", "retry-time"];
   const store = "s: { program: single-node, nodes: 1, cpuPerEvent: 300ms }";
   const client = `p: { calls: s, count: [c], ${repeats}, script: [{ at: 1s, client: c, read: x }] }`;

@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import { createSession } from "../../src/session/index.ts";
 import { learn } from "./small-run.ts";
 
-/** One slot of 100 ms behind a balancer; three calls at once, and a caller waits for 150 ms. */
+/**
+ * A service with concurrency 1 and a service time of 100 ms, behind a load balancer. Three clients call it concurrently
+ * with a timeout of 150 ms.
+ */
 const text = `lightcone: 2
 title: Attempts
 services:
@@ -17,7 +20,7 @@ network: { latency: 1ms }
 run: { until: 2s }
 `;
 
-test("an operation's attempts are told with the node behind the balancer, and answers that came too late", async () => {
+test("lists an operation's attempts with the node behind the load balancer, including late responses", async () => {
   const session = createSession(() => performance.now());
   const opened = await session.open({ file: "attempts.yaml", text });
   if (!opened.ok) throw new Error(opened.error[0]!.problem);

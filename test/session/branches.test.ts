@@ -11,7 +11,7 @@ const pauseAt = (atUs: number, node = "n2"): Change => ({
 });
 
 describe("branches", () => {
-  it("keep the old future: it is still there, and is the same run", async () => {
+  it("preserve the original run", async () => {
     const { session } = await openSmall();
     const { last: main } = await finish(session);
     const info = await edited(session, pauseAt(2_500_000));
@@ -26,7 +26,7 @@ describe("branches", () => {
     expect((await finish(session)).last.fingerprint).toBe(main.fingerprint);
   });
 
-  it("are amended by a second change of the same thing; undo leads back through every one", async () => {
+  it("are amended by another change to the same item, and undo steps through each version", async () => {
     const { session } = await openSmall();
     await edited(session, pauseAt(2_500_000));
     await edited(session, { do: "fault-time", fault: 1, atUs: 2_000_000 });
@@ -44,7 +44,7 @@ describe("branches", () => {
     expect((await session.redo()).text).toBe(moved.text);
   });
 
-  it("spring from one another: a change of something else is a branch of its own", async () => {
+  it("fork a child branch for a change to a different item", async () => {
     const { session } = await openSmall();
     await edited(session, pauseAt(2_500_000));
     await edited(session, { do: "set", path: "loss", value: "0.1" });
@@ -58,7 +58,7 @@ describe("branches", () => {
     expect([removed.branch, removed.branches.length]).toEqual([0, 1]);
   });
 
-  it("give another seed's run, and mute and delete faults", async () => {
+  it("can change the seed, and disable or delete faults", async () => {
     const { session } = await openSmall();
     const other = await edited(session, { do: "seed", seed: "8" });
     expect(other.command).toBe("npx lightcone run small.yaml --seed 8");
@@ -73,7 +73,7 @@ describe("branches", () => {
     expect((await finish(session)).last.fingerprint).toBe(withoutFault);
   });
 
-  it("keep what they share: a page that puts both together has what a fresh run tells", async () => {
+  it("reuse their common prefix, which combines with the new records to equal a fresh run", async () => {
     const { session, info } = await openSmall();
     const main = await learn(session, info);
     const branch = await edited(session, pauseAt(2_500_000));
@@ -85,7 +85,7 @@ describe("branches", () => {
     expect(told).toEqual(await learn(fresh, opened.value));
   });
 
-  it("lose no deletion: what is deleted next bears another number", async () => {
+  it("keep consecutive deletions of the same fault index separate", async () => {
     const { session } = await openSmall();
     await edited(session, pauseAt(2_500_000));
     await edited(session, { do: "fault-delete", fault: 0 });
@@ -98,7 +98,7 @@ describe("branches", () => {
     expect((await finish(again)).last.fingerprint).toBe(last.fingerprint);
   });
 
-  it("keep the name that a reader gave, and go with their amended versions", async () => {
+  it("keep a custom name when amended, and are removed together with their earlier versions", async () => {
     const { session } = await openSmall();
     const { branch } = await edited(session, pauseAt(2_500_000));
     await session.rename(branch, "my idea");
@@ -112,7 +112,7 @@ describe("branches", () => {
     expect(main.branches.map(({ id }) => id)).toEqual([0, branch]);
   });
 
-  it("leave nothing behind when what made them is taken back, or nothing was changed", async () => {
+  it("are removed when their change is reverted, and are not created by a no-op change", async () => {
     const { session, info } = await openSmall();
     await edited(session, { do: "text", text: smallText.replace("clients: 2", "clients: 3") });
     const back = await edited(session, { do: "text", text: smallText });
@@ -131,7 +131,7 @@ describe("branches", () => {
     expect((await session.undo()).branch).toBe(100);
   });
 
-  it("that were let go for want of room answer as if they had been kept", async () => {
+  it("respond identically after being evicted from memory", async () => {
     const { session } = await openSmall(100);
     const { last: main } = await finish(session);
     const frame = await session.frame({ event: 700, hash: true });
@@ -149,7 +149,7 @@ describe("branches", () => {
     expect((await finish(session)).records).toBe(0);
   });
 
-  it("refuse what is wrong and stay as they were", async () => {
+  it("reject an invalid change and stay unchanged", async () => {
     const { session, info } = await openSmall();
     const wrong: Change[] = [
       { do: "fault-time", fault: 7, atUs: 1 },
@@ -163,7 +163,7 @@ describe("branches", () => {
     expect((await session.info(0)).branches.length).toBe(1);
   });
 
-  it("are found to part at the fault that one of them has", async () => {
+  it("diverge at the fault that only one of them has", async () => {
     const { session } = await openSmall();
     await finish(session);
     const info = await edited(session, pauseAt(2_500_000));
@@ -180,8 +180,8 @@ describe("branches", () => {
   });
 });
 
-describe("a saved tree", () => {
-  it("gives back names, branches and the very runs", async () => {
+describe("a saved branch tree", () => {
+  it("restores the same names, branches and runs", async () => {
     const change = fc.oneof(
       fc.record({ atUs: fc.integer({ min: 0, max: 3_999_999 }) }).map(({ atUs }) => pauseAt(atUs)),
       fc.integer({ min: 0, max: 30 }).map((loss): Change => ({
@@ -223,7 +223,7 @@ describe("a saved tree", () => {
     );
   });
 
-  it("of another engine says so; one with a change that cannot be made opens nothing", async () => {
+  it("warns about a different engine version and rejects invalid changes", async () => {
     const { session } = await openSmall();
     const saved = await session.save();
     const change: Change = { do: "set", path: "network.loss", value: "0.1" };
@@ -249,7 +249,7 @@ describe("text from the editor", () => {
     expect([info.seed, info.isLessonDetached]).toEqual(["7", undefined]);
   });
 
-  it("uses a seed that the text changes", async () => {
+  it("uses a seed that is changed in the text", async () => {
     const { session } = await openSmall();
     expect((await edited(session, typed(`${smallText}seed: 9\n`))).seed).toBe("9");
   });

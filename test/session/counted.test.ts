@@ -22,7 +22,7 @@ async function finish(session: SessionApi): Promise<Progress[]> {
   return all;
 }
 
-describe("a session with a run that only counts", () => {
+describe("a session with record: metrics", () => {
   const session = createSession(() => performance.now(), { interval: 500 });
   let info: RunInfo;
   let all: Progress[];
@@ -38,7 +38,7 @@ describe("a session with a run that only counts", () => {
     run.advance();
   });
 
-  it("has a record for each tenth of a second, and the fingerprint of any other run of the scenario", async () => {
+  it("has one record per 100 ms and the same fingerprint as a direct run", async () => {
     expect(info.isCounted).toBe(true);
     const times = all.flatMap(({ columns }) => [...columns.timeUs]);
     expect(times).toEqual(Array.from({ length: 60 }, (_, index) => (index + 1) * 100_000));
@@ -49,7 +49,7 @@ describe("a session with a run that only counts", () => {
     );
   });
 
-  it("goes to any moment, and knows what happened in it", async () => {
+  it("seeks to any record and reports its events", async () => {
     const atCrash = await session.frame({ event: 30, hash: true });
     expect(atCrash.timeUs).toBe(3_100_000);
     expect(atCrash.nodes.filter(({ status }) => status === "down")).toHaveLength(1);
@@ -62,7 +62,7 @@ describe("a session with a run that only counts", () => {
     expect((await session.event(29))!.notes.join()).toMatch(/crash/);
   });
 
-  it("branches where its plan changes, and keeps what came before", async () => {
+  it("branches where the fault schedule changes and keeps the earlier records", async () => {
     const edited = await session.edit({ do: "inject", atUs: 4_500_000, yaml: "{ load: people, to: 20/s }" });
     if (!edited.ok) throw new Error(JSON.stringify(edited.error));
     expect(edited.value.keepRecords).toBeGreaterThan(30);

@@ -20,7 +20,7 @@ async function spansOf(faults: string): Promise<readonly FaultSpan[]> {
   return (await session.advance(1)).faults!;
 }
 
-// The end of each fault in seconds; undefined if it is in force at the end of the run.
+// Each row lists the end of each fault in seconds, or undefined if the fault is still active at the end of the run.
 it.each<[string, (number | undefined)[]]>([
   [
     "{ at: 1s, admin: lb, command: drain, target: s1 }, { at: 2s, admin: lb, command: ready, target: s1 }",

@@ -8,7 +8,7 @@ import {
 } from "../../src/session/index.ts";
 import { learn } from "./small-run.ts";
 
-/** The first worker gets the message, and is down before it is done. */
+/** A scenario in which the first worker receives the message and crashes before finishing it. */
 const queue = `lightcone: 2
 title: Twice
 services:
@@ -48,7 +48,7 @@ const said = ({ nodes }: RunInfo, hops: readonly HopInfo[]): string[] =>
     ({ from, to, asks, answer = "nothing" }) => `${nodes[from]!.name} ${nodes[to]!.name} ${asks}: ${answer}`,
   );
 
-test("an update is followed through a queue to each consumer that got it, and to the store", async () => {
+test("follows an update through a queue to each consumer and to the store", async () => {
   const { session, info, events } = await opened(queue);
   const of: FollowQuery = { key: "x", operationId: 0, event: events[0]! };
   const { hops, untilEvent } = await session.follow(of);
@@ -59,19 +59,20 @@ test("an update is followed through a queue to each consumer that got it, and to
     "workers2 bank1 write 1: ok",
   ]);
   expect(hops[2]!.sentUs - hops[1]!.sentUs).toBe(1_000_000);
-  // The queue sends it on at its arrival. Whoever knows no more is told the rest, the answer to the client included.
+  // The queue forwards the update as soon as it arrives. Resuming from that partial result returns the remaining hops,
+  // including the response to the client.
   const { answer: _, ...asked } = hops[0]!;
   const before = { hops: [asked], untilEvent: hops[1]!.event };
   expect(await session.follow({ ...of, before })).toEqual({ hops, untilEvent });
 });
 
-test("a later update with the same value is not taken for a redelivery", async () => {
+test("does not mistake a later update with the same value for a redelivery", async () => {
   const { session, events } = await opened(queue.replace("[x, 2]", "[x, 1]"));
   const { hops } = await session.follow({ key: "x", operationId: 0, event: events[0]! });
   expect(hops).toHaveLength(4);
 });
 
-test("requests for a key are those of clients and of the cache, up to an event", async () => {
+test("lists the client and cache requests for a key up to a given event", async () => {
   const { session, info, events } = await opened(cache);
   const { hops } = await session.follow({ key: "x", event: Infinity });
   const all = [
@@ -82,7 +83,7 @@ test("requests for a key are those of clients and of the cache, up to an event",
     "ann cache1 read: = 1",
   ];
   expect(said(info, hops)).toEqual(all);
-  // The fourth entry of the history ends the first read.
+  // The fourth history entry completes the first read.
   const before = await session.follow({ key: "x", event: events[3]! });
   expect(said(info, before.hops)).toEqual(all.slice(0, 4));
 });

@@ -3,7 +3,10 @@ import { createSession, type RunReport } from "../../src/session/index.ts";
 import { isThorough } from "../thorough.ts";
 import { finish } from "./small-run.ts";
 
-/** Evaluates a run with a permanent reconfiguration, whose recovery requires a lookahead, while the clock advances a minute per reading. */
+/**
+ * Evaluates a run with a permanent reconfiguration, whose recovery analysis requires a lookahead. The clock advances
+ * one minute each time it is read.
+ */
 async function judgeSlowly(rate: string): Promise<RunReport> {
   const text = `lightcone: 2
 title: T

@@ -6,7 +6,7 @@ import { edited, finish, openSmall } from "./small-run.ts";
 const isSame = (one: InFlight, other: InFlight): boolean =>
   one.from === other.from && one.to === other.to && one.sentUs === other.sentUs && one.tag === other.tag;
 
-/** The first event from `timeUs` on for which `isMeant` holds. */
+/** Returns the first event at or after `timeUs` that satisfies `isMeant`. */
 async function findEvent(
   session: SessionApi,
   timeUs: number,
@@ -19,7 +19,10 @@ async function findEvent(
   }
 }
 
-/** Strikes a message on its way in the middle of the run; its frame when it is struck, and the event that ends its flight. */
+/**
+ * Applies a fault to an in-flight message in the middle of the run. Returns the original message, the frame at the
+ * fault, and the event that delivers or drops the message.
+ */
 async function strike(
   what: string,
   more: string,
@@ -48,7 +51,7 @@ async function strike(
   return { before, frame, end };
 }
 
-test("a message that is delayed has its new arrival in the frame, and arrives by its cause then", async () => {
+test("shows the new arrival time of a delayed message in the frame and delivers it then", async () => {
   const { before, frame, end } = await strike("delay-message", ", by: 30ms");
   const arrivesUs = before.arrivesUs + 30_000;
   expect(frame.messages.find((message) => isSame(message, before))).toEqual({ ...before, arrivesUs });
@@ -56,7 +59,7 @@ test("a message that is delayed has its new arrival in the frame, and arrives by
   expect(end.text).toMatch(/^[nc]\d receives /);
 });
 
-test("a message that is dropped is doomed in the frame, and ends as dropped where it would have arrived", async () => {
+test("marks a dropped message in the frame and drops it at its original arrival time", async () => {
   const { before, frame, end } = await strike("drop-message", "");
   expect(frame.messages.find((message) => isSame(message, before))).toEqual({ ...before, willDrop: true });
   expect(end.timeUs).toBe(before.arrivesUs);

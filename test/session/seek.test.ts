@@ -5,10 +5,10 @@ import { compile, parseScenario } from "../../src/scenario/index.ts";
 import { edited, finish, openSmall } from "./small-run.ts";
 import { isThorough, tries } from "../thorough.ts";
 
-/** Seeks are to every so many events. */
+/** The interval between seek targets, in events. */
 const STEP = isThorough ? 1 : 11;
 
-/** The state hash after each of them in a document's run, by running forwards only. */
+/** Returns the state hash after every `STEP`-th event of a forward-only run. */
 function forwardHashes(text: string): string[] {
   const parsed = parseScenario(text, "small.yaml");
   if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
@@ -18,7 +18,7 @@ function forwardHashes(text: string): string[] {
   return hashes;
 }
 
-it("a seek to any event of any branch, in any order, finds the state of the forward run", async () => {
+it("reproduces the forward run's state when seeking to any event of any branch in any order", async () => {
   const { session, info } = await openSmall();
   await finish(session);
   const branch = await edited(session, { do: "inject", atUs: 2_500_000, yaml: "crash: leader" });

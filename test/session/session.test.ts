@@ -17,7 +17,7 @@ describe("session", () => {
     total = await finish(session);
   });
 
-  it("computes the run that the command line computes", () => {
+  it("computes the same run as the CLI", () => {
     expect(total.last.fingerprint).toBe(fingerprintOf(text));
     expect(total.records).toBe(total.last.events);
     expect(total.times).toEqual(total.times.toSorted((a, b) => a - b));
@@ -35,7 +35,7 @@ describe("session", () => {
     expect(info.command).toBe("npx lightcone run small.yaml --seed 7");
   });
 
-  it("answers the exact frame of any event: states, messages in flight, faults", async () => {
+  it("returns the exact frame of any event, with node states and in-flight messages", async () => {
     const event = total.times.findIndex((us) => us > 1_100_000);
     const frame = await session.frame({ event, hash: true });
     expect(frame.event).toBe(event);
@@ -51,7 +51,7 @@ describe("session", () => {
     expect(await session.frame({ event, hash: true })).toEqual(frame);
   });
 
-  it("tells an event in words, with the causes behind it", async () => {
+  it("describes an event and its causal chain", async () => {
     const detail = (await session.event(total.records - 1))!;
     expect(detail.text).toMatch(/n\d|c\d/);
     expect(detail.why.length).toBeGreaterThan(1);
@@ -62,7 +62,7 @@ describe("session", () => {
     expect(await session.event(total.records)).toBeUndefined();
   });
 
-  it("judges what was computed", async () => {
+  it("evaluates the computed run", async () => {
     const judgement = await session.judge();
     expect(judgement.done).toBe(true);
     expect(judgement.operations.invoke).toBeGreaterThan(50);
@@ -79,7 +79,7 @@ describe("session", () => {
     ]);
   });
 
-  it("tells a metric with its unit", async () => {
+  it("reports each metric with its unit", async () => {
     const { session: other } = await openSmall();
     await other.edit({ do: "text", text: `${text}metrics: [latency p99, elections]\n` });
     await finish(other);
@@ -89,7 +89,7 @@ describe("session", () => {
     ]);
   });
 
-  it("refuses a wrong scenario and keeps the run that is open", async () => {
+  it("rejects an invalid scenario and keeps the current run", async () => {
     const wrong = await session.open({
       file: "small.yaml",
       text: text.replace("program: raft", "program: rafd"),
@@ -100,7 +100,7 @@ describe("session", () => {
 });
 
 describe("an injected fault", () => {
-  it("gives the run that its document gives from the start, keeps the prefix, and can be undone and redone", async () => {
+  it("reuses the prefix, matches a fresh run of the edited scenario, and can be undone and redone", async () => {
     const { session } = await openSmall();
     const { last: first, times } = await finish(session);
     const injected = await session.edit({
@@ -132,7 +132,7 @@ describe("an injected fault", () => {
     expect((await finish(session)).last.fingerprint).toBe(second.fingerprint);
   });
 
-  it("names the file that its command needs", async () => {
+  it("changes the file name in the replay command", async () => {
     const { session, info } = await openSmall();
     expect([info.fileName, info.command]).toEqual(["small.yaml", "npx lightcone run small.yaml --seed 7"]);
     const injected = await session.edit({ do: "inject", atUs: 1_000_000, yaml: "{ crash: n2 }" });
@@ -141,7 +141,7 @@ describe("an injected fault", () => {
     expect(injected.value.command).toBe("npx lightcone run small.crash-n2-at-1-s.yaml --seed 7");
   });
 
-  it("names files of two branches differently, those of every format alike", async () => {
+  it("gives each branch a distinct file name that is the same across formats", async () => {
     const { session } = await openSmall();
     for (const [name, stem] of [
       ["n1 | n2, n3", "small.n1-n2-n3.seed-7"],
@@ -157,7 +157,7 @@ describe("an injected fault", () => {
     }
   });
 
-  it("is refused when it is wrong, and the run stays", async () => {
+  it("is rejected if invalid, leaving the run unchanged", async () => {
     const { session, info } = await openSmall();
     const { last } = await finish(session);
     for (const fault of ["{ crash: n9 }", "{ crsh: n1 }", "[", ""]) {
@@ -171,8 +171,8 @@ describe("an injected fault", () => {
   });
 });
 
-describe("a parameter's new value", () => {
-  it("keeps what was injected, says how to repeat it, and can be undone", async () => {
+describe("a parameter change", () => {
+  it("keeps injected faults, updates the replay command, and can be undone", async () => {
     const { session } = await openSmall();
     const { last: first } = await finish(session);
     const alone = await session.edit({ do: "set", path: "loss", value: "0.2" });
@@ -192,7 +192,7 @@ describe("a parameter's new value", () => {
     expect((await finish(session)).last.fingerprint).toBe(first.fingerprint);
   });
 
-  it("is refused when it is wrong, and the run stays", async () => {
+  it("is rejected if invalid, leaving the run unchanged", async () => {
     const { session } = await openSmall();
     const { last } = await finish(session);
     expect((await session.edit({ do: "set", path: "loss", value: "much" })).ok).toBe(false);

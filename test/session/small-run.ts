@@ -7,7 +7,7 @@ import {
   type SessionApi,
 } from "../../src/session/index.ts";
 
-/** Three nodes of Raft, two clients, one crash, four seconds: some thousands of events. */
+/** A 4 s scenario with three Raft nodes, two clients and one crash. It has a few thousand events. */
 export const smallText = `lightcone: 2
 title: A small cluster
 concept: consensus
@@ -21,7 +21,7 @@ params:
   loss: { path: network.loss, range: [0, 0.3] }
 `;
 
-/** Checkpoints stand close together, so that an edit in the middle of the run shares a past with it. */
+/** Opens the small scenario with frequent checkpoints, so that an edit in the middle of the run can reuse a prefix. */
 export async function openSmall(mostKeptEvents?: number): Promise<{ session: SessionApi; info: RunInfo }> {
   const keeping = { interval: 37, ...(mostKeptEvents === undefined ? {} : { mostKeptEvents }) };
   // Each reading of the clock takes 1 ms, so the progress of `advance` does not depend on the machine's speed.
@@ -32,7 +32,10 @@ export async function openSmall(mostKeptEvents?: number): Promise<{ session: Ses
   return { session, info: opened.value };
 }
 
-/** Runs ahead to the end, as the page does; all that was told on the way. */
+/**
+ * Advances a branch to its end, as the web app does. Returns the record count, the record times and the last progress
+ * report.
+ */
 export async function finish(
   session: SessionApi,
   branch?: number,
@@ -47,14 +50,14 @@ export async function finish(
   }
 }
 
-/** An edit that must be accepted. */
+/** Applies an edit, and throws if it is rejected. */
 export async function edited(session: SessionApi, change: Change): Promise<RunInfo> {
   const answer = await session.edit(change);
   if (!answer.ok) throw new Error(answer.error[0]!.problem);
   return answer.value;
 }
 
-/** The fingerprint of a document's run, from its beginning. */
+/** Returns the fingerprint of a fresh run of a scenario. */
 export function fingerprintOf(scenarioText: string, seed = "7"): string {
   const parsed = parseScenario(scenarioText, "small.yaml");
   if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
@@ -63,14 +66,16 @@ export function fingerprintOf(scenarioText: string, seed = "7"): string {
   return run.result().fingerprint;
 }
 
-/** What a page knows of a branch: put together as the engine tells it. */
+/** The data that the web app accumulates for a branch from the engine's progress reports. */
 export interface Known {
   readonly columns: (readonly number[])[];
   readonly notes: Progress["notes"][number][];
   readonly history: Progress["history"][number][];
 }
 
-/** Runs a branch to its end; `before` is what the page keeps of the branch that it springs from. */
+/**
+ * Runs a branch to its end and accumulates its data. `before` is the data of the parent branch, whose prefix is reused.
+ */
 export async function learn(session: SessionApi, info: RunInfo, before?: Known): Promise<Known> {
   const known: Known = {
     columns: before?.columns.slice(0, info.keepRecords) ?? [],

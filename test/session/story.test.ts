@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { createSession, type StoryLine } from "../../src/session/index.ts";
 import { finish } from "./small-run.ts";
 
-/** The story of a check that a scenario's run violates: its lines as a person reads them. */
+/** Returns the formatted lines that explain a violated check in a scenario's run. */
 async function storyOf(scenario: string, name: string, set: [string, string][] = []): Promise<string[]> {
   const file = `scenarios/${scenario}.yaml`;
   const session = createSession(() => performance.now());
@@ -18,7 +18,7 @@ async function storyOf(scenario: string, name: string, set: [string, string][] =
 
 const lineText = ({ timeUs, text }: StoryLine): string => `${timeUs / 1e6} ${text}`;
 
-test("a stale read's story has the fault, both leaders, and where the missed write was", async () => {
+test("explains a stale read with the fault, both leaders and the location of the missed write", async () => {
   expect(await storyOf("consensus/lease-read", "linearizable")).toEqual([
     "0 n1 leads",
     "0.5 c2 requests: write x 1",
@@ -39,7 +39,7 @@ test("does not present the leaders of different systems as rivals", async () => 
   expect(story.filter((line) => line.includes("leads"))).toEqual(["0 warehouse1 leads", "6 database1 leads"]);
 });
 
-test("an invariant's story has the faults before it, also those that are over", async () => {
+test("explains an invariant violation with all earlier faults, including those that have ended", async () => {
   const story = await storyOf("known-bad/ack-before-sync", "raft/leader-completeness");
   expect(story.map((line) => line.replace(/^\S+ /, ""))).toEqual([
     "crash all for 100 ms [n1 n2 n3 n4 n5]",
@@ -47,7 +47,7 @@ test("an invariant's story has the faults before it, also those that are over", 
   ]);
 });
 
-test("replicas that disagree at the end are told by the updates of the first key on which they do", async () => {
+test("explains divergent replicas with the updates to the first key on which they differ", async () => {
   const story = await storyOf("known-bad/multi-leader-tie-by-arrival", "convergence");
   expect(story.at(-1)).toBe("2 x = 2 at n1 n3; x = 1 at n2");
   expect(story.filter((line) => line.includes("write x"))).toHaveLength(2);

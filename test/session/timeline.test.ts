@@ -11,7 +11,7 @@ const spec = specOf(chatter, {
   faults: planned([2_000_000, { do: "crash", nodes: ["n2"], forUs: 500_000 }]),
 });
 
-/** The state hash after each of the given numbers of events, by running forwards only. */
+/** Returns the state hash after each of the given event counts in a forward-only run. */
 function forwardHashes(events: readonly number[]): Map<number, string> {
   const cluster = Cluster.create(spec, "1", "off");
   const hashes = new Map<number, string>();
@@ -26,7 +26,7 @@ describe("timeline", () => {
   const timeline = Timeline.start(spec, "1");
   while (!timeline.advance(1_000));
 
-  it("seeks to any moment, in any order, and finds the state of the forward run", () => {
+  it("reproduces the forward run's state when seeking to any event in any order", () => {
     expect(timeline.events).toBeGreaterThan(12_000);
     fc.assert(
       fc.property(
@@ -44,7 +44,7 @@ describe("timeline", () => {
     );
   });
 
-  it("branches where a plan changes, sharing the past, and gives the run of the whole plan", () => {
+  it("branches where the fault schedule changes, reuses the prefix, and matches a fresh run", () => {
     const atUs = 5_000_000;
     const changed = { ...spec, faults: [...spec.faults, ...planned([atUs, { do: "pause", nodes: ["n1"] }])] };
     const branch = timeline.branch(changed, "1", atUs);
@@ -60,7 +60,7 @@ describe("timeline", () => {
     expect(back.frontier.fingerprint()).toBe(timeline.frontier.fingerprint());
   });
 
-  it("shares no checkpoint of the very moment of a change: a fault comes before the other events of its time", () => {
+  it("reuses no checkpoint from the exact time of a change, because a fault precedes simultaneous events", () => {
     const short = { ...spec, faults: [], untilUs: 600_000 };
     const origin = Timeline.start(short, "1", { interval: 1 });
     origin.advance(300);
@@ -74,14 +74,14 @@ describe("timeline", () => {
     expect(branch.frontier.fingerprint()).toBe(fresh.fingerprint());
   });
 
-  it("starts anew when the change comes before the first checkpoint", () => {
+  it("starts over if the change precedes the first checkpoint", () => {
     const changed = { ...spec, faults: planned([0, { do: "crash", nodes: ["n1"] }]) };
     const branch = timeline.branch(changed, "1", 0);
     expect(branch.events).toBe(0);
   });
 });
 
-it("shows the last event's moment, not the end of time that came after it", () => {
+it("reports the time of the last event rather than the later end of the run", () => {
   const paused = { ...spec, faults: planned([100_000, { do: "pause", nodes: ["all"] }]), untilUs: 1_000_000 };
   const run = Timeline.start(paused, "1", { interval: 37 });
   while (!run.advance(1_000));

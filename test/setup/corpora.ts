@@ -5,7 +5,9 @@ import { resolve } from "node:path";
 export const corporaFolder = process.env["LIGHTCONE_CORPORA"] || undefined;
 
 /**
- * @param file - A path relative to the corpora's folder.
+ * Reads a file from the corpora.
+ *
+ * @param file - A path relative to the corpora folder.
  * @throws Error if the file is missing, so that a mistyped `LIGHTCONE_CORPORA` fails instead of skipping tests.
  */
 export function readCorpusFile(file: string): Buffer {
@@ -16,14 +18,14 @@ export function readCorpusFile(file: string): Buffer {
 }
 
 export interface LabeledHistory {
-  /** For `readCorpusFile`. */
+  /** The path to pass to `readCorpusFile`. */
   readonly file: string;
   readonly model: string;
   /** Whether the history is linearizable according to its source: `valid` or `invalid`. */
   readonly verdict: string;
 }
 
-/** Returns an empty list without the corpora. */
+/** Lists the labeled histories, or returns an empty list if the corpora are not configured. */
 export function listLabeledHistories(): LabeledHistory[] {
   if (corporaFolder === undefined) return [];
   const [, ...rows] = readCorpusFile("histories/labels.tsv").toString().trim().split("\n");

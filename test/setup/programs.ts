@@ -1,6 +1,6 @@
 /**
- * The external programs that tests need: how to find each one, and which packages provide it. `scripts/setup.js` installs the missing ones,
- * and `skips.ts` skips the tests of those that are still missing.
+ * The external programs that tests need, how to find them, and the packages that provide them. `scripts/setup.js`
+ * installs missing programs, and `skips.ts` skips the tests that need a program that is still missing.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
@@ -10,17 +10,17 @@ import { LONGEST_WAIT_MS } from "../browser/lab-steps.ts";
 
 export interface Program {
   readonly name: string;
-  /** The step of `npm test` that uses it. */
+  /** The step of `npm test` that uses the program. */
   readonly step: string;
-  /** Only the full test suite (`THOROUGH=1`) uses it. */
+  /** Whether only the full test suite (`THOROUGH=1`) uses the program. */
   readonly isFullSuiteOnly?: boolean;
   /** Debian packages. All are required. */
   readonly packages: readonly string[];
-  /** The name under which Playwright can download it. */
+  /** The name under which Playwright can download the program. */
   readonly download?: string;
-  /** An environment variable that gives the executable's path. */
+  /** The environment variable that overrides the executable's path. */
   readonly variable?: string;
-  /** Returns or resolves to `undefined` if the program is missing. */
+  /** Locates the program. Returns or resolves to `undefined` if it is missing. */
   readonly find: () => unknown;
 }
 
@@ -60,7 +60,7 @@ export const programs = {
 /** Whether a missing program is a failure instead of a reason to skip tests. */
 export const isCi = !["", "0", "false"].includes(process.env["CI"] ?? "");
 
-/** Says that a program is missing and how to install it. */
+/** Formats a message that reports a missing program and how to install it. */
 export function formatMissing({ name, packages, download, variable }: Program): string {
   const ways = [
     `run \`sudo apt-get install ${packages.join(" ")}\``,
@@ -70,21 +70,24 @@ export function formatMissing({ name, packages, download, variable }: Program): 
   return `${name} is missing: ${ways.join(" or ")}`;
 }
 
-/** Playwright's launch options. Without `executablePath` and `channel`, it starts the browser that it downloaded. */
+/**
+ * Playwright's launch options. Without `executablePath` and `channel`, Playwright starts the browser that it
+ * downloaded.
+ */
 export interface ChromiumLaunch {
   readonly executablePath?: string;
-  /** Chrome or Edge, at its default location. */
+  /** The channel that selects Chrome or Edge at its default location. */
   readonly channel?: string;
   readonly args: string[];
 }
 
-/** The test browser has no GPU and connects only to the page's server. */
+/** The test browser has no GPU and connects only to the web app's server. */
 const CHROMIUM_ARGS = [
   ..."--disable-gpu --disable-quic --no-first-run --disable-background-networking".split(" "),
   ..."--disable-component-update --disable-sync".split(" "),
 ];
 
-/** The headless shell comes first because it takes half the CPU time of the others. */
+/** The headless shell comes first because it uses half the CPU time of the others. */
 const CHROMIUM_NAMES = [
   "chromium-headless-shell",
   "chromium",
@@ -94,8 +97,8 @@ const CHROMIUM_NAMES = [
 ];
 
 /**
- * Returns the first Chromium that starts: `LIGHTCONE_CHROMIUM`, one on the PATH, Playwright's download, Chrome, Edge. Each candidate is
- * started because a distribution's executable may be a stub.
+ * Returns the first Chromium that starts, trying `LIGHTCONE_CHROMIUM`, the PATH, Playwright's download, Chrome and Edge
+ * in that order. Each candidate is launched because a distribution's executable may be a stub.
  *
  * @throws Error if `LIGHTCONE_CHROMIUM` is set and does not start.
  */
@@ -177,7 +180,7 @@ export interface DatabasePaths {
   readonly initializer: string;
 }
 
-/** Looks on the PATH, then in Debian's folders, newest version first. */
+/** Searches the PATH and then Debian's directories, newest version first. */
 export function findPostgresql(): DatabasePaths | undefined {
   const versions = subfolders("/usr/lib/postgresql", /^\d+$/).toSorted().toReversed();
   return findDatabase(

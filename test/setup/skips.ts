@@ -14,6 +14,8 @@ export interface SkipOptions {
 }
 
 /**
+ * Returns options that skip a test if a program is missing.
+ *
  * @param found - The result of the program's `find`.
  * @throws Error if the program is missing in CI.
  */
@@ -23,7 +25,7 @@ export function needs(program: Program, found: unknown): SkipOptions {
   return { skip: true, meta: { skipReason: formatMissing(program) } };
 }
 
-/** The corpora are optional, in CI too. */
+/** Options that skip a test if the corpora are missing. The corpora are optional even in CI. */
 export const needsCorpora: SkipOptions =
   corporaFolder === undefined
     ? {

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { assignors } from "../../src/services/index.ts";
 
-/** Kafka 3.2, documentation of the class StickyAssignor, example 1. */
-it("the sticky assignor shares partitions as in Kafka's documentation", () => {
+/** Example 1 in the documentation of Kafka 3.2's StickyAssignor class. */
+it("matches the sticky assignment in Kafka's documentation", () => {
   const topics = new Map(["t0", "t1", "t2", "t3"].map((topic) => [topic, 2]));
   const members = ["C0", "C1", "C2"].map((id) => ({ id, topics: [...topics.keys()] }));
   const first = assignors.sticky(topics, members);

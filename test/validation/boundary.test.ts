@@ -18,11 +18,11 @@ const source = { file, text: readFileSync(file, "utf8"), set: conditionSettings(
 const runner = new JobRunner();
 
 /**
- * Bronson, Aghayev, Charapko & Zhu, "Metastable Failures in Distributed Systems" (HotOS 2021): with r retries after a time-out, a
- * server of rate μ never recovers from an outage if (1 + r)λ > μ. Here μ = 300/s and r = 1.
+ * Bronson, Aghayev, Charapko & Zhu, "Metastable Failures in Distributed Systems" (HotOS 2021): with r retries after a
+ * timeout, a server of rate μ never recovers from an outage if (1 + r)λ > μ. Here μ = 300/s and r = 1.
  */
 it.runIf(isThorough)(
-  "a retry storm begins at half of the server's rate, and runs with fresh seeds agree",
+  "finds the retry storm threshold at half the service rate, confirmed with fresh seeds",
   () => {
     const plan: ThresholdPlan = {
       parameter: "rate",

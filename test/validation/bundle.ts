@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { build } from "vite";
 
-/** A module as users get it: what the test runner loads is several times slower. */
+/** A module bundled as it is for users. Modules that the test runner loads directly are several times slower. */
 export interface Bundle {
   readonly url: string;
   remove(): void;

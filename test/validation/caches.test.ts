@@ -17,7 +17,7 @@ afterAll(() => {
   console.log(["", tableHead, ...table].join("\n"));
 });
 
-describe("hits of caches", () => {
+describe("cache hit ratios", () => {
   test.for(caches.map(({ what }, index) => [what, index] as const))("%s", ([what, index]) => {
     const { trace, warmUp, rows } = replays.caches[index]!;
     const keys = trace();

@@ -2,11 +2,11 @@ import { RandomStreams } from "../../src/kernel/index.ts";
 import { createReplacement, accessKey, type PolicyName } from "../../src/services/index.ts";
 import { createKeyChooser } from "../../src/workloads/index.ts";
 
-/** A trace, and the hits of caches that it is replayed through. */
+/** A key trace and the expected hit ratios of the caches that it is replayed through. */
 export interface CacheRows {
   readonly what: string;
   readonly trace: () => ArrayLike<number>;
-  /** Requests that fill the cache and are not counted. */
+  /** Number of initial requests that warm the cache and are not counted. */
   readonly warmUp: number;
   readonly rows: readonly CacheRow[];
 }
@@ -14,14 +14,17 @@ export interface CacheRows {
 interface CacheRow {
   readonly policy: PolicyName;
   readonly entries: number;
-  /** Requests a second. */
+  /** Requests per second. */
   readonly rate: number;
-  /** Percent of the requests. */
+  /** Expected hit ratio, in percent. */
   readonly expected: number;
   readonly tolerance: number;
 }
 
-/** Che, Tung & Wang 2002, and for FIFO Fricker, Robert & Roberts 2012: independent requests, 1,000 keys, room for 100. */
+/**
+ * Hit ratios from Che, Tung & Wang 2002, and from Fricker, Robert & Roberts 2012 for FIFO. They assume independent
+ * requests, 1,000 keys and a capacity of 100.
+ */
 const CHE = [
   { alpha: 0.8, hits: { lru: 37.78, fifo: 33.37, "perfect-lfu": 52.58 } },
   { alpha: 1, hits: { lru: 57.65, fifo: 52.03, "perfect-lfu": 69.3 } },
@@ -32,7 +35,7 @@ export const caches: readonly CacheRows[] = [
     what: "Zipf 0.99, 500,000 keys",
     trace: () => zipf(500_000, 0.99, 7_500_000),
     warmUp: 0,
-    // SIEVE needs some million requests to settle.
+    // SIEVE needs a few million requests to converge.
     rows: ratios(500, 0.3, {
       lru: 35.4,
       clock: 36.6,
@@ -47,7 +50,7 @@ export const caches: readonly CacheRows[] = [
     warmUp: 10_000,
     rows: ratios(100, 0.3, hits),
   })),
-  // Running servers, on one machine with their clients.
+  // The following ratios were measured on real servers, with the clients on the same machine.
   {
     what: "Redis 7.0.15, Zipf 0.99, 10,000 keys",
     trace: () => zipf(10_000, 0.99, 800_000),
@@ -55,7 +58,8 @@ export const caches: readonly CacheRows[] = [
     rows: [
       ...ratios(1_930, 0.5, { redis: 75.6 }, 2_000),
       ...ratios(1_930, 0.5, { redis: 72.5, random: 71.6 }, 24_000),
-      // Its counters take long to tell keys apart: 77.7% after 100,000 requests, 79.6% after a million.
+      // The LFU counters take a long time to distinguish keys: 77.7% after 100,000 requests, and 79.6% after one
+      // million.
       ...ratios(1_890, 0.5, { "redis-lfu": 79.2 }, 23_000),
     ],
   },
@@ -71,7 +75,7 @@ export const caches: readonly CacheRows[] = [
     warmUp: 2 * 16_500,
     rows: [
       ...ratios(13_796, 0, { memcached: 0 }, 24_000),
-      // Redis' clock beats against the length of the circle.
+      // Redis's clock aliases with the period of the cyclic scan.
       ...ratios(14_402, 2, { redis: 67.2 }, 24_000),
       ...ratios(14_402, 1, { "redis-lfu": 78.8 }, 24_000),
     ],
@@ -93,14 +97,14 @@ function ratios(
   }));
 }
 
-/** Independent requests, each for the r-th key in proportion to 1 / r^α. */
+/** Generates independent requests in which the key of rank r has a probability proportional to 1 / r^α. */
 function zipf(keys: number, alpha: number, requests: number): Int32Array {
   const random = new RandomStreams("1").get("keys");
   const choose = createKeyChooser(keys, { kind: "zipf", alpha });
   return new Int32Array(requests).map(() => choose(random()));
 }
 
-/** The hits after the warm-up, in percent of the requests. */
+/** Returns the hit ratio after the warm-up, in percent. */
 export function measureHits(
   keys: ArrayLike<number>,
   warmUp: number,

@@ -8,7 +8,8 @@ import { startPostgresql } from "./databases/postgresql.ts";
 import { interleave, load, Recording, setUp, type Kind } from "./databases/record.ts";
 import type { Database, Isolation } from "./databases/server.ts";
 
-// Real databases, asked by ten clients at once, are judged to keep what is known of them and no more.
+// Runs ten concurrent clients against real databases, and verifies that the checker finds exactly their known isolation
+// levels.
 
 const levels = [
   "serializable",
@@ -25,8 +26,9 @@ const usual: Strongest = {
 };
 
 /**
- * Without snapshot isolation a transaction of MariaDB sees newer versions of the rows that it changes, beside older ones of the rest. Jepsen found
- * the same in MySQL 8.0.34 (2023). Registers hide it: a row that was written over shows the transaction's own value.
+ * Without snapshot isolation, a MariaDB transaction sees newer versions of the rows that it changes along with older
+ * versions of the others. Jepsen found the same in MySQL 8.0.34 (2023). Registers hide this anomaly, because an
+ * overwritten row shows only the transaction's own value.
  */
 const mixed: Strongest = { ...usual, "repeatable read": "read-committed" };
 
@@ -67,7 +69,7 @@ function testDatabase(
   });
 }
 
-/** The strongest level that holds, where all weaker ones do too. */
+/** Returns the strongest level that holds, and asserts that all weaker levels hold too. */
 function strongest(history: Recording["entries"]): string | undefined {
   const { verdicts } = checkHistory(history, undefined, levels.join());
   const known = levels.map((level) => verdicts[level]);
@@ -80,7 +82,8 @@ async function recorded(database: Database, isolation: Isolation, kind: Kind): P
   const recording = new Recording(database, { isolation, kind });
   await setUp(database);
   await load(database, recording);
-  // Weaker levels show themselves whenever these are interleaved so; at the strongest one they would wait for each other's locks.
+  // These interleavings reliably expose weaker levels. Under serializable isolation, the transactions would block on
+  // each other's locks.
   if (isolation === "serializable") return recording.entries;
   const read = (row: string) => recording.read(row);
   const write = (row: string) => recording.write(row);

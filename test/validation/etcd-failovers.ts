@@ -1,13 +1,12 @@
 /**
- * Measured failovers of etcd 3.4.23, ms from the kill of the leader to the election of the next one.
+ * Measured failover times of etcd 3.4.23, in milliseconds from killing the leader until the next one is elected.
  *
- * Five servers, each a process of its own, spoke over the loopback interface under default settings: a heartbeat each
- * 100 ms, an election timeout of 1000 ms, and CheckQuorum, which is always on. The leader's process was killed by SIGKILL,
- * the servers' logs gave the times of candidacies and of the election, and the killed server was started again before the
- * next kill.
+ * Five servers ran as separate processes over the loopback interface with default settings: a heartbeat interval of 100
+ * ms, an election timeout of 1000 ms, and CheckQuorum, which is always on. The leader was killed with SIGKILL and
+ * restarted before the next trial. The times of the candidacies and the election come from the servers' logs.
  */
 
-/** Without PreVote, the default of 3.4: the first term with a candidate elected a leader. */
+/** Failovers without PreVote (the default in 3.4) in which the first term elected a leader. */
 export const inFirstTerm: readonly number[] = [
   863, 870, 872, 887, 890, 897, 917, 917, 922, 925, 929, 931, 931, 932, 934, 937, 938, 941, 941, 944, 950,
   952, 953, 958, 960, 963, 969, 976, 976, 977, 982, 984, 986, 989, 994, 995, 999, 1000, 1001, 1002, 1003,
@@ -17,12 +16,12 @@ export const inFirstTerm: readonly number[] = [
   1282, 1289, 1314, 1322, 1355, 1379, 1485, 1499, 1519, 1526, 1553,
 ];
 
-/** The first term elected nobody, the second did. */
+/** Failovers without PreVote in which only the second term elected a leader. */
 export const inSecondTerm: readonly number[] = [
   1826, 1869, 1882, 1924, 1973, 2002, 2009, 2040, 2052, 2114, 2139, 2158, 2221, 2299,
 ];
 
-/** With `--pre-vote`, the default from 3.5 on; all in the first term. */
+/** Failovers with `--pre-vote` (the default since 3.5). All elected a leader in the first term. */
 export const withPreVote: readonly number[] = [
   855, 882, 910, 910, 912, 918, 924, 927, 931, 933, 936, 946, 950, 956, 964, 965, 969, 975, 983, 988, 1009,
   1012, 1014, 1024, 1024, 1033, 1045, 1051, 1061, 1063, 1081, 1084, 1084, 1095, 1104, 1104, 1112, 1114, 1119,

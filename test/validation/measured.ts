@@ -2,7 +2,7 @@ import { inFirstTerm, inSecondTerm, withPreVote } from "./etcd-failovers.ts";
 import { metric, within, type Figure, type Published } from "./published.ts";
 import { distance, mean, quantile } from "./statistics.ts";
 
-/** Running systems, each with the sweep that must behave like it: over the whole distribution, not its mean alone. */
+/** Measurements of real systems, each with the sweep that must match its distribution rather than only its mean. */
 export const measured: readonly Published[] = [
   etcdFailover(false, [...inFirstTerm, ...inSecondTerm], inSecondTerm.length),
   etcdFailover(true, withPreVote, 0),
@@ -12,7 +12,8 @@ export const measured: readonly Published[] = [
     high: 1.1 * 9_900,
     tolerance: "± 10%",
   }),
-  // Measured until it served again. What follows the election is not simulated, so this is a lower bound.
+  // The measurement lasts until ZooKeeper serves requests again. The simulation ends with the election, so it gives a
+  // lower bound.
   zookeeperFailover("crash", "killed", 25, {
     expected: 460,
     low: 200,
@@ -29,7 +30,10 @@ export const measured: readonly Published[] = [
   }),
 ];
 
-/** ZooKeeper 3.8.0 with default settings, three servers on one machine, by SIGSTOP and SIGKILL: the medians. */
+/**
+ * Compares the median failover time with ZooKeeper 3.8.0, measured with default settings, three servers on one machine,
+ * and SIGSTOP or SIGKILL.
+ */
 function zookeeperFailover(
   fault: "pause" | "crash",
   what: string,
@@ -56,8 +60,9 @@ function zookeeperFailover(
 }
 
 /**
- * The distance of the two distributions stays below that which samples of one distribution exceed in 5% of cases:
- * 1.36 / √n, with so many more simulated failovers than measured ones that these do not count.
+ * Compares the distribution of failover times with etcd's. The Kolmogorov–Smirnov distance must be below the 5%
+ * critical value, 1.36 / √n. The simulated sample is so much larger than the measured one that its own sampling error
+ * is negligible.
  */
 function etcdFailover(preVote: boolean, timesMs: readonly number[], secondTerms: number): Published {
   const simulated: (rows: Parameters<Figure["measure"]>[0]) => number[] = (rows) =>
@@ -103,7 +108,10 @@ function etcdFailover(preVote: boolean, timesMs: readonly number[], secondTerms:
   };
 }
 
-/** Medians in ms, within 10%: a replica leads, it is named, and for so long the old primary took writes beside it. */
+/**
+ * Compares medians with Redis Sentinel, in milliseconds and to within 10%: the time until a replica is promoted, the
+ * time until the promotion is announced, and the duration for which the old primary also accepts writes.
+ */
 function sentinelFailover(
   fault: string,
   what: string,

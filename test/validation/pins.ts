@@ -1,12 +1,12 @@
 /**
- * The exact values that the first seeds of each validation sweep give, in `pins.tsv`. Runs are deterministic, so an unchanged pin is
- * evidence that the model still behaves as it did when the full sweep last met its tolerances.
+ * The exact values from the first seeds of each validation sweep, stored in `pins.tsv`. Runs are deterministic, so an
+ * unchanged pin is evidence that the model behaves as it did when the full sweep last met its tolerances.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 
 const FILE = "test/validation/pins.tsv";
 
-/** Experiment name to its pins, each `figure<TAB>value`. */
+/** Pins by experiment name, each formatted as `figure<TAB>value`. */
 export type Pins = Map<string, string[]>;
 
 /** Returns how many of a sweep's seeds are pinned. */

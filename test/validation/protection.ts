@@ -1,7 +1,10 @@
 import type { Published } from "./published.ts";
 import { inside, people, share, toPublished, type Exact, type Row } from "./queues.ts";
 
-/** Limits, shedding and sharing: what services do against overload, with numbers that follow from their definitions. */
+/**
+ * Overload protections (rate limits, load shedding and fair sharing), with expected values that follow from their
+ * definitions.
+ */
 const rows: readonly Row[] = [
   {
     what: "token bucket of 5, ρ = 0.8",
@@ -17,7 +20,7 @@ const rows: readonly Row[] = [
     what: "CoDel, waits above the target for good",
     source: "RFC 8289, interval / √n",
     services: "s: { serviceTime: 200us, loadShedding: codel }",
-    // Evenly, so that the first wait of 5 ms ends at 10.1 ms and the first request is shed an interval later.
+    // With constant arrivals, the first 5 ms wait ends at 10.1 ms, and the first request is shed one interval later.
     clients: people("10000/s", "arrivals: constant, policy: {}"),
     runs: 2,
     until: "440ms",
@@ -42,10 +45,11 @@ const rows: readonly Row[] = [
     services: "s: { replicas: 3, concurrency: 100, serviceTime: 10ms }",
     clients: people("100/s", "policy: { timeout: 50ms }"),
     faults: "{ at: 50s, crash: s }",
-    // The first alert comes after 5184 failures, whose number varies by 72 in that time: by 0.7 s.
+    // The first alert fires after 5,184 failures. That count has a standard deviation of 72, which corresponds to 0.7
+    // s.
     runs: 16,
     until: "330s",
-    // Each client knows of a failure after 50 ms, and alerts are looked at ten times a second.
+    // Each client detects a failure after 50 ms, and alerts are evaluated ten times per second.
     figures: [
       { metric: "time-to-detect 1h", expected: 51.84, within: "1%", scale: 1 / 1000 },
       { metric: "time-to-detect 6h", expected: 129.6, within: "1%", scale: 1 / 1000 },
@@ -79,7 +83,10 @@ const rows: readonly Row[] = [
 
 export const protection: readonly Published[] = rows.map(toPublished);
 
-/** A value that is asked for 100 times a second, kept for 10 s and made in 0.5 s. */
+/**
+ * Returns an experiment with a cached value that is read 100 times per second, has a TTL of 10 s, and takes 0.5 s to
+ * recompute.
+ */
 function madeAnew(what: string, setting: string, perSecond: number): Row {
   return {
     what: `a value made anew, ${what}`,
@@ -92,7 +99,10 @@ function madeAnew(what: string, setting: string, perSecond: number): Row {
   };
 }
 
-/** A window that begins at 1 s, and twenty requests each just before and just after its end. */
+/**
+ * Returns an experiment with a rate limit window that starts at 1 s, and 20 requests each just before and just after
+ * its end.
+ */
 function aroundTheEnd(by: string, expected: number): Row {
   const at = (ms: number, count: number): string[] =>
     Array.from({ length: count }, () => `{ at: ${ms}ms, client: c, read: x }`);
@@ -109,8 +119,8 @@ function aroundTheEnd(by: string, expected: number): Row {
 }
 
 /**
- * One request is shed at this time, ms, after some others. Operations are counted when they begin: one in 0.1 ms, of which one in 0.2 ms
- * leaves the queue, and the shed ones besides.
+ * Expects one request to be shed at `ms` milliseconds, after `before` others. The metric counts operations by start
+ * time. One starts every 0.1 ms and one is dequeued every 0.2 ms, in addition to those that are shed.
  */
 function shedAt(ms: number, before: number): Exact {
   const begunUs = Math.round((ms / 2) * 1000) + before * 100;

@@ -1,5 +1,6 @@
-// `npm test` runs the first seeds of each sweep and compares the exact values with their pins. `npm run validate` runs all seeds and
-// also checks the tolerances. `npm run update-pins` does the same, and replaces the pins of the sweeps that meet their tolerances.
+// `npm test` runs the first seeds of each sweep and compares the exact values with their pins. `npm run validate` runs
+// all seeds and also checks the tolerances. `npm run update-pins` does the same, and replaces the pins of the sweeps
+// that meet their tolerances.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { SweepRow } from "../../src/experiments/index.ts";
 import { isThorough } from "../thorough.ts";
@@ -41,7 +42,7 @@ afterAll(async () => {
   if (table.length > 0) console.log(["", tableHead, ...table].join("\n"));
 });
 
-describe("published and measured numbers", () => {
+describe("published and measured results", () => {
   for (const experiment of experiments) {
     const { what, source, sweep, figures } = experiment;
     test(`${what} (${source})`, async () => {

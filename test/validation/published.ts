@@ -3,10 +3,10 @@ import { mean, quantile } from "./statistics.ts";
 import type { Sweep } from "./sweeps.ts";
 
 /**
- * Published numbers, each with the sweep that must reproduce it.
+ * A published result and the sweep that must reproduce it.
  *
- * Sources: Ongaro & Ousterhout 2014, section 9.3 and its Figure 16; Ongaro's thesis (2014), chapter 9 and its
- * simulator AvailSim. Every number comes from a scenario under scenarios/validation that anybody can open.
+ * Sources: Ongaro & Ousterhout 2014, section 9.3 and Figure 16; Ongaro's thesis (2014), chapter 9, and its simulator
+ * AvailSim. Every result is reproduced by a scenario under scenarios/validation.
  */
 export interface Published {
   readonly what: string;
@@ -18,14 +18,17 @@ export interface Published {
 export interface Figure {
   readonly name: string;
   readonly unit: string;
-  /** Low and high bounds of what is accepted. */
+  /** The expected value. `low` and `high` bound the accepted range. */
   readonly expected: number;
   readonly low: number;
   readonly high: number;
-  /** The tolerance in words. */
+  /** The tolerance, formatted for display. */
   readonly tolerance: string;
   measure(rows: readonly SweepRow[]): number;
-  /** Half the width of the measured value's 95% interval, as a share of the tolerance: more than 1 says too little. */
+  /**
+   * Returns the half-width of the measured value's 95% confidence interval as a fraction of the tolerance. Above 1, the
+   * measurement is too imprecise.
+   */
   precision?(rows: readonly SweepRow[]): number;
 }
 
@@ -49,7 +52,10 @@ export const published: readonly Published[] = [
   figure16("150ms..155ms", "8s", { p10: 119, p25: 154, p50: 287, p75: 435, p90: 609 }, { p75: 20, p90: 20 }),
 ];
 
-/** Thesis, section 9.2: s of 5 servers up, one-way latency l as a share of the timeout range of 150 ms. */
+/**
+ * Reproduces the split vote probability in section 9.2 of the thesis, with s of 5 servers up and a one-way latency l as
+ * a fraction of the 150 ms timeout range.
+ */
 function splitVote(up: number, share: number): Published {
   const set: Settings = [
     ["down", String(5 - up)],
@@ -70,7 +76,7 @@ function splitVote(up: number, share: number): Published {
   };
 }
 
-/** P = Σ from k = c−1 to s of C(s,k) l^k (1−l)^(s−k), with c = s − ⌊n/2⌋ + 1. */
+/** Computes P = Σ from k = c−1 to s of C(s,k) l^k (1−l)^(s−k), with c = s − ⌊n/2⌋ + 1. */
 function splitProbability(servers: number, up: number, share: number): number {
   let probability = 0;
   for (let k = up - Math.floor(servers / 2); k <= up; k++) {
@@ -83,7 +89,10 @@ function choose(n: number, k: number): number {
   return k === 0 ? 1 : (choose(n - 1, k - 1) * n) / k;
 }
 
-/** Thesis, section 9.3, "WAN": one-way latency U(30, 40) ms, timeouts U(300, 600) ms, fresh timers. */
+/**
+ * Reproduces the "WAN" case in section 9.3 of the thesis: one-way latency U(30, 40) ms, timeouts U(300, 600) ms, and
+ * freshly reset timers.
+ */
 function availSim(down: number, numbers: { mean: number; median: number; p99: number }): Published {
   const times = (rows: readonly SweepRow[]): number[] => metric(rows, "time-to-leader");
   const figure = (name: string, expected: number, percent: number, measure: Figure["measure"]): Figure => ({
@@ -113,7 +122,7 @@ function availSim(down: number, numbers: { mean: number; median: number; p99: nu
 
 type Percentile = "p10" | "p25" | "p50" | "p75" | "p90";
 
-/** Paper, Figure 16: the leader crashes; time until a majority has heard the new one. */
+/** Reproduces Figure 16 of the paper: the time from a leader crash until a majority has heard from the new leader. */
 function figure16(
   electionTimeout: string,
   until: string,
@@ -143,7 +152,7 @@ function figure16(
   };
 }
 
-/** Paper, section 9.3: without randomness in the timeouts hardly any election is won. */
+/** Reproduces the result in section 9.3 of the paper that almost no election succeeds without randomized timeouts. */
 function nobodyElected(): Published {
   return {
     what: "Figure 16, timeouts 150ms..150ms",
@@ -171,7 +180,9 @@ function nobodyElected(): Published {
   };
 }
 
-/** Thesis, section 9.6. The smallest rise without PreVote, the largest with it. */
+/**
+ * Reproduces section 9.6 of the thesis. Measures the smallest term increase without PreVote, and the largest with it.
+ */
 function termRise(preVote: boolean): Published {
   const rises = (rows: readonly SweepRow[]): number[] => metric(rows, "term-increase");
   return {
@@ -199,7 +210,10 @@ function termRise(preVote: boolean): Published {
   };
 }
 
-/** The majority's order statistic: with exponential(1) round trips and 5 servers 1/4 + 1/3. */
+/**
+ * Checks the commit latency against the order statistic of a majority. With exponential(1) round trips and 5 servers,
+ * its mean is 1/4 + 1/3.
+ */
 function commitLatency(): Published {
   return {
     what: "commit latency, exponential round trips, 5 servers",
@@ -224,7 +238,7 @@ export function within(
   return { expected, low: expected - by, high: expected + by, tolerance: `± ${tolerance}` };
 }
 
-/** A metric's values in the runs that have one. */
+/** Returns a metric's values from the runs that have one. */
 export function metric(rows: readonly SweepRow[], name: string): number[] {
   return rows
     .map(({ metrics }) => metrics[name])

@@ -4,11 +4,11 @@ import { metric, type Figure, type Published } from "./published.ts";
 import { mean } from "./statistics.ts";
 
 /**
- * Queues whose numbers are known exactly, by the components that users have. Arrivals are Poisson and service is
- * exponential with mean 1 unless said otherwise; the unit is a second.
+ * A queueing model with an exact solution, built from the public components. Unless stated otherwise, arrivals are
+ * Poisson and service times are exponential with a mean of 1 s.
  *
- * A figure is met when its 95% interval over the runs is no wider than the tolerance, and the expected value no further from
- * the mean than that.
+ * A figure passes if the half-width of its 95% confidence interval and the distance between its mean and the expected
+ * value are both within the tolerance.
  */
 export interface Row {
   readonly what: string;
@@ -19,7 +19,7 @@ export interface Row {
   readonly network?: string;
   readonly runs: number;
   readonly until?: string;
-  /** With "full" an operation's time is exact. */
+  /** The recording level. With "full", operation times are exact. */
   readonly record?: "full";
   readonly figures: readonly Exact[];
 }
@@ -27,21 +27,24 @@ export interface Row {
 export interface Exact {
   readonly metric: string;
   readonly expected: number;
-  /** In per cent of the value, or in units of it. */
+  /** The tolerance, as a percentage of the expected value or as an absolute amount. */
   readonly within: `${number}%` | `${number}`;
-  /** Of a latency in ms. */
+  /** A factor to apply to the metric, such as 1 / 1000 to convert a latency from milliseconds to seconds. */
   readonly scale?: number;
-  /** A share of this other metric. */
+  /** Another metric to divide by, which makes the figure a ratio. */
   readonly of?: string;
 }
 
 export const people = (rate: string, more = "policy: {}"): string =>
   `people: { calls: s, rate: ${rate}, mix: { read: 100 }, ${more} }`;
 
-/** Those who come at the very end are left out: only the quick ones among them would be counted. */
+/**
+ * The end of the measurement window. Later arrivals are excluded, because only the fast ones would complete and be
+ * counted.
+ */
 const END = "19800s";
 
-/** Mean time inside, s. */
+/** Expects a mean time in system, in seconds. */
 export const inside = (expected: number, percent: number, of = ""): Exact => ({
   metric: `latency mean${of} from 1000s to ${END}`,
   expected,
@@ -49,7 +52,7 @@ export const inside = (expected: number, percent: number, of = ""): Exact => ({
   scale: 1 / 1000,
 });
 
-/** Mean time until there is a slot, s. */
+/** Expects a mean queueing delay, in seconds. */
 const wait = (expected: number, percent: number, of = ""): Exact => ({
   metric: `queue-time${of} from 1000s to ${END}`,
   expected,
@@ -65,7 +68,7 @@ export const share = (counted: string, of: string, percent: number, points: numb
   scale: 100,
 });
 
-/** Service times with mean 1 and these squared coefficients of variation. */
+/** The squared coefficients of variation of the service time distributions below, which all have a mean of 1. */
 const squares = [0, 1, 9];
 const anyLaw = [
   "1s",
@@ -152,7 +155,8 @@ const rows: readonly Row[] = [
     services: "s: { serviceTime: exponential(1s), queueDiscipline: lifo }",
     clients: people("0.8/s"),
     runs: 240,
-    // The mean square of the wait is 200 where oldest first has 40; time inside has the service's variance besides.
+    // The second moment of the wait is 200, compared with 40 for FIFO. The time in system also includes the variance of
+    // the service time.
     figures: [
       wait(4, 2),
       {
@@ -239,7 +243,8 @@ const rows: readonly Row[] = [
     runs: 4,
     figures: [inside(1.102, 2)],
   },
-  // Without cancelling, two copies help below ρ = 1/3 and harm above: one copy takes 1/(1−ρ).
+  // Without cancellation, sending two copies helps below ρ = 1/3 and hurts above it. The mean latency with one copy is
+  // 1/(1−ρ).
   ...[0.32, 0.345].map((load): Row => ({
     what: `two copies of everything, ρ = ${load}, one copy ${(1 / (1 - load)).toFixed(3)}`,
     source: "Vulimiri et al. 2013",
@@ -261,7 +266,7 @@ const rows: readonly Row[] = [
     source: "(1−f⁴)/(1−f)",
     services: "s: { concurrency: 100000, serviceTime: 0 }",
     clients: people("50/s", "policy: { timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 1ms } }"),
-    // Lost on the way there or back: 1 − 0.7².
+    // An attempt fails if the request or the response is lost, with probability 1 − 0.7².
     network: "latency: 1ms, loss: 30%",
     runs: 8,
     until: "500s",

@@ -5,8 +5,8 @@ import type { Sweep } from "./sweeps.ts";
 const folder = "scenarios/validation";
 
 /**
- * Latency and freshness of partial quorums. Source: Bailis, Venkataraman, Franklin, Hellerstein & Stoica, "Probabilistically
- * Bounded Staleness for Practical Partial Quorums", VLDB 2012.
+ * Latency and freshness of partial quorums. Source: Bailis, Venkataraman, Franklin, Hellerstein & Stoica,
+ * "Probabilistically Bounded Staleness for Practical Partial Quorums", VLDB 2012.
  */
 export const quorums: readonly Published[] = [
   boundedStaleness("ssd", 2, 2, [1.62, 1.64]),
@@ -24,7 +24,7 @@ export const quorums: readonly Published[] = [
   boundedStaleness("disk", 1, 3, [0.65, 112.65]),
   freshAfter("ssd", "0s", 0.974),
   freshAfter("disk", "0s", 0.439),
-  // 1 − C(n−w, r) / C(n, r)
+  // The probability of a fresh read is 1 − C(n−w, r) / C(n, r).
   missedByAll({ n: 3, r: 1, w: 1 }, 1 / 3),
   missedByAll({ n: 5, r: 2, w: 2 }, 0.7),
 ];
@@ -32,8 +32,8 @@ export const quorums: readonly Published[] = [
 type Millis = readonly [read: number, write: number];
 
 /**
- * N=3. A read returns with the R-th smallest of R + S, a write with the W-th smallest of W + A (§5.1, WARS; Table 4 is of
- * p99.9), by settings of the scenario.
+ * Reproduces the p99.9 latencies of Table 4 for N=3 by overriding scenario settings. In the WARS model (§5.1), a read
+ * completes at the R-th smallest R + S, and a write at the W-th smallest W + A.
  */
 function boundedStaleness(law: "ssd" | "disk", r: number, w: number, [read, write]: Millis): Published {
   const latency = (f: "read" | "write", expected: number): Figure => ({
@@ -56,13 +56,16 @@ function boundedStaleness(law: "ssd" | "disk", r: number, w: number, [read, writ
   };
 }
 
-/** Of every seed some 60,000 to 120,000 writes. The slowest of three disks has a tail so heavy that one in a thousand takes many more. */
+/**
+ * Returns the number of seeds, each of which yields about 60,000 to 120,000 writes. The slowest of three disks has such
+ * a heavy tail that its p99.9 needs many more samples.
+ */
 function seedsFor(law: "ssd" | "disk", w: number): number {
   if (law === "ssd") return 4;
   return [1, 1, 4, 10][w]!;
 }
 
-/** §5.3: the probability that a read so long after a write's answer returns it. */
+/** Reproduces §5.3: the probability that a read returns a write if it starts `after` the write's response. */
 function freshAfter(law: "ssd" | "disk", after: string, expected: number): Published {
   return {
     what: `quorums, ${law}, N=3 R=1 W=1, fresh after ${after}`,
@@ -88,7 +91,10 @@ function freshness(after: string, expected: number, by: number): Figure {
   };
 }
 
-/** §3.1: a write is at w of n replicas when it is answered, as the next one is far slower, and a read asks any r of them. */
+/**
+ * Reproduces §3.1. A write has reached exactly w of n replicas when it is acknowledged, because the next replica is far
+ * slower, and a read queries any r of them.
+ */
 function missedByAll({ n, r, w }: Readonly<Record<"n" | "r" | "w", number>>, expected: number): Published {
   const laws = '{ Write: "lognormal(1s, 8)", WriteReply: 0, Read: "exponential(10us)", ReadReply: 0 }';
   return {

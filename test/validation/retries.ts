@@ -4,7 +4,7 @@ import { inside, people, toPublished, type Row } from "./queues.ts";
 
 const THREE = "policy: { retry: { maxAttempts: 3, initialBackoff: 1ms } }";
 
-/** Clients that try again, with numbers that others derived or measured. */
+/** Retrying clients, with expected values that were derived or measured independently. */
 const rows: readonly Row[] = [
   {
     what: "no queue, retries after exponential(1) for ever, ρ = 0.8",
@@ -17,7 +17,8 @@ const rows: readonly Row[] = [
     runs: 30,
     figures: [
       inside(9, 3),
-      // Each of those who wait to retry does so once a second on average, so their mean number is the rate of retries.
+      // Each waiting client retries once per second on average, so the mean number of waiting clients equals the retry
+      // rate.
       {
         metric: "requests-retried from 1000s to 20000s",
         expected: 6.4,
@@ -33,11 +34,12 @@ const rows: readonly Row[] = [
     clients: people("2/s", THREE).replace("calls: s", "calls: a"),
     runs: 4,
     until: "60s",
-    // The last layer is busy with the first request for good.
+    // The first request occupies the last layer permanently.
     figures: [{ metric: "requests of e", of: "operations", expected: 243, within: "2%" }],
   },
   {
-    // Of r retries as many succeed as of first attempts, and ten successes pay for one: r = 0.1 · 0.49 · (1 + r).
+    // With r retries per request, retries succeed as often as first attempts, and ten successes earn one retry: r = 0.1
+    // · 0.49 · (1 + r).
     what: "retries for a tenth of all successes, 51% fail",
     source: "token bucket",
     services: "s: { concurrency: 1000, serviceTime: 0 }",
@@ -64,8 +66,8 @@ export const retries: readonly Published[] = [
 ];
 
 /**
- * A server of rate μ = 300/s stands still for T = 10 s, and each of λ requests a second comes twice. Then the queue of 2λT is gone after
- * 2λT / (μ − 2λ) where 2λ < μ, and never otherwise (Bronson et al., HotOS 2021).
+ * Returns an experiment in which a server of rate μ = 300/s stalls for T = 10 s, and each of λ requests per second is
+ * sent twice. The backlog of 2λT drains in 2λT / (μ − 2λ) if 2λ < μ, and never otherwise (Bronson et al., HotOS 2021).
  */
 function afterOutage(rate: string, figure: Omit<Figure, "measure">): Published {
   return {
@@ -87,7 +89,10 @@ function afterOutage(rate: string, figure: Omit<Figure, "measure">): Published {
   };
 }
 
-/** Conditional writes that a hundred clients need to change one row once each, and the time until the last has done so, ms. */
+/**
+ * Returns an experiment in which 100 clients each update the same row once. It checks the total number of conditional
+ * writes and the completion time in milliseconds.
+ */
 function backoff(
   what: string,
   schedule: string,

@@ -1,9 +1,9 @@
-/** Statistics of many runs. Empty samples give NaN, which no tolerance accepts. */
+/** Statistics over many runs. An empty sample gives NaN, which fails every tolerance. */
 export function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** The smallest value that is at least as large as `fraction` of all. */
+/** Returns the smallest value that is at least as large as `fraction` of the values. */
 export function quantile(values: readonly number[], fraction: number): number {
   const sorted = values.toSorted((a, b) => a - b);
   return (
@@ -12,8 +12,8 @@ export function quantile(values: readonly number[], fraction: number): number {
 }
 
 /**
- * The Kolmogorov–Smirnov distance of two samples: the largest difference between the shares of each that are at most
- * some value. 0 for equal samples, 1 for samples that do not overlap.
+ * Returns the Kolmogorov–Smirnov distance between two samples: the largest difference between their empirical
+ * distribution functions. It is 0 for equal samples and 1 for samples that do not overlap.
  */
 export function distance(one: readonly number[], other: readonly number[]): number {
   const shareUpTo = (values: readonly number[], most: number): number =>

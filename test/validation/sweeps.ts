@@ -5,17 +5,17 @@ import { shellQuote } from "../../src/base/index.ts";
 import { planSweep, type SweepJob, type SweepRow, type SweepSource } from "../../src/experiments/index.ts";
 import { bundle, type Bundle } from "./bundle.ts";
 
-/** One scenario under some settings, with the seeds 1 to `seeds`: what one `lightcone sweep` runs. */
+/** One invocation of `lightcone sweep`: a scenario, its settings, and the seeds 1 to `seeds`. */
 export interface Sweep {
   readonly file: string;
   readonly set: readonly (readonly [path: string, value: string])[];
   readonly seeds: number;
 }
 
-/** Runs given to a thread at once, at most. */
+/** Maximum number of runs per batch sent to a thread. */
 const BATCH = 250;
 
-/** Runs sweeps on every core, with the worker of `lightcone sweep`. Close it when done. */
+/** Runs sweeps on all cores, using the worker of `lightcone sweep`. Call `close` when done. */
 export class Sweeper {
   readonly #pool: Tinypool;
   readonly #worker: Bundle;
@@ -55,7 +55,7 @@ export class Sweeper {
   }
 }
 
-/** The command that gives the same rows. */
+/** Returns the CLI command that produces the same rows. */
 export function commandOf({ file, set, seeds }: Sweep): string {
   const settings = set.map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`).join("");
   return `npx lightcone sweep ${file}${settings} --seeds ${seeds}`;

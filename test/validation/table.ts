@@ -2,7 +2,7 @@ import type { Figure } from "./published.ts";
 
 export const tableHead = line("what", "figure", "expected", "tolerance", "measured", "");
 
-/** One figure of the table that a validation prints. */
+/** Formats one figure as a row of the validation table. */
 export function tableRow(
   what: string,
   { name, unit, expected, tolerance }: Pick<Figure, "name" | "unit" | "expected" | "tolerance">,

@@ -1,7 +1,7 @@
 import { metric, within, type Published } from "./published.ts";
 import { people, toPublished, type Exact, type Row } from "./queues.ts";
 
-/** What happens before a system is in its steady state, or when it leaves it. */
+/** Transient behavior, before a system reaches its steady state or when it leaves it. */
 const rows: readonly Row[] = [
   {
     what: "start from empty, M/M/1, ρ = 0.9",
@@ -17,12 +17,16 @@ const rows: readonly Row[] = [
 
 export const transients: readonly Published[] = [
   ...rows.map(toPublished),
-  // Full: 40 places. The time from full back to 5 begins with 40 requests at once, which have arrived by 100 ms.
+  // The service is full with 40 requests. The run from full to 5 starts with 40 simultaneous requests, which have all
+  // arrived by 100 ms.
   hittingTime("empty to full", "time-until active >= 40", 278.68, { untilS: 1_200, begunWith: 0 }),
   hittingTime("full to 5", "time-until active <= 5 from 100ms", 3405, { untilS: 3_000, begunWith: 40 }),
 ];
 
-/** The time inside of one customer, from the mean wait, s. The tolerance is 3% of the wait. */
+/**
+ * Expects the time in system of the given customer, computed from its mean wait in seconds. The tolerance is about 3%
+ * of the wait.
+ */
 function customer(number: number, wait: number): Exact {
   return {
     metric: `latency mean number ${number}`,
@@ -33,11 +37,12 @@ function customer(number: number, wait: number): Exact {
 }
 
 /**
- * A metastable service: requests slow each other down, so that it stays nearly empty or nearly full for long. The mean time to get from
- * one to the other follows from its birth–death chain, s.
+ * Returns an experiment with a metastable service, in which contention keeps the service nearly empty or nearly full
+ * for long periods. The mean hitting time from one state to the other, in seconds, follows from its birth–death chain.
  *
- * Runs end before all have got there. From its first minute on the chain leaves at a constant rate, so the mean is the time that all runs took
- * together over the number of those that got there: within 0.5% for these lengths, by the same chain.
+ * Some runs end before they reach the target state. After the first minute, the chain leaves its state at a constant
+ * rate, so the mean is estimated as the total time of all runs divided by the number that reached the target. By the
+ * same chain, this estimate is within 0.5% for these run lengths.
  */
 function hittingTime(
   way: string,

@@ -21,7 +21,7 @@ function gapsMs(entries: readonly RecordedEntry[]): number[] {
 }
 
 describe("arrivals", () => {
-  it("of an open loop come at the rate of all clients together, with exponential gaps", () => {
+  it("in an open loop have the group's total rate and exponential gaps", () => {
     const begun = invocations(historyOf("{ clients: 4, rate: 50/s, from: 1s }"));
     expect(begun.length / 199).toBeGreaterThan(50 - 4 * Math.sqrt(50 / 199));
     expect(begun.length / 199).toBeLessThan(50 + 4 * Math.sqrt(50 / 199));
@@ -30,11 +30,11 @@ describe("arrivals", () => {
     const variance = gaps.reduce((sum, gap) => sum + (gap - mean) ** 2, 0) / gaps.length;
     expect(Math.sqrt(variance) / mean).toBeGreaterThan(0.95);
     expect(Math.sqrt(variance) / mean).toBeLessThan(1.05);
-    // Of an exponential distribution 1/e is beyond the mean.
+    // A fraction 1/e of an exponential distribution lies above its mean.
     expect(gaps.filter((gap) => gap > mean).length / gaps.length).toBeCloseTo(Math.exp(-1), 1);
   });
 
-  it("may be constant", () => {
+  it("can be constant", () => {
     const begun = invocations(
       historyOf("{ rate: 10/s, arrivals: constant, until: 5s }", "{ latency: 1ms }", "10s"),
     );
@@ -42,7 +42,7 @@ describe("arrivals", () => {
     expect(new Set(gapsMs(begun))).toEqual(new Set([100]));
   });
 
-  it("of an open loop go on whatever becomes of the operations before", () => {
+  it("in an open loop continue regardless of earlier outcomes", () => {
     const history = historyOf(
       "{ rate: 20/s, arrivals: constant, timeout: 1s, deadline: 1s }",
       "{ latency: 1ms, clients: { loss: 1 } }",
@@ -53,7 +53,7 @@ describe("arrivals", () => {
     expect(new Set(begun.map(({ process }) => process)).size).toBeGreaterThan(19);
   });
 
-  it("of a closed loop wait for the answer, and then think", () => {
+  it("in a closed loop wait for the response and then for the think time", () => {
     const history = historyOf(
       "{ clients: 1, thinkTime: 30ms, mix: { write: 1 } }",
       "{ latency: 10ms }",
@@ -65,7 +65,7 @@ describe("arrivals", () => {
     expect(new Set(history.map(({ process }) => process))).toEqual(new Set([0]));
   });
 
-  it("follow the mix", () => {
+  it("follow the operation mix", () => {
     const begun = invocations(historyOf("{ rate: 100/s, mix: { read: 6, write: 3, cas: 1 } }"));
     const share = (f: string): number => begun.filter((entry) => entry.f === f).length / begun.length;
     expect(share("read")).toBeCloseTo(0.6, 1);
@@ -73,7 +73,7 @@ describe("arrivals", () => {
     expect(share("cas")).toBeCloseTo(0.1, 1);
   });
 
-  it("end where the scenario says", () => {
+  it("respect maxOperations, from and until", () => {
     const limited = invocations(
       historyOf("{ clients: 3, rate: 100/s, maxOperations: 5, overrides: { c2: { maxOperations: 0 } } }"),
     );
@@ -83,7 +83,7 @@ describe("arrivals", () => {
     expect(Math.max(...timed.map(({ timeUs }) => timeUs))).toBeLessThan(2_000_000);
   });
 
-  it("are the same whatever the store does: two variants share their load", () => {
+  it("are independent of the system's behavior, so variants get the same load", () => {
     const of = (network: string): unknown[] =>
       invocations(
         historyOf("{ clients: 2, rate: 30/s, keys: 3, mix: { read: 1, write: 1 } }", network, "20s"),

@@ -27,7 +27,10 @@ function verdictOf(document: object, seed: string): string | undefined {
     .checks.find(({ name }) => name === "linearizable")?.verdict;
 }
 
-/** Jepsen's rules: a process does one thing at a time, completes what it began, and is not used after an info. */
+/**
+ * Asserts Jepsen's rules: a process has at most one pending operation, each completion matches its invocation, and a
+ * process is not reused after an `info`.
+ */
 function checkForm(history: readonly RecordedEntry[]): void {
   const openBy = new Map<number, RecordedEntry>();
   const retired = new Set<number>();
@@ -103,8 +106,8 @@ const trouble = fc.record({
   faults: fc.array(byHand, { maxLength: 4 }),
 });
 
-describe("histories of clients", () => {
-  it("are well-formed in any trouble, and no value is written twice", () => {
+describe("client histories", () => {
+  it("are well-formed under any faults, and write no value twice", () => {
     fc.assert(
       fc.property(trouble, fc.nat(1000), (document, seed) => {
         const history = historyOf({ cluster: { program: "raft", nodes: 3 }, ...document }, String(seed));
@@ -118,7 +121,7 @@ describe("histories of clients", () => {
     );
   });
 
-  it("have an operation by hand at its time, and the drawn ones as they would be without it", () => {
+  it("include an injected operation at its time without changing the generated ones", () => {
     const document = {
       cluster: { program: "raft", nodes: 3 },
       workload: { clients: 2, rate: "60/s", mix: { read: 50, write: 50 } },
@@ -149,7 +152,7 @@ describe("histories of clients", () => {
     expect(outcomes.map(({ type, f }) => [type, f])).toContainEqual(["fail", "cas"]);
   });
 
-  it("has no operation by hand of a client that is paused, and the fault says so", () => {
+  it("omit an operation injected at a paused client, and the fault reports why", () => {
     const { cluster } = runOf(
       {
         cluster: { program: "raft", nodes: 3 },
@@ -165,7 +168,7 @@ describe("histories of clients", () => {
     expect(valuesOf(cluster.notes).map(({ text }) => text)).toContain("operation c1 read y [c1 is paused]");
   });
 
-  it("give up when the deadline is over: a read fails, a write is unknown and its process retired", () => {
+  it("end at the deadline with fail for a read, and with info and a retired process for a write", () => {
     const history = historyOf(
       {
         cluster: { program: "raft", nodes: 3, initiallyDown: 3 },
@@ -192,7 +195,7 @@ describe("histories of clients", () => {
     ]);
   });
 
-  it("give up where nobody leads: a redirect does not say that no copy of a write is in a log", () => {
+  it("report a write without a leader as info, because a redirect does not prove that it is in no log", () => {
     const script = [
       { at: "1s", client: "c1", write: ["x", 1] },
       { at: "2s", client: "c1", read: "x" },
@@ -212,7 +215,7 @@ describe("histories of clients", () => {
     ]);
   });
 
-  it("are linearizable under a correct store although every message arrives twice, the second copy late", () => {
+  it("are linearizable with a correct store even if every message has a delayed duplicate", () => {
     const document = {
       cluster: { program: "raft", nodes: 3 },
       network: { latency: "2ms", clients: { latency: "uniform(1ms, 500ms)", duplicate: 1 } },
@@ -230,7 +233,7 @@ describe("histories of clients", () => {
     }
   });
 
-  it("send first where the scenario says, and follow whoever knows better", () => {
+  it("show that clients contact the configured target first and then follow redirects", () => {
     const clientsMs = {
       cluster: { program: "raft", nodes: 3, options: { initialLeader: "n1" } },
       network: { latency: "10ms" },
@@ -242,7 +245,7 @@ describe("histories of clients", () => {
       );
       return (history[1]!.timeUs - history[0]!.timeUs) / 1000;
     };
-    // At the leader: there, a round of heartbeats, back. Elsewhere: a redirect more.
+    // A read at the leader takes a client round trip and a round of heartbeats. A read at a follower adds a redirect.
     expect(latencyMs("n1")).toBe(40);
     expect(latencyMs("n3")).toBe(60);
   });

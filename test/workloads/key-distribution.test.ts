@@ -12,7 +12,7 @@ function countChoices(count: number, alpha: number): number[] {
   return counts;
 }
 
-describe("key popularity", () => {
+describe("key distribution", () => {
   it.each([
     [10, 0],
     [1, 1],
@@ -20,7 +20,7 @@ describe("key popularity", () => {
     [50, 1],
     [200, 1.3],
     [3, 10],
-  ])("%d keys, exponent %d: frequencies are exactly those of the formula, but for chance", (count, alpha) => {
+  ])("matches the Zipf formula in a chi-squared test with %d keys and exponent %d", (count, alpha) => {
     const weights = Array.from({ length: count }, (_, rank) => 1 / (rank + 1) ** alpha);
     const total = weights.reduce((sum, weight) => sum + weight, 0);
     const counts = countChoices(count, alpha);
@@ -35,7 +35,7 @@ describe("key popularity", () => {
     expect(chiSquare).toBeLessThan(kinds + 4 * Math.sqrt(2 * kinds) + 4);
   });
 
-  it("uses one draw and gives a key that there is, at both ends of it", () => {
+  it("maps the smallest and largest random values to the first and last keys", () => {
     for (const popularity of [{ kind: "uniform" } as const, { kind: "zipf", alpha: 1 } as const]) {
       const choose = createKeyChooser(7, popularity);
       expect(choose(0)).toBe(0);
@@ -43,7 +43,7 @@ describe("key popularity", () => {
     }
   });
 
-  it("is the first key whose running sum is above the draw's share of all, wherever the draw lies", () => {
+  it("selects the first key whose cumulative probability exceeds the random value", () => {
     for (const count of [2, 3, 64, 65, 1_000]) {
       const choose = createKeyChooser(count, { kind: "zipf", alpha: 0 });
       const draws = Array.from({ length: 4_096 }, (_, index) => index / 4_096);

@@ -22,7 +22,7 @@ function runOf(rest: string): Run {
 const operationsOf = ({ cluster }: Run): Operation[] => toOperations(valuesOf(cluster.history));
 
 describe("a deletion", () => {
-  it("is a write of null, in scripts and by hand: the key reads as one that was never written", () => {
+  it("writes null from a script or a fault, so the key reads as never written", () => {
     const run = runOf(`workload:
   clients: 1
   script:
@@ -45,7 +45,7 @@ faults: [{ at: 4.5s, operation: c1, do: { delete: x } }]
     ]);
   });
 
-  it("is drawn by its weight, and no read of a deleted key is stale", () => {
+  it("is generated according to its weight, and reads of a deleted key are not stale", () => {
     const run = runOf("workload: { rate: 100/s, mix: { read: 40, write: 20, cas: 20, delete: 20 } }\n");
     const operations = operationsOf(run);
     const deletions = operations.filter(({ f, input }) => f === "write" && input === null);

@@ -3,7 +3,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import { describeFault, type RecordedEntry, type Value } from "../../src/runtime/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 
-/** What clients ask of one replica, and are told. */
+/** Returns the history of a workload on a single replica. */
 function historyOf(data: string, workload: object, more: object = {}): RecordedEntry[] {
   const document = {
     lightcone: 2,
@@ -24,7 +24,7 @@ function invoked(history: readonly RecordedEntry[], f: string): Value[] {
   return history.filter((entry) => entry.type === "invoke" && entry.f === f).map(({ value }) => value);
 }
 
-/** `read ["a"]`: what was told, in order. */
+/** Formats the completions in order, such as `read ["a"]`. */
 function told(history: readonly RecordedEntry[]): string[] {
   return history
     .filter(({ type }) => type !== "invoke")
@@ -34,7 +34,7 @@ function told(history: readonly RecordedEntry[]): string[] {
 const closed = { clients: 3, thinkTime: "5ms", keys: 2 };
 
 describe("set", () => {
-  it("adds fresh elements, never one twice nor one of the script, and removes what it saw", () => {
+  it("adds unique elements that avoid those of the script, and removes only observed ones", () => {
     const script = [{ at: "1s", client: "c1", add: ["x", 5] }];
     const history = historyOf("or-set", { kind: "set", ...closed, script });
     const added = invoked(history, "add");
@@ -46,13 +46,13 @@ describe("set", () => {
     for (const element of removed) expect(added).toContain(element);
   });
 
-  it("draws from so many elements when it is told how many", () => {
+  it("draws from a fixed number of elements if `elements` is set", () => {
     const history = historyOf("or-set", { kind: "set", elements: 4, ...closed });
     expect(new Set(invoked(history, "add"))).toEqual(new Set([1, 2, 3, 4]));
     expect(new Set(invoked(history, "remove"))).toEqual(new Set([1, 2, 3, 4]));
   });
 
-  it("spells out operations; a read is the sorted set", () => {
+  it("supports scripted operations, and reads return the sorted set", () => {
     const script = [
       { at: "100ms", client: "c1", add: ["x", "b"] },
       { at: "200ms", client: "c1", add: ["x", "a"] },
@@ -68,7 +68,7 @@ describe("set", () => {
 });
 
 describe("counter", () => {
-  it("adds 1 unless it is told more, and takes away by its weight", () => {
+  it("adds 1 by default, and subtracts according to the mix and maxAmount", () => {
     const ones = historyOf("pn-counter", { kind: "counter", ...closed });
     expect(new Set(invoked(ones, "add"))).toEqual(new Set([1]));
     const mix = { add: 50, subtract: 50 };
@@ -77,7 +77,7 @@ describe("counter", () => {
     expect(invoked(both, "read")).toEqual([]);
   });
 
-  it("spells out operations; a read is the number", () => {
+  it("supports scripted operations, and reads return the count", () => {
     const script = [
       { at: "100ms", client: "c1", add: ["x", 3] },
       { at: "200ms", client: "c1", add: ["x", -1] },
@@ -93,7 +93,7 @@ describe("counter", () => {
 });
 
 describe("text", () => {
-  it("inserts letters of the client's own, and deletes as many, at places of the text that it saw", () => {
+  it("inserts each client's own letters and deletes as many, at positions in the observed text", () => {
     const history = historyOf("text", { kind: "text", length: 2, ...closed });
     const inserted = invoked(history, "insert") as unknown as readonly (readonly [number, string])[];
     expect(new Set(inserted.map(([, letters]) => letters))).toEqual(new Set(["aa", "bb", "cc"]));
@@ -101,7 +101,7 @@ describe("text", () => {
     expect(invoked(history, "delete").every((value) => (value as number[])[1] === 2)).toBe(true);
   });
 
-  it("spells out operations; a deletion is answered with what it took away", () => {
+  it("supports scripted operations, and a deletion returns the deleted text", () => {
     const script = [
       { at: "100ms", client: "c1", insert: ["x", 0, "held"] },
       { at: "200ms", client: "c1", insert: ["x", 99, "!"] },
@@ -114,13 +114,13 @@ describe("text", () => {
   });
 });
 
-describe("a fault plan", () => {
+describe("a fault schedule", () => {
   it.each([
     ["or-set", "set", { add: ["x", "a"] }, 'operation c1 add x "a"'],
     ["pn-counter", "counter", { add: ["x", 2] }, "operation c1 add x 2"],
     ["text", "text", { insert: ["x", 0, "a"] }, 'operation c1 insert x "a" at 0'],
     ["text", "text", { delete: ["x", 3, 1] }, "operation c1 delete x 1 at 3"],
-  ])("has a client of %s issue %s operations", (data, kind, form, words) => {
+  ])("makes a client of %s issue %s operations", (data, kind, form, words) => {
     const workload = { kind, script: [{ at: "1s", client: "c1", read: "x" }] };
     const faults = [{ at: "500ms", operation: "c1", do: form }];
     const [first] = historyOf(data, workload, { faults });
@@ -128,7 +128,7 @@ describe("a fault plan", () => {
     expect(describeFault({ do: "operation", nodes: ["c1"], f, key: key!, value })).toBe(words);
   });
 
-  it("cannot have one issue what its workload does not know", () => {
+  it("rejects an operation that the workload does not support", () => {
     const workload = { kind: "counter", thinkTime: "5ms" };
     const faults = [{ at: "500ms", operation: "c1", do: { remove: ["x", 1] } }];
     expect(() => historyOf("pn-counter", workload, { faults })).toThrow(/remove/);
@@ -140,6 +140,6 @@ it.each([
   ["or-set", { script: [{ at: "1s", client: "c1", write: ["x", 1] }] }],
   ["lww-register", { script: [{ at: "1s", client: "c1", cas: ["x", 1, 2] }] }],
   ["text", { kind: "counter", script: [{ at: "1s", client: "c1", add: ["x", 1] }] }],
-])("%s refuses an operation that it does not know", (data, workload) => {
+])("%s rejects an unsupported operation", (data, workload) => {
   expect(told(historyOf(data, workload))).toEqual(['fail "unsupported"']);
 });

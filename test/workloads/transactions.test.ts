@@ -15,7 +15,7 @@ function documentOf(workload: object, more: object = {}): string {
   });
 }
 
-/** What clients ask of a store that knows no transactions: it fails them all. */
+/** Returns the history of a workload on a store without transactions, which fails them all. */
 function historyOf(workload: object, more: object = {}): RecordedEntry[] {
   const parsed = parseScenario(documentOf(workload, more), "f.yaml");
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
@@ -28,10 +28,10 @@ function invokedIn(history: readonly RecordedEntry[]): (readonly MicroOperation[
   return history.filter(({ type }) => type === "invoke").map(({ value }) => value as never);
 }
 
-describe("transactions that clients draw", () => {
+describe("generated transactions", () => {
   const drawn = { clients: 3, thinkTime: "5ms", length: [2, 5], keys: 4, mix: { read: 30, write: 70 } };
 
-  it("have no key, and as many micro-operations as the length allows, of each number some", () => {
+  it("have no key, and cover every allowed number of micro-operations", () => {
     const history = historyOf(drawn);
     for (const { f, key } of history) expect([f, key]).toEqual(["txn", undefined]);
     const lengths = invokedIn(history).map(({ length }) => length);
@@ -39,7 +39,7 @@ describe("transactions that clients draw", () => {
     expect(new Set(lengths)).toEqual(new Set([2, 3, 4, 5]));
   });
 
-  it("mix reads and writes by their weights, over all keys", () => {
+  it("mix reads and writes by weight across all keys", () => {
     const steps = invokedIn(historyOf(drawn)).flat();
     const reads = steps.filter(([f]) => f === "r");
     expect(reads.length / steps.length).toBeCloseTo(0.3, 1);
@@ -50,7 +50,7 @@ describe("transactions that clients draw", () => {
   it.each([
     ["list-append", "append"],
     ["rw-register", "w"],
-  ])("write in the style %s with %s, never an element twice, nor one of the script", (style, write) => {
+  ])("in the style %s use %s with unique elements that avoid those of the script", (style, write) => {
     const script = [{ at: "1s", client: "c2", txn: [[write, "k1", 7]] }];
     const steps = invokedIn(historyOf({ ...drawn, style, script })).flat();
     const writes = steps.filter(([f]) => f !== "r");
@@ -61,8 +61,8 @@ describe("transactions that clients draw", () => {
   });
 });
 
-describe("transactions that are spelt out", () => {
-  it("stand in the history as Elle writes them, from a script and from a fault plan", () => {
+describe("scripted transactions", () => {
+  it("appear in the history in Elle's format, from a script or a fault", () => {
     const history = historyOf(
       {
         clients: 2,
@@ -88,7 +88,7 @@ describe("transactions that are spelt out", () => {
     ]);
   });
 
-  it("are told in few words", () => {
+  it("have a concise description", () => {
     const value = [
       ["r", "x", null],
       ["append", "y", 1],
@@ -98,7 +98,7 @@ describe("transactions that are spelt out", () => {
     );
   });
 
-  it("without an answer are unknown, but a read-only one certainly did not happen", () => {
+  it("without a response are indeterminate, unless they are read-only", () => {
     const history = historyOf(
       {
         clients: 2,
@@ -131,7 +131,7 @@ describe("transactions that are spelt out", () => {
     });
   });
 
-  it("are refused when they do what the workload's style does not", () => {
+  it("are rejected if they use an operation that the workload's style does not support", () => {
     const script = [
       {
         at: "1s",

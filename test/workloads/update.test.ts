@@ -3,7 +3,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import { createRun } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 
-/** Requests of two clients that update one key at once, and how each ended. */
+/** Runs two clients that update one key concurrently, and returns the outcome of each request. */
 function requestsOf(policy: string): readonly string[] {
   const run = createRun(
     open(`lightcone: 2
@@ -26,7 +26,7 @@ metrics: [completion-time]
 const FIRST = ["2ms 0 read ok", "2ms 1 read ok", "4ms 0 cas ok", "4ms 1 cas fail"];
 
 describe("an update", () => {
-  it("begins again where another client was first, after the wait of its policy", () => {
+  it("is retried after a conflict, following the policy's backoff", () => {
     expect(requestsOf("policy: { retry: { initialBackoff: 10ms, jitter: 100% } }")).toEqual([
       ...FIRST,
       "16ms 1 read ok",
@@ -34,12 +34,12 @@ describe("an update", () => {
     ]);
   });
 
-  it("is given up without retries", () => {
+  it("is abandoned after a conflict without retries", () => {
     expect(requestsOf("policy: {}")).toEqual(FIRST);
     expect(requestsOf("retry: false")).toEqual(FIRST);
   });
 
-  it("waits for the client's backoff where it has no policy", () => {
+  it("uses the client's backoff if there is no policy", () => {
     expect(requestsOf("backoff: 10ms")).toHaveLength(6);
   });
 });

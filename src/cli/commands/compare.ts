@@ -22,7 +22,7 @@ interface ClaimsOptions extends RunFlags {
 
 type ClaimElsewhere = Scenario["claimsElsewhere"][number];
 
-/** One run: the settings that it has beyond the document's, and what came out. */
+/** One variant of the scenario: its setting overrides and its result. */
 interface Variant {
   readonly set: readonly SettingText[];
   readonly result: RunResult;
@@ -47,16 +47,16 @@ async function judgeClaims(name: string, options: ClaimsOptions, ending: Ending)
   const unchecked: ClaimElsewhere[] = [];
   let code: ExitCode = EXIT.valid;
   for (const set of settingsOf(opened.value.scenario)) {
-    // A claim about a particular seed keeps it.
+    // A claim that sets its own seed takes precedence over `--seed`.
     const { seed: _, ...withoutSeed } = options;
     const variant = openRun(name, set.some(([path]) => path === "seed") ? withoutSeed : options, set);
     if (!variant.ok) return printInputErrors(variant.error, json);
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);
     await complete(run, limits.shouldStop, ending);
-    // Expected violations describe the scenario as written, unless the variant has checks of its own.
+    // Expected violations apply only to the unmodified scenario, unless the variant sets its own checks.
     const isVariant = set.length > 0 && !set.some(([path]) => path.startsWith("checks"));
-    // An interrupted variant is left out: its metrics cover less time than those of the others.
+    // Omit an interrupted variant, because its metrics cover less time than the others.
     const result =
       ending.why === undefined ? await evaluate(run, { ...limits, isVariant }, ending) : undefined;
     if (result === undefined || ending.why !== undefined) break;
@@ -78,7 +78,7 @@ async function judgeClaims(name: string, options: ClaimsOptions, ending: Ending)
   return worse(code, EXIT.unknown);
 }
 
-/** The document's own first, then each that a claim names, once. */
+/** Returns the distinct overrides that the claims define, preceded by an empty list for the unmodified scenario. */
 function settingsOf({ claimsElsewhere }: Scenario): (readonly SettingText[])[] {
   const known = new Map<string, readonly SettingText[]>([["[]", []]]);
   for (const { set } of claimsElsewhere) known.set(JSON.stringify(set), set);
@@ -97,7 +97,7 @@ function describe(
       const value = result.metrics[name] ?? null;
       if (value === null) return "–";
       const { requests = 0, covered = 0 } = result.coverage[name] ?? {};
-      // Rounded down, so that 100% means every request.
+      // Round down, so that 100% means every request.
       const coverage = requests === 0 ? "" : ` (covers ${toPercent(covered / requests, 1, Math.floor)}%)`;
       return metricText(name, value) + coverage;
     }),

@@ -42,7 +42,7 @@ async function exportFile(name: string, options: ExportOptions, ending: Ending):
     await writeExport(target?.value, (some) => exportParts(format, some), { run, outcome, record }, ending);
     if (saved !== undefined && facts.fingerprint !== undefined) warnOfOther(saved, facts.fingerprint);
     if (ending.why !== undefined) {
-      // For a larger run, `writeExport` has said which events the file covers.
+      // For a larger run, `writeExport` has already reported which events the file covers.
       const { events, nowUs } = run.cluster;
       const extent =
         events <= PREFIX_EVENTS && outcome !== "done"

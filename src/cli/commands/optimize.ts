@@ -125,7 +125,7 @@ function toJson(
   const plain = ({ set, ...rest }: EvaluatedSetting): object => ({
     parameters: Object.fromEntries(set),
     ...rest,
-    // JSON has no infinity, so the cost itself is null.
+    // JSON cannot represent infinity, so `cost` is serialized as null.
     ...(rest.cost === Infinity ? { isCostUnbounded: true } : {}),
   });
   return {
@@ -141,7 +141,7 @@ function toJson(
   };
 }
 
-/** Rows that are printed: the best one and those around it. */
+/** Maximum number of table rows, centered on the best combination. */
 const MOST_ROWS = 12;
 
 function describe(

@@ -215,7 +215,7 @@ const SPANS = [
   [1, "s"],
 ] as const;
 
-/** `3.2 years`, `41 s`. */
+/** Formats a duration with two significant digits, such as `3.2 years` or `41 s`. */
 function spanText(seconds: number, round = Math.round): string {
   const [length, unit] = SPANS.find(([one]) => seconds >= 2 * one) ?? SPANS.at(-1)!;
   const [mantissa, exponent] = (seconds / length).toExponential(12).split("e");

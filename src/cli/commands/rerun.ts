@@ -76,7 +76,7 @@ function readRecord(name: string): Result<Recorded | undefined, readonly InputEr
   return fail(`invalid record at ${path.join(".")}: ${message}`);
 }
 
-/** Returns the JSON object that has a `rerun` field; undefined if the file is malformed or has none. */
+/** Returns the JSON object in the file, or undefined if it is malformed or has no `rerun` field. */
 function parseRecord(bytes: Uint8Array, isParquet: boolean): object | undefined {
   try {
     const json = isParquet

@@ -10,10 +10,10 @@ import { presenceName } from "../redis/presence.ts";
 import { Refusals } from "../redis/refusals.ts";
 import { redisOption } from "../redis/redis-option.ts";
 
-/** Between two looks for sweeps that it cannot serve, ms. */
+/** Interval between checks for sweeps that this worker cannot serve, in milliseconds. */
 const LOOK_MS = 2_000;
 
-/** Task and lock: a worker that is killed is noticed within ten seconds, and its task goes to another one. */
+/** BullMQ lock settings. A killed worker is detected within 10 seconds, and its task is reassigned. */
 const recovery = { lockDuration: 8_000, stalledInterval: 2_000, maxStalledCount: 3 };
 
 interface WorkerOptions {
@@ -40,7 +40,7 @@ async function serve({ redis: url, workers: count }: WorkerOptions, ending: Endi
       useWorkerThreads: true,
       workerThreadsOptions: { workerData: { url } },
     });
-    // A lost connection, or an answer that comes too late: BullMQ recovers from both.
+    // BullMQ recovers from lost connections and late results, so these errors can be ignored.
     worker.on("error", () => undefined);
     worker.on("failed", (_, { message }) => tell(`a task failed: ${message}`, true));
     return worker;
@@ -51,7 +51,7 @@ async function serve({ redis: url, workers: count }: WorkerOptions, ending: Endi
   tell(`${pluralize(count, "worker")} of ${ENGINE} at ${placeOf(url)}; Ctrl+C stops them`, true);
   await ending.reached;
   clearInterval(look);
-  // A task that is still running by then is abandoned: its lock expires, and another worker takes it.
+  // Abandon any task that is still running after the grace period. Its lock expires, and another worker picks it up.
   const deadline = setTimeout(() => process.exit(EXIT.valid), GRACE_MS);
   await Promise.all(workers.map((worker) => worker.close()));
   clearTimeout(deadline);

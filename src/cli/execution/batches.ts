@@ -1,26 +1,29 @@
-/** Indexes of jobs: `from` ≤ index < `until`. */
+/** A range of job indices: `from` ≤ index < `until`. */
 export interface Batch {
   readonly from: number;
   readonly until: number;
 }
 
-/** Jobs given to a worker at once, at most. */
+/** Maximum number of jobs in a batch. */
 const LARGEST_BATCH = 2_000;
-/** Jobs begun ahead of the first unfinished one, at most: their rows wait in memory. */
+/** Maximum number of jobs started ahead of the first unfinished one. Their rows are buffered in memory. */
 const MOST_AHEAD = 100_000;
-/** Batches that the remaining jobs are divided into for each worker: the last ones are small, so that all workers end together. */
+/**
+ * Number of batches per worker into which the remaining jobs are divided. Batches shrink toward the end, so that all
+ * workers finish together.
+ */
 const BATCHES_A_WORKER = 4;
 
 /**
- * Hands out the jobs of a sweep in batches and puts their results in order. A worker may answer with the first results of
- * its batch only; the rest is handed out again, before later jobs.
+ * Divides the jobs of a sweep into batches and returns their results in job order. A worker may return results for only
+ * a prefix of its batch. The remainder is requeued ahead of later jobs.
  */
 export class Batches<Row> {
   readonly #count: number;
-  /** Jobs that nobody works on, in order. Never empty batches. */
+  /** Unassigned jobs, in order. Contains no empty batch. */
   readonly #waiting: Batch[];
   #waitingJobs: number;
-  /** Results that wait for earlier ones, by the index of their first job. */
+  /** Out-of-order results, keyed by the index of their first job. */
   readonly #early = new Map<number, readonly Row[]>();
   #inOrder = 0;
 
@@ -30,17 +33,17 @@ export class Batches<Row> {
     this.#waitingJobs = count;
   }
 
-  /** The number of jobs whose results were given back in order. */
+  /** The number of results that have been returned in order. */
   get done(): number {
     return this.#inOrder;
   }
 
-  /** True when every result was given back. */
+  /** Whether all results have been returned. */
   get isDone(): boolean {
     return this.#inOrder === this.#count;
   }
 
-  /** The next jobs to work on, for one of so many workers; undefined when there are none, or none for now. */
+  /** Returns the next batch, sized for the given number of workers, or undefined if none is currently available. */
   take(workers: number): Batch | undefined {
     const next = this.#waiting[0];
     if (next === undefined || next.from > this.#inOrder + MOST_AHEAD) return undefined;
@@ -52,7 +55,7 @@ export class Batches<Row> {
     return { from: next.from, until };
   }
 
-  /** Takes the first results of a batch, at least one. Returns all results that are now in order and were not returned before. */
+  /** Records the results for a nonempty prefix of a batch. Returns the results that this makes available in order. */
   finish({ from, until }: Batch, rows: readonly Row[]): readonly Row[] {
     const end = from + rows.length;
     if (end < until) this.#putBack({ from: end, until });

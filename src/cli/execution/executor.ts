@@ -1,16 +1,16 @@
 import type { InputError, Result } from "../../base/index.ts";
 import type { SweepRow, SweepTask } from "../../experiments/index.ts";
 
-/** The rows of a batch's first jobs, at least one, in their order; or the errors of a scenario that cannot be run. */
+/** The rows for a nonempty prefix of a batch, in job order, or the errors of a scenario that cannot be run. */
 export type Answer = Result<readonly SweepRow[], readonly InputError[]>;
 
-/** Who computes runs: threads of this process, or other machines. Rows do not depend on it. */
+/** Executes runs on local threads or on remote machines. The rows do not depend on the executor. */
 export interface Executor {
-  /** The number of batches computed at the same time, ≥ 1. It may change. */
+  /** The number of batches that run concurrently. It is at least 1 and may change over time. */
   readonly width: number;
-  /** Is kept when no answer will come any more. */
+  /** Resolves when the executor disconnects. */
   readonly gone?: Promise<undefined>;
   run(task: SweepTask): Promise<Answer>;
-  /** Ends all work, also what is under way. */
+  /** Stops all work, including tasks in progress. */
   close(): Promise<void>;
 }

@@ -17,31 +17,34 @@ import type { RowsReader } from "../results/rows-file.ts";
 import { runJobs } from "./run-jobs.ts";
 import { startThreads } from "./threads.ts";
 
-/** How an experiment went, apart from what it found. */
+/** How an experiment ended. Its findings are reported separately. */
 export interface Conducted {
-  /** Input errors that ended it. */
+  /** Input errors that stopped the experiment. */
   readonly errors?: readonly InputError[];
-  /** Undefined for one that came to its own end. */
+  /** The reason for stopping early, or undefined if the experiment completed. */
   readonly ended?: Ended;
   readonly wallMs: number;
-  /** Of the worst run. */
+  /** The exit code of the worst run. */
   readonly code: ExitCode;
   readonly missedFaultRuns: MissedFaultRuns | undefined;
 }
 
 export interface Means {
-  /** Worker threads, where there is no `executor`. */
+  /** Number of worker threads. Ignored if `executor` is set. */
   readonly workers: number;
-  /** Is closed in the end. */
+  /** The executor to use. It is closed when the experiment ends. */
   readonly executor?: Executor | undefined;
   readonly forMs?: number | undefined;
-  /** The rows of the first runs, from an earlier time: these are not computed again. */
+  /** Stored rows of the first runs, which are not computed again. */
   readonly known?: RowsReader | undefined;
-  /** Is given each row that is computed, in the order of the runs. */
+  /** Called with newly computed rows, in run order. */
   readonly onRows?: ((rows: readonly SweepRow[]) => void) | undefined;
 }
 
-/** Carries out an experiment, with progress, until it has ended, its wall time is up, a worker runs out of memory, or Ctrl+C is pressed. */
+/**
+ * Runs an experiment and displays progress. Stops early on the wall-clock limit, on Ctrl+C, or if a worker runs out of
+ * memory.
+ */
 export async function conduct(
   experiment: Experiment,
   source: SweepSource,

@@ -3,7 +3,7 @@ import type { SweepJob, SweepRow, SweepSource } from "../../experiments/index.ts
 import { Batches, type Batch } from "./batches.ts";
 import type { Answer, Executor } from "./executor.ts";
 
-/** Runs to be carried out: their number, and those with `from` ≤ index < `until`. */
+/** A sequence of `count` jobs. `between` returns those with `from` ≤ index < `until`. */
 export interface Jobs {
   readonly source: SweepSource;
   readonly count: number;
@@ -11,8 +11,10 @@ export interface Jobs {
 }
 
 /**
- * Has jobs run and hands on the rows in the order of the jobs, whoever is first. The first input error ends it and is
- * returned. `stop` ends it at once: rows that were not handed on are lost, and the executor may be at work.
+ * Runs jobs and passes their rows to `onRows` in job order, regardless of completion order. Stops at the first input
+ * error and returns it.
+ *
+ * Returns immediately when `stop` resolves. Undelivered rows are then lost, and the executor may still be busy.
  */
 export async function runJobs(
   { source, count, between }: Jobs,
@@ -21,7 +23,7 @@ export async function runJobs(
   stop?: Promise<undefined>,
 ): Promise<readonly InputError[] | undefined> {
   const batches = new Batches<SweepRow>(count);
-  /** By the index of its first job. */
+  /** Batches in flight, keyed by the index of their first job. */
   const underWay = new Map<number, Promise<{ readonly batch: Batch; readonly answer: Answer }>>();
   const start = (batch: Batch): void => {
     const answer = executor.run({ source, jobs: between(batch.from, batch.until) });
@@ -31,7 +33,7 @@ export async function runJobs(
     );
   };
   while (!batches.isDone) {
-    // A second batch waits for each that is computed, so that nobody is ever idle.
+    // Queue a second batch per worker, so that no worker is idle between batches.
     while (underWay.size < executor.width * 2) {
       const batch = batches.take(executor.width);
       if (batch === undefined) break;

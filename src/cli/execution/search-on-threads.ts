@@ -5,15 +5,16 @@ import { closePool } from "./threads.ts";
 
 /** A search whose next jobs depend on earlier results. */
 export interface Search<Job, Result> {
-  /** Undefined when there is nothing to do until a result has come, or at all. */
+  /** Returns the next job, or undefined if the search is finished or is waiting for a result. */
   next(): Job | undefined;
   take(result: Result): void;
 }
 
 /**
- * Runs a search on worker threads until it finishes or `ending` is reached. Each job also gets `ending.stopFlag`.
+ * Runs a search on worker threads until it finishes or is canceled. Each job also receives the cancellation's
+ * `stopFlag`.
  *
- * @param graceMs - How long to wait after `ending` for one more result. All other jobs in progress are discarded.
+ * @param graceMs - How long to wait for one more result after cancellation. All other jobs in progress are discarded.
  */
 export async function searchOnThreads<Job, Result>(
   search: Search<Job, Result>,

@@ -2,12 +2,13 @@ import { setFlagsFromString } from "node:v8";
 import { Tinypool } from "tinypool";
 import type { Answer, Executor } from "./executor.ts";
 
-/** Wall time after which a thread answers with the rows that it has, ms. */
+/** Wall-clock time after which a thread returns the rows that it has so far, in milliseconds. */
 const ANSWER_AFTER_MS = 200;
 
-/** Worker threads of this process, started at once. `worker` is the built `workers/sweep.node.ts`. */
+/** Starts a pool of worker threads eagerly. `worker` is the build output of `workers/sweep.node.ts`. */
 export function startThreads(width: number, worker = new URL("./sweep.js", import.meta.url)): Executor {
-  // Young objects of a short run outlive a smaller space, and are copied: a tenth of the processor time. MB, of new threads.
+  // Use 4 MB semispaces in new threads. With smaller ones, the young objects of a short run survive a collection, and
+  // copying them takes 10% of the CPU time.
   setFlagsFromString("--min-semi-space-size=4");
   const pool = new Tinypool({ filename: worker.href, minThreads: width, maxThreads: width });
   return {

@@ -5,10 +5,10 @@ import { historyFilesOf, type HistoryFile, type TextChunks } from "../../history
 import { readInput } from "../files.ts";
 import { readHistoryInput } from "./history-input.ts";
 
-/** Files of a folder are looked for so many folders deep. */
+/** Maximum directory depth to search for history files. */
 const DEPTH = 2;
 
-/** The file that a person named, or those of a folder that make one history. */
+/** Reads a history from a file, or from the history files in a directory. */
 export function readHistoryFiles(
   path: string,
 ): Result<Uint8Array | TextChunks | readonly HistoryFile[], readonly InputError[]> {
@@ -19,7 +19,7 @@ export function readHistoryFiles(
   return err([{ file: path, line: 0, column: 0, problem: "there is no history in this folder", accepted }]);
 }
 
-/** Returns the files that make up the history in a folder; undefined if `path` is not a folder. */
+/** Returns the files that make up the history in a directory, or undefined if `path` is not a directory. */
 export function historyPathsIn(path: string): string[] | undefined {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return undefined;
   const names = historyFilesOf(pathsIn(path, DEPTH).map((name) => name.replaceAll(sep, "/")));

@@ -5,18 +5,24 @@ import { cannotBeHistory, type TextChunks } from "../../history/index.ts";
 import { readInput } from "../files.ts";
 import { fileProblem } from "../io-error.ts";
 
-/** A larger file is read in pieces, or a history of a million operations would fill the memory. */
+/**
+ * Largest file that is read whole, in bytes. Larger files are read in chunks, because a history of a million operations
+ * would otherwise exhaust memory.
+ */
 const SMALL_FILE = 16 * 1024 * 1024;
-/** Texts of this size are gone soon after they were read; much larger ones stay until there is hardly any room. */
+/**
+ * Chunk size in bytes. Strings of this size are garbage collected soon after use, whereas much larger ones survive
+ * until the heap is nearly full.
+ */
 const PIECE = 96 * 1024;
 
-/** So much of standard input tells whether it is a history at all. */
+/** Number of bytes of a stream to read before checking whether it can be a history. */
 const HEAD = 1024 * 1024;
 
-/** Parts of one line at most. */
+/** Maximum number of chunks to buffer for one line. */
 const MOST_PARTS = 64;
 
-/** A history that was given on the command line, or the reason that it cannot be read. */
+/** Reads a history file named on the command line. Large text files are read lazily in chunks. */
 export function readHistoryInput(file: string): Result<Uint8Array | TextChunks, readonly InputError[]> {
   try {
     const { size } = statSync(file);
@@ -27,7 +33,7 @@ export function readHistoryInput(file: string): Result<Uint8Array | TextChunks, 
   }
 }
 
-/** Reads standard input or a pipe to its end, unless it begins as no history can. */
+/** Reads standard input or a pipe to its end. Stops early if the beginning cannot be a history. */
 export async function readHistoryStream(stream: Readable): Promise<Uint8Array[]> {
   const parts: Uint8Array[] = [];
   let length = 0;
@@ -46,7 +52,7 @@ export function joinChunks(parts: readonly Uint8Array[]): Uint8Array | TextChunk
   return length <= SMALL_FILE ? Buffer.concat(parts) : { length, pieces: () => decode(parts) };
 }
 
-/** True when the beginning is UTF-8 without a NUL. */
+/** Returns whether the file begins with valid UTF-8 that contains no NUL. */
 function isText(file: string): boolean {
   const [head = new Uint8Array()] = readParts(file, 4096);
   try {
@@ -60,11 +66,13 @@ function piecesOf(file: string): Generator<string> {
   return decode(wholeLines(readParts(file, PIECE)));
 }
 
-/** Text that is decoded in one go, line ends included, is read twice as fast as text that was put together. */
+/**
+ * Realigns chunks to line boundaries. Text that is decoded in one piece parses twice as fast as concatenated strings.
+ */
 function* wholeLines(parts: Iterable<Uint8Array>): Generator<Uint8Array> {
   let begun: Uint8Array[] = [];
   for (const part of parts) {
-    // Many parts without a line end are no lines at all.
+    // Flush after many chunks without a newline, because the input is not line-oriented.
     const end = begun.length > MOST_PARTS ? part.length : part.lastIndexOf(0x0a) + 1;
     if (end > 0) {
       yield Buffer.concat([...begun, part.subarray(0, end)]);
@@ -75,7 +83,7 @@ function* wholeLines(parts: Iterable<Uint8Array>): Generator<Uint8Array> {
   yield Buffer.concat(begun);
 }
 
-/** Bytes that are no UTF-8 become U+FFFD, which no history has outside of its values. */
+/** Decodes chunks as UTF-8. Invalid bytes become U+FFFD, which a history can contain only inside its values. */
 function* decode(parts: Iterable<Uint8Array>): Generator<string> {
   const decoder = new TextDecoder("utf-8");
   for (const part of parts) yield decoder.decode(part, { stream: true });

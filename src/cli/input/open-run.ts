@@ -9,7 +9,7 @@ import { settingsOption, type Settings } from "../options/settings.ts";
 import type { Invoked } from "../results/result-record.ts";
 import { resultRecordOf, type ResultRecord } from "../../experiments/index.ts";
 
-/** Flags of every command that computes one run. */
+/** Flags shared by all commands that execute a single run. */
 export interface RunFlags extends LimitOptions, Invoked {
   readonly set: Settings;
 }
@@ -18,11 +18,11 @@ export interface OpenedRun {
   readonly scenario: Scenario;
   readonly limits: Limits;
   readonly record: ResultRecord;
-  /** The fingerprint that a saved run expects; none when flags ask for another run. */
+  /** The fingerprint that a saved run expects. Absent if the flags change the run. */
   readonly saved?: SavedFingerprint;
 }
 
-/** `time`: the help text of `--time-limit`, whose meaning depends on the command. */
+/** Adds the flags for a single run. `time` is the help text of `--time-limit`, whose meaning depends on the command. */
 export function addRunFlags(command: Command, time: string): Command {
   return command
     .addArgument(scenarioArgument())
@@ -35,7 +35,10 @@ export function addRunFlags(command: Command, time: string): Command {
     .addOption(timeLimitOption(time));
 }
 
-/** `overrides`: the command's own settings, which are applied last and may replace those of `--set`. */
+/**
+ * Opens a scenario and parses the limits for a single run. `overrides` are the command's own settings, which are
+ * applied last and may replace those of `--set`.
+ */
 export function openRun(
   name: string,
   flags: RunFlags,

@@ -24,10 +24,10 @@ import type { SavedFingerprint } from "./saved-fingerprint.ts";
 import type { Settings } from "../options/settings.ts";
 
 export interface Opened {
-  /** The scenario before any settings, for the record of a result. */
+  /** The scenario source before settings are applied, for the result record. */
   readonly source: Pick<SweepSource, "file" | "text">;
   readonly scenario: Scenario;
-  /** Of a run that was saved with the fingerprint of its end, before settings. */
+  /** The final fingerprint of a saved run. It does not reflect any settings. */
   readonly saved?: SavedFingerprint;
 }
 
@@ -37,8 +37,8 @@ interface OpenOptions extends Pick<LaterSettings, "reserved"> {
 }
 
 /**
- * Opens a scenario by file or gallery name, or the branch that a saved run or an exported trace shows. Conflicting `settings`
- * are an input error.
+ * Opens a scenario by path or built-in name, or the selected branch of a saved run or exported trace. Conflicting
+ * `settings` are an input error.
  */
 export function openScenario(
   name: string,
@@ -76,7 +76,7 @@ export function checkSettings(source: SweepSource, later: LaterSettings): InputE
   return conflicts;
 }
 
-/** The text of the scenario that `openScenario` opens, and its file, before it is checked. */
+/** Returns the path and text of the scenario that `openScenario` would open, without validating the text. */
 export function readScenarioText(
   name: string,
 ): Result<{ readonly file: string; readonly text: string }, readonly InputError[]> {
@@ -109,7 +109,7 @@ function ofSaved(saved: SavedRun, settings: Settings): Result<Opened, readonly I
   if (settings.length === 0) return { ok: true, value: { scenario, ...known } };
   const set = parseScenario(scenario.text, scenario.file, { set: settings, original: scenario.original });
   if (!set.ok) return set;
-  // The saved seed applies unless a setting names another one.
+  // The saved seed applies unless a setting overrides it.
   const setsSeed = settings.some(
     ([name]) => (scenario.params.find((param) => param.name === name)?.path ?? name) === "seed",
   );

@@ -1,18 +1,20 @@
 import { ENGINE, type Verdict } from "../../scenario/index.ts";
 import { tell } from "../output/print.ts";
 
-/** The fingerprint that a saved run carries, and the engine that computed it. */
+/** The fingerprint stored in a saved run, and the engine version that computed it. */
 export interface SavedFingerprint {
   readonly fingerprint: string;
   readonly engine: string;
 }
 
-/** A run that was computed to its end, compared with the one that was saved. */
+/** The result of comparing a completed run with a saved run. */
 export interface Comparison {
   readonly saved: SavedFingerprint;
-  /** Unknown for another run by another engine: engines may differ. */
+  /**
+   * The verdict. A mismatch between different engine versions is `unknown`, because their runs may legitimately differ.
+   */
   readonly verdict: Verdict;
-  /** In one sentence without a full stop. */
+  /** A one-sentence description without a final period. */
   readonly text: string;
 }
 
@@ -33,7 +35,7 @@ export function compareWithSaved(saved: SavedFingerprint, computed: string): Com
   };
 }
 
-/** Warns on stderr when a run is not the one that was saved. */
+/** Prints a warning to stderr if the fingerprint differs from the saved one. */
 export function warnOfOther(saved: SavedFingerprint, computed: string): void {
   const { verdict, text } = compareWithSaved(saved, computed);
   if (verdict !== "valid") tell(`Warning: ${text}.`, true);

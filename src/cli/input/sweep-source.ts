@@ -5,9 +5,10 @@ import { checkSettings, readScenarioText } from "./open-scenario.ts";
 import type { Settings } from "../options/settings.ts";
 
 /**
- * Reads a scenario to be run many times, by file or gallery name, with its settings.
+ * Reads a scenario by path or built-in name, with its settings, for an experiment that runs it many times.
  *
- * @param later - What the command varies or sets itself. A setting that conflicts with these, or sets the seed, is an input error.
+ * @param later - The paths that the command varies or sets itself. A setting that conflicts with these, or sets the
+ *   seed, is an input error.
  */
 export function readSource(
   name: string,

@@ -9,7 +9,7 @@ import {
 } from "../../experiments/index.ts";
 import { readPositive } from "./limits.ts";
 
-/** `--vary` for a command that chooses the values by itself. */
+/** Returns the `--vary` option for commands that sample values from a range. */
 export function factorsOption(): Option {
   return new Option(
     "--vary <name=from..to>",
@@ -28,7 +28,7 @@ function parseFactor(text: string): Factor {
   return read.value;
 }
 
-/** Factors that the scenario takes; errors are under the name of the option. */
+/** Resolves factors against the scenario, and attributes any errors to `--vary`. */
 export function factorsFor(
   source: SweepSource,
   factors: readonly Factor[],
@@ -38,7 +38,7 @@ export function factorsFor(
   return err(settled.error.map((error) => ({ ...error, file: error.file.replace(/^--set /, "--vary ") })));
 }
 
-/** `--time-limit` in ms; undefined where it was not given. */
+/** Parses `--time-limit` as milliseconds. The value is undefined if the flag is absent. */
 export function readWallTime(timeLimit: string | undefined): Result<number | undefined, InputError> {
   if (timeLimit === undefined) return ok(undefined);
   const us = readPositive("--time-limit", timeLimit);

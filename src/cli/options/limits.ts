@@ -7,7 +7,7 @@ import {
 } from "../../base/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
 
-/** Flags that bound a run, as they were written. */
+/** Unparsed flags that limit a run. */
 export interface LimitOptions {
   readonly seed?: string;
   readonly until?: string;
@@ -17,11 +17,11 @@ export interface LimitOptions {
 export interface Limits {
   readonly seed?: string;
   readonly untilUs?: number;
-  /** True once the wall time is up, counted from the reading of the flags; never without `--time-limit`. */
+  /** Returns whether `--time-limit` has elapsed since the flags were parsed. Always false without that flag. */
   readonly shouldStop: () => boolean;
 }
 
-/** Reads the flags that bound a run of this scenario. */
+/** Parses the limit flags and validates them against the scenario. */
 export function readLimits(
   { seed, until, timeLimit }: LimitOptions,
   scenario: Scenario,
@@ -52,7 +52,7 @@ export function readLimits(
   return { ok: true, value };
 }
 
-/** A duration > 0, µs. */
+/** Parses a positive duration as microseconds. */
 export function readPositive(flag: string, text: string): Result<number, InputError> {
   const read = parseDuration(text);
   if (!read.ok) return { ok: false, error: { ...placeOf(flag), ...read.error } };

@@ -1,14 +1,17 @@
 import { availableParallelism } from "node:os";
 import { InvalidArgumentError, Option } from "commander";
 
-/** `2%` → 0.02. `most` is the largest that makes sense, in percent. */
+/**
+ * Parses a percentage such as `2%` as a fraction. Returns undefined if it is malformed or out of bounds. The bounds are
+ * in percent.
+ */
 function percent(text: string, least: number, most: number): number | undefined {
   const match = /^(\d+(?:\.\d+)?)\s*%$/.exec(text.trim());
   const value = match === null ? Number.NaN : Number(match[1]);
   return value >= least && value <= most ? value / 100 : undefined;
 }
 
-/** More threads than this are refused: each takes memory, and more than there are cores gain nothing. */
+/** Maximum number of worker threads. Each thread uses memory, and more threads than cores give no speedup. */
 const MOST_WORKERS = 256;
 
 export function parsePrecision(text: string): number {
@@ -23,7 +26,7 @@ export function parseShare(text: string): number {
   throw new InvalidArgumentError("expected a probability from 1% to 99%, such as 95%");
 }
 
-/** Without a default: a command that has other modes can tell whether it was given. */
+/** Returns the `--confidence` option. It has no default, so that a command can detect whether it was set. */
 export function confidenceOption(): Option {
   return new Option("--confidence <percent>", "Confidence level of the intervals (default: 95%)").argParser(
     (text) => {

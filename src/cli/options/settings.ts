@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from "commander";
 import { parseValueList, VALUES_FORMS } from "../../experiments/index.ts";
 
-/** `--set path=value`, in the order given. */
+/** The `--set path=value` arguments, in command-line order. */
 export type Settings = readonly (readonly [path: string, value: string])[];
 
 export function settingsOption(): Option {
@@ -10,7 +10,7 @@ export function settingsOption(): Option {
     .default([], "none");
 }
 
-/** `network.loss=0.1` → its two halves; the first `=` divides. */
+/** Splits a setting such as `network.loss=0.1` at the first `=`. */
 export function parseSetting(text: string): readonly [string, string] {
   const [path, value] = divide(text);
   if (path === "" || value === undefined)
@@ -18,7 +18,7 @@ export function parseSetting(text: string): readonly [string, string] {
   return [path, value];
 }
 
-/** `latency=1ms,2ms` or `latency=log(1ms..1s, 4)` → the path and its values. */
+/** Parses `latency=1ms,2ms` or `latency=log(1ms..1s, 4)` into a path and its values. */
 export function parseVariation(text: string): readonly [string, readonly string[]] {
   const [path, values] = parseVaried(text);
   const read = parseValueList(values);
@@ -28,7 +28,7 @@ export function parseVariation(text: string): readonly [string, readonly string[
 
 const VARIED_FORMS = `expected a form such as ${VALUES_FORMS.map((form) => `name=${form.replace(/ /g, "")}`).join(" ")}`;
 
-/** A parameter that varies, and its values as they were written. */
+/** Splits a `--vary` argument into a path and its unparsed values. */
 export function parseVaried(text: string): readonly [path: string, values: string] {
   const [path, values] = divide(text);
   if (path === "" || values === undefined || values === "")

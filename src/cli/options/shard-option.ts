@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from "commander";
 import type { Shard } from "../../experiments/index.ts";
 
-/** More shards than this are refused: `merge` has all their files open at once. */
+/** Maximum number of shards. `merge` opens all shard files at the same time. */
 const MOST_SHARDS = 1_000;
 
 export function shardOption(): Option {

@@ -2,9 +2,9 @@ import { Option, type Command } from "commander";
 import type { InputError } from "../../base/index.ts";
 
 /**
- * Returns an input error for each flag that the user gave although it would have no effect.
+ * Returns an input error for each flag that was set but would have no effect.
  *
- * @param reasons By flag name without the dashes: why it has no effect, or false if it has one.
+ * @param reasons - For each flag name without dashes, the reason why it has no effect, or false if it has one.
  */
 export function unusedFlags(
   command: Command,

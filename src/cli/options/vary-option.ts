@@ -16,7 +16,7 @@ import {
 import { factorsFor } from "./experiment-options.ts";
 import { parseVaried } from "./settings.ts";
 
-/** What varies, as it was written: with `sample` a range means all values in it. */
+/** Unparsed `--vary` arguments. With `sample`, a range stands for all values in it. */
 export interface VariedText {
   readonly vary: readonly (readonly [path: string, values: string])[];
   readonly sample?: SamplePlan;
@@ -31,7 +31,7 @@ export function varyOption(): Option {
     .default([], "none");
 }
 
-/** More points than this are refused, as more combinations are. */
+/** Maximum number of sample points, analogous to the limit on combinations. */
 const MOST_POINTS = 100_000;
 
 export function sampleOption(): Option {

@@ -14,12 +14,14 @@ import type { InputError, Result } from "../../base/index.ts";
 import { OutsideError, unwritable } from "../io-error.ts";
 
 /**
- * A file to be written. Its text goes to `NAME.partial` beside it, which takes the file's name once it is complete. When the
- * process ends before, by a signal or by an error, that file is removed. An existing `NAME.partial` may belong to a running
- * command, so it is left alone, and `NAME.2.partial`, `NAME.3.partial` and so on are tried instead.
+ * Writes a file atomically.
+ *
+ * Content goes to `NAME.partial`, which is renamed to `NAME` when it is complete, or removed if the process exits first
+ * on a signal or an error. An existing `NAME.partial` may belong to a running command, so `NAME.2.partial`,
+ * `NAME.3.partial` and so on are tried instead.
  */
 export class Target {
-  /** The option that named the file, and its name as it was given. */
+  /** The flag that named the file. Error messages quote it with the file name as given. */
   readonly #flag: string;
   readonly #name: string;
   #file = "";
@@ -43,7 +45,7 @@ export class Target {
     }
   }
 
-  /** Returns why a file cannot be written, without keeping it open; undefined if it can. */
+  /** Returns an error if the file cannot be written. Does not leave the file open. */
   static check(flag: string, name: string): InputError | undefined {
     const target = Target.open(flag, name);
     if (!target.ok) return target.error;
@@ -51,7 +53,11 @@ export class Target {
     return undefined;
   }
 
-  /** Writes a whole file. @throws OutsideError if it cannot be written. */
+  /**
+   * Writes a complete file.
+   *
+   * @throws OutsideError if the file cannot be written.
+   */
   static save(flag: string, name: string, content: string): void {
     const target = Target.open(flag, name);
     if (!target.ok) throw new OutsideError(target.error);
@@ -59,7 +65,7 @@ export class Target {
     target.value.finish();
   }
 
-  /** The name as it was given, until the file is finished; undefined for a device or a pipe. */
+  /** The file name as given. Undefined for a device or a pipe, and after the file is finished. */
   get regularFile(): string | undefined {
     return this.#partial === undefined ? undefined : this.#name;
   }
@@ -79,7 +85,7 @@ export class Target {
     return true;
   }
 
-  /** The text is complete: the file takes its name. */
+  /** Closes the temporary file and renames it to the final name. */
   finish(): void {
     this.#try(() => {
       closeSync(this.#out);
@@ -89,7 +95,7 @@ export class Target {
     this.#forget();
   }
 
-  /** Nothing is left behind. */
+  /** Removes the temporary file. */
   abandon(): void {
     this.#remove();
     this.#forget();
@@ -99,7 +105,7 @@ export class Target {
     const found = statSync(this.#name, { throwIfNoEntry: false });
     if (found?.isDirectory() === true) throw Object.assign(new Error(), { code: "EISDIR" });
     if (found !== undefined) accessSync(this.#name, constants.W_OK);
-    // A link stays a link, and a device a device: only a regular file is replaced.
+    // Replace only regular files. Follow symbolic links, and write to devices directly.
     this.#file = found === undefined ? this.#name : realpathSync(this.#name);
     if (found?.isFile() === false) this.#out = openSync(this.#file, "w");
     else {

@@ -9,7 +9,10 @@ import {
 } from "../../scenario/index.ts";
 import { thousands } from "./print.ts";
 
-/** Formats a number to two significant digits of its interval's half-width, or without an interval, so that no fraction is rounded away. */
+/**
+ * Formats a number with enough decimals for two significant digits of its interval's half-width. Without an interval,
+ * uses enough decimals that the fractional part is not rounded away.
+ */
 export function digits(value: number, half: number): string {
   if (half > 0) return value.toFixed(placesOf(half));
   const fraction = Math.abs(value - Math.round(value));
@@ -17,9 +20,9 @@ export function digits(value: number, half: number): string {
   return value.toFixed(places).replace(/\.?0+$/, "");
 }
 
-/** Formats the ends of an interval to the same digits as `digits`, rounded outward. */
+/** Formats the bounds of an interval, rounded outward, with the same number of decimals as its estimate. */
 export function endsText(low: number, high: number, format = (text: string): string => text): string {
-  // A smaller width is floating-point error.
+  // Treat a smaller width as floating-point error.
   const half = high - low > 1e-12 * Math.abs(high) ? (high - low) / 2 : 0;
   const ends = half > 0 ? roundOutward(low, high, 10 ** -placesOf(half)) : [low, high];
   return ends.map((end) => format(digits(end, half))).join(" to ");
@@ -34,7 +37,10 @@ function placesOf(size: number): number {
   return Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
 }
 
-/** Returns the table cells for a mean over `all` runs: `234.1 ms  229.6 to 238.5  ±1.9%`, and a note on what it leaves out. */
+/**
+ * Returns the table cells for a mean over `all` runs, such as `234.1 ms  229.6 to 238.5  ±1.9%`, and a note about
+ * excluded data.
+ */
 function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[] {
   const { value, low, high, runs, tooFew, maxDifferingFraction } = mean;
   if (tooFew !== undefined) return ["–", "", "", formatTooFew(tooFew, mean.coverage)];
@@ -60,7 +66,7 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
   if (value === undefined) return ["–", "", "", few];
   if (low === undefined || high === undefined) return [`${digits(value, 0)} ${unit}`.trimEnd(), "", "", few];
   const half = (high - low) / 2;
-  // One side can be shorter, for example if it ends at the metric's limit.
+  // The interval can be asymmetric, for example if it is clamped to the metric's range.
   const error = Math.max(high - value, value - low);
   const relative = value === 0 || half === 0 ? "" : `±${formatPercent(error / Math.abs(value))}`;
   return [`${digits(value, half)} ${unit}`.trimEnd(), endsText(low, high), relative, few];
@@ -82,7 +88,7 @@ export function formatPrecision(precision: number, metrics: readonly string[]): 
   return booleans.length === metrics.length ? points : `${percent} (${points} for ${booleans.join(", ")})`;
 }
 
-/** Describes the runs that a mean leaves out; empty if there are none. */
+/** Describes the runs that a mean excludes. Returns an empty list if there are none. */
 function excludedText({ runs, missing }: MeanOfRuns, all: number): string[] {
   const of = (count: number, what: string): string[] =>
     count === 0 ? [] : [`${thousands(count)} of ${thousands(all)} runs ${what}`];
@@ -91,12 +97,12 @@ function excludedText({ runs, missing }: MeanOfRuns, all: number): string[] {
   return [runs === 0 ? `no run gave a value: ${excluded.join(", ")}` : `left out: ${excluded.join(", ")}`];
 }
 
-/** The sentence for runs that exhausted a budget. */
+/** Formats the warning about runs that exhausted a budget. */
 export function stoppedEarlyText(stoppedEarly: number, all: number): string {
   return `${thousands(stoppedEarly)} of ${thousands(all)} runs stopped early and are left out, which can bias the results; raise run.limits`;
 }
 
-/** Explains why a precision was not reached for these metrics, whatever the number of runs. */
+/** Explains, for each affected metric, why no number of runs can reach the requested precision. */
 export function unattainableText({ unattainable = [], metrics }: ReplicationResult): string[] {
   return unattainable.map((name) => {
     const { tooFew, runs, missing, bounded } = metrics[name]!;
@@ -106,14 +112,17 @@ export function unattainableText({ unattainable = [], metrics }: ReplicationResu
   });
 }
 
-/** `98.5%  94.2 to 99.8%  197 of 200`: the share of runs in which a check or claim held. */
+/**
+ * Returns the table cells for the fraction of runs in which a check or claim held, such as
+ * `98.5%  94.2 to 99.8%  197 of 200`.
+ */
 export function shareText(
   { value, low, high, passed, runs }: ProportionOfRuns,
   all: number,
 ): readonly string[] {
   if (value === undefined) return ["–", "", "no run could decide it"];
   const points = (share: number): string => String(toPercent(share, 1));
-  // 0% and 100% mean no run and every run.
+  // Reserve 0% and 100% for exactly no runs and all runs.
   const isRoundedAway = passed > 0 && passed < runs && ["0", "100"].includes(points(value));
   return [
     `${isRoundedAway ? (value < 0.5 ? "<0.1" : ">99.9") : points(value)}%`,
@@ -122,7 +131,7 @@ export function shareText(
   ];
 }
 
-/** Lines of cells, each column as wide as its widest cell. */
+/** Formats rows as lines, padding each column to its widest cell. */
 export function table(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = [];
   for (const row of rows)
@@ -135,7 +144,9 @@ export function table(rows: readonly (readonly string[])[]): string[] {
   );
 }
 
-/** Returns the line that says which time span the results of an experiment cover; none if the duration is varied. */
+/**
+ * Returns a line that states the run duration that an experiment's results cover, or nothing if the duration is varied.
+ */
 export function durationLines(untilUs: number | undefined): string[] {
   return untilUs === undefined
     ? []

@@ -6,15 +6,15 @@ import { tell, thousands } from "./print.ts";
 /** Number of events that can be replayed, evaluated and exported in a fraction of a second. */
 export const PREFIX_EVENTS = 5_000;
 
-/** Wall time after which the replay of a prefix ends early, ms. */
+/** Wall-clock limit for replaying a prefix, in milliseconds. */
 const PREFIX_MS = 300;
 
-/** Number of events between two readings of the clock. An event can take milliseconds if a metric is updated after each one. */
+/** Number of events between clock reads. An event can take milliseconds if a metric is updated after each one. */
 const STEP_EVENTS = 16;
 
 /**
- * Advances a run until it has `maxEvents` in total, has reached `untilUs` (its next sample by default), or `performance.now()` has passed `endMs`.
- * Where slices end does not affect the result of the run.
+ * Advances a run until it has `maxEvents` events in total, reaches `untilUs` (by default its next sample time), or
+ * `performance.now()` passes `endMs`. Slice boundaries do not affect the result of the run.
  */
 export function advanceSlice(
   run: Run,
@@ -33,10 +33,11 @@ export function advanceSlice(
 }
 
 /**
- * Replays the start of an interrupted run that is too large to process within a second, and tells the user how to get all of it.
+ * Replays the start of an interrupted run that is too large to process within a second, and prints how to reproduce the
+ * whole run.
  *
- * @param what - What will be made from the replay, such as "The export".
- * @param isSimulated - Whether the simulation reached its end, so that `--until` would only repeat it.
+ * @param what - The output that will be generated from the replay, such as "The export".
+ * @param isSimulated - Whether the simulation reached its end, in which case no `--until` hint is needed.
  */
 export function replayPrefix({ scenario, seed, cluster }: Run, what: string, isSimulated: boolean): Run {
   const prefix = createRun(scenario, { seed, untilUs: cluster.spec.untilUs, record: "full", trace: "full" });

@@ -38,13 +38,16 @@ function lessonOf(file: string): string[] {
   return typeof lesson === "string" ? [join(dirname(file), lesson)] : [];
 }
 
-/** Identifies a regular file regardless of links and spelling. Returns undefined for anything else. */
+/**
+ * Returns the device and inode of a regular file, which identify it regardless of links and path spelling. Returns
+ * undefined for anything else.
+ */
 function fileId(path: string): string | undefined {
   try {
     const stats = statSync(path, { bigint: true });
     return stats.isFile() ? `${stats.dev}:${stats.ino}` : undefined;
   } catch {
-    // The command reports a path that it cannot use.
+    // The command itself reports unusable paths.
     return undefined;
   }
 }

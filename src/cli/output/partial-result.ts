@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync, statSync } from "node:fs";
 import { Target } from "./atomic-file.ts";
 
-/** Returns a message if `out` may hold a complete result; undefined if a partial result may be written to it. */
+/** Returns a message if `out` may hold a complete result, or undefined if a partial result may overwrite it. */
 export function refusePartial(out: string): string | undefined {
   const existing = statSync(out, { throwIfNoEntry: false });
   if (existing?.isFile() !== true || existing.size === 0) return undefined;
@@ -11,7 +11,11 @@ export function refusePartial(out: string): string | undefined {
   return `${out} is unchanged: a partial result does not replace an earlier result.`;
 }
 
-/** Marks the current content of `out` as partial. @throws OutsideError if the marker cannot be written. */
+/**
+ * Marks the current content of `out` as partial.
+ *
+ * @throws OutsideError if the marker cannot be written.
+ */
 export function markPartial(out: string): void {
   Target.save("--out", markerOf(out), stampOf(out));
 }

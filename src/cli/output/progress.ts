@@ -1,16 +1,19 @@
 import { toPercent } from "../../base/index.ts";
 import { thousands } from "./print.ts";
 
-/** Time between two updates, ms. */
+/** Minimum interval between updates, in milliseconds. */
 const UPDATE_MS = 200;
 
-/** The progress of a long piece of work, as one line on stderr that is rewritten. Silent for the first second, and without a terminal. */
+/**
+ * Displays progress on stderr as a single line that is updated in place. Prints nothing during the first second, or if
+ * stderr is not a terminal.
+ */
 export class Progress {
   readonly #startMs = performance.now();
   #lastMs = this.#startMs;
   #shown = false;
 
-  /** `done` of `all`, both ≥ 0, and what is counted. */
+  /** Displays the percentage `done` of `all` (both ≥ 0), a `count` of `what`, and the estimated remaining time. */
   update(done: number, all: number, what: string, count: number): void {
     const nowMs = performance.now();
     if (!this.#isDue(nowMs)) return;
@@ -19,14 +22,14 @@ export class Progress {
     this.#show(`${String(percent).padStart(3)}%  ${thousands(count)} ${what}  about ${leftS} s left`);
   }
 
-  /** Work whose end nobody knows: what it is, and the longest time that it may take, s. */
+  /** Displays the elapsed time and the time limit, in seconds, for work of unknown duration. */
   wait(what: string, mostS: number): void {
     const nowMs = performance.now();
     if (!this.#isDue(nowMs)) return;
     this.#show(`${what}  ${Math.floor((nowMs - this.#startMs) / 1_000)} s of at most ${Math.ceil(mostS)} s`);
   }
 
-  /** Work of which only the present state is known. */
+  /** Displays a free-form status. */
   say(text: string): void {
     if (this.#isDue(performance.now())) this.#show(text);
   }
@@ -48,7 +51,7 @@ export class Progress {
   }
 }
 
-/** The fields of a `Cluster` that say how far its run is. */
+/** The fields of a `Cluster` that indicate the progress of its run. */
 export interface RunPosition {
   readonly nowUs: number;
   readonly events: number;
@@ -56,8 +59,8 @@ export interface RunPosition {
 }
 
 /**
- * The progress of one run, by virtual time. While virtual time stands still, by the budget of events: an estimate by virtual
- * time would then grow for ever.
+ * Displays the progress of a run in virtual time. While virtual time is stalled, uses the event limit instead, because
+ * the estimated remaining time would otherwise grow without bound.
  */
 export class RunProgress {
   readonly #progress = new Progress();

@@ -34,9 +34,10 @@ const COMMANDS = [
 const MAX_VARIANTS = 64;
 
 /**
- * Makes every experiment command print the scenario's warnings to stderr before it starts. With `--vary`, a warning is printed only
- * if it applies to all variants, because a varied setting may be what gives another one its effect. A warning about a metric
- * is printed if it applies to any variant.
+ * Adds a hook that prints the scenario's warnings to stderr before an experiment command starts.
+ *
+ * With `--vary`, a warning is printed only if it applies to all variants, because a varied setting may enable another
+ * one. A warning about a metric is printed if it applies to any variant.
  */
 export function addWarnings(command: Command): void {
   if (!COMMANDS.includes(command.name())) return;
@@ -60,7 +61,7 @@ export function addWarnings(command: Command): void {
       minimize?: string;
       condition?: string;
     }>();
-    // The metrics in the condition of a search can give a setting its effect.
+    // Include the metrics of a search condition, because a setting may take effect only when they are measured.
     const measured = condition === undefined ? [] : conditionSettings(parseSearchCondition(condition));
     const file = command.args[0]!;
     // A single run prints its own warnings.
@@ -96,7 +97,10 @@ function variantsOf(varied: readonly string[]): Settings[] {
   );
 }
 
-/** Invalid variants are skipped: the command reports them. */
+/**
+ * Returns the warnings common to all variants, and the metric warnings of any variant. Skips invalid variants, which
+ * the command itself reports.
+ */
 function warningsOfVariants(
   name: string,
   variants: readonly Settings[],

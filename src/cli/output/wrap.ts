@@ -1,7 +1,7 @@
-/** Narrower terminals are written to as if they had so many columns. */
+/** Minimum line width, used for narrower terminals. */
 const LEAST_WIDTH = 40;
 
-/** Text with its long lines broken at spaces; what follows of a line stands two columns further in than its beginning. */
+/** Wraps long lines at spaces. Continuation lines are indented by two more columns. */
 export function wrap(text: string, width: number): string {
   const most = Math.max(width, LEAST_WIDTH);
   return text
@@ -16,7 +16,7 @@ function wrapLine(line: string, width: number): string {
   let rest = line;
   while (rest.length > width) {
     const space = rest.lastIndexOf(" ", width);
-    // A word that is longer than a line stays whole, to be copied.
+    // Do not break a word that is longer than a line, so that it can be copied.
     const end = space > indent.length ? space : rest.indexOf(" ", width);
     if (end < 0) break;
     lines.push(rest.slice(0, end).trimEnd());

@@ -16,9 +16,11 @@ export interface ExportedRun {
 }
 
 /**
- * Writes the parts of a file to the target, or to stdout at the pace of its reader. After a signal, a large run is replaced by its
- * first events, so that the file is still valid. Output that cannot be taken back ends after the current part.
- * The file of an unfinished run is marked as partial, and does not replace a complete one.
+ * Writes an export to `target`, or to stdout with backpressure.
+ *
+ * After a signal, a large run is replaced by its first events, so that the file is still valid. Output that cannot be
+ * rewound ends after the current part. The file of an unfinished run is marked as partial and never replaces a complete
+ * one.
  */
 export async function writeExport(
   target: Target | undefined,
@@ -53,7 +55,7 @@ export async function writeExport(
     }
     return false;
   };
-  // Collecting the facts scans the whole trace, so it belongs to the first part, which a signal skips or aborts.
+  // Collecting the export input scans the whole trace, so defer it to the first part, which a signal can skip or abort.
   const parts = (function* () {
     yield* partsOf(exportFactsOf(run, outcome));
   })();

@@ -5,26 +5,30 @@ import { ENDED_TEXT, StoppedAtStartup, type Ending } from "../cancellation.ts";
 import { tell } from "../output/print.ts";
 import { GONE_AFTER_MS, TOLD_AFTER_MS } from "./silence.ts";
 
-/** Between two attempts to reach a Redis that went away, ms. */
+/** Maximum delay between reconnection attempts, in milliseconds. */
 const MOST_BETWEEN_ATTEMPTS_MS = 1_000;
 
-/** Wait for Redis to close its side of a connection before the socket is destroyed, ms. An open socket keeps the process alive. */
+/**
+ * Time to wait for Redis to close its side of a connection before destroying the socket, in milliseconds. An open
+ * socket keeps the process alive.
+ */
 const DISCONNECT_TIMEOUT_MS = 50;
 
-/** Commands wait while Redis is away, and are sent again when it is back. */
+/** Connection options that queue commands while Redis is unreachable and resend them after reconnecting. */
 export const patient = {
   maxRetriesPerRequest: null,
   retryStrategy: (attempt: number) => Math.min(100 * attempt, MOST_BETWEEN_ATTEMPTS_MS),
 } satisfies RedisOptions;
 
-/** An address as it may be shown: without its password. */
+/** Returns the scheme and host of a URL, so that it can be displayed without its password. */
 export function placeOf(url: string): string {
   const { protocol, host } = new URL(url);
   return `${protocol}//${host}`;
 }
 
 /**
- * Connects to a Redis that has to be there now, and may go away later. `name` identifies the connection to other clients.
+ * Connects to Redis. The server must be reachable now, but later outages are tolerated. `name` identifies the
+ * connection to other clients.
  *
  * @throws StoppedAtStartup as `awaitStartup` does.
  */
@@ -75,9 +79,10 @@ async function checkPeerDependencies(): Promise<InputError | undefined> {
 }
 
 /**
- * Waits for a request that a command needs before it can start. A frozen Redis accepts connections but never responds.
+ * Waits for a request that a command needs before it can start. A timeout is needed because a frozen Redis accepts
+ * connections but never responds.
  *
- * @throws StoppedAtStartup, after disconnecting, if the command has to stop or Redis does not respond within a minute.
+ * @throws StoppedAtStartup, after disconnecting, if the command is canceled or Redis does not respond within a minute.
  */
 export async function awaitStartup(
   request: Promise<unknown>,
@@ -103,7 +108,7 @@ export async function awaitStartup(
   throw new StoppedAtStartup(ending.why, `${ENDED_TEXT[ending.why]}; ${problem}`);
 }
 
-/** Says once that Redis has gone away, and once that it is back. */
+/** Prints a message each time Redis becomes unreachable or reachable again. */
 export function tellLosses(redis: Redis, url: string): void {
   let isAway = false;
   const onChange = (now: boolean): void => {

@@ -2,13 +2,13 @@ import { hashValue } from "../../base/index.ts";
 import type { Answer } from "../execution/executor.ts";
 
 /**
- * Remembers the first answer to each task by the digests of its rows. A later one must be equal, but may have more rows or fewer:
- * workers answer after a time with what they have.
+ * Stores the row digests of the first result of each task, to verify duplicate results. A duplicate must match, but may
+ * have more or fewer rows, because workers return the rows they have when their time limit expires.
  */
 export class FirstAnswers {
   readonly #digests = new Map<string, string>();
 
-  /** How an answer stands to the first one. */
+  /** Compares a result with the first result of the same task. */
   compare(task: string, answer: Answer): "first" | "equal" | "different" {
     const digest = answer.ok ? answer.value.map(hashValue).join("") : hashValue(answer.error);
     const first = this.#digests.get(task);

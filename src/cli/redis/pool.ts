@@ -14,12 +14,12 @@ import { presenceName } from "./presence.ts";
 import { Silence } from "./silence.ts";
 import { Staff } from "./workers.ts";
 
-/** Between two looks for answers, ms. */
+/** Interval between polls for results, in milliseconds. */
 const LOOK_MS = 100;
-/** Looks for answers between two at the workers. */
+/** Number of result polls between checks of the workers. */
 const LOOKS_AT_ANSWERS = 10;
 const MOST_ANSWERS_AT_ONCE = 50;
-/** Redis forgets a sweep whose process is gone for so long, s. */
+/** TTL of a sweep's result stream, in seconds. The sweep refreshes it while its process is alive. */
 const KEPT_S = 60;
 
 interface OpenTask {
@@ -28,7 +28,7 @@ interface OpenTask {
   readonly reject: (error: Error) => void;
 }
 
-/** The `lightcone worker` processes of all machines that a Redis joins. */
+/** Returns an executor backed by all `lightcone worker` processes that are connected to the Redis server at `url`. */
 export async function connectPool(url: string, ending: Ending): Promise<Result<Executor, InputError>> {
   const redis = await connect(url, presenceName("sweep"), ending);
   if (!redis.ok) return redis;
@@ -41,22 +41,24 @@ export async function connectPool(url: string, ending: Ending): Promise<Result<E
 }
 
 /**
- * Tasks go into the queue of BullMQ that all workers of this engine serve; their answers come in a stream that the sweep has for itself.
- * A task may be answered more than once: when its worker was taken for dead, or Redis had forgotten it. All answers must be equal.
+ * Sends tasks to the BullMQ queue shared by all workers of this engine version, and reads their results from a stream
+ * private to the sweep.
+ *
+ * A task may produce several results if its worker was presumed dead or Redis lost the task. All of them must match.
  */
 class Pool implements Executor {
   readonly #redis: Redis;
   readonly #queue: Queue;
   readonly #staff: Staff;
   readonly #silence: Silence;
-  /** The stream of answers. Tasks are called by it and a number. */
+  /** The key of the result stream. A task ID is this key followed by a sequence number. */
   readonly #answers = `sweep-${randomUUID()}`;
   readonly #open = new Map<string, OpenTask>();
   readonly #first = new FirstAnswers();
   #tasks = 0;
-  /** The last answer that was read. */
+  /** The ID of the last stream entry that was read. */
   #last = "0";
-  /** False when Redis may have forgotten tasks. */
+  /** Whether Redis is known to have all open tasks. Reset on each reconnection. */
   #isKnown = false;
   #isClosed = false;
   #problem: Error | undefined;
@@ -95,16 +97,16 @@ class Pool implements Executor {
     const names = Array.from(this.#open.keys());
     const tidy = Promise.all([
       this.#redis.del(this.#answers),
-      // One that is being computed stays until it is done, and then removes itself.
+      // An active job cannot be removed. It removes itself on completion.
       ...names.map((name) => this.#queue.remove(name).catch(() => 0)),
     ]);
     await Promise.race([tidy.catch(() => undefined), setTimeout(GRACE_MS, undefined, { ref: false })]);
     this.#redis.disconnect();
-    // It may have come up when no task was open.
+    // The error may have occurred while there was no open task to reject.
     if (this.#problem !== undefined) throw this.#problem;
   }
 
-  /** A task that is in the queue already is not added again. */
+  /** Enqueues tasks. BullMQ ignores a task whose ID is already in the queue. */
   async #add(names: readonly string[]): Promise<void> {
     await this.#queue.addBulk(
       names.map((name) => ({
@@ -127,7 +129,7 @@ class Pool implements Executor {
     }
   }
 
-  /** At the beginning, and whenever Redis may have lost what it was told. */
+  /** Creates the result stream and enqueues all open tasks. Called at startup and whenever Redis may have lost data. */
   async #introduce(): Promise<void> {
     this.#isKnown = true;
     await this.#redis.xadd(this.#answers, "*", "begin", "");
@@ -162,7 +164,10 @@ class Pool implements Executor {
     this.#open.delete(name);
   }
 
-  /** Tasks that BullMQ has given up: their workers died again and again, or could not begin. */
+  /**
+   * Fails the sweep if BullMQ has marked one of its tasks as failed, because workers repeatedly died or could not start
+   * it.
+   */
   async #findLost(): Promise<void> {
     for (const job of await this.#queue.getFailed()) {
       const open = this.#open.get(job.id ?? "");

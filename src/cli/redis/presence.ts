@@ -3,12 +3,15 @@ import { ENGINE } from "../../scenario/index.ts";
 
 type Role = "sweep" | "worker";
 
-/** The name of a connection says who holds it, so that nobody is listed who is gone. `count`: of worker threads. */
+/**
+ * Returns the Redis connection name that advertises a sweep or worker. Unlike a stored registration, it disappears with
+ * the client. `count` is the number of worker threads.
+ */
 export function presenceName(role: Role, count = 1): string {
   return `${ENGINE}:${role}:${count}`;
 }
 
-/** The number of sweeps, or of worker threads, by the version of their engine. */
+/** Counts the connected sweeps or worker threads, by engine version. */
 export async function countPresent(redis: Redis, role: Role): Promise<ReadonlyMap<string, number>> {
   const clients = (await redis.client("LIST")) as string;
   const counts = new Map<string, number>();

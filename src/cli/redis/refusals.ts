@@ -3,7 +3,7 @@ import { ENGINE } from "../../scenario/index.ts";
 import { tell } from "../output/print.ts";
 import { countPresent } from "./presence.ts";
 
-/** Sweeps of other versions of the engine, which a worker does not serve: another version may give other results. */
+/** Detects sweeps from other engine versions. A worker does not serve them, because its results could differ. */
 export class Refusals {
   readonly #redis: Redis;
   readonly #told = new Set([ENGINE]);
@@ -12,7 +12,7 @@ export class Refusals {
     this.#redis = redis;
   }
 
-  /** Says so once of each version that is there. */
+  /** Prints one message for each other engine version that is connected. */
   async look(): Promise<void> {
     const sweeps = await countPresent(this.#redis, "sweep");
     for (const engine of sweeps.keys()) {

@@ -1,13 +1,16 @@
 import { tell } from "../output/print.ts";
 
-/** Silence of Redis after which people are told, and after which a sweep ends without it, ms. */
+/**
+ * Time without a response from Redis before a warning is printed, in milliseconds. After `GONE_AFTER_MS`, the sweep
+ * stops.
+ */
 export const TOLD_AFTER_MS = 3_000;
 export const GONE_AFTER_MS = 60_000;
 const LOOK_MS = 500;
 
-/** Notices when Redis does not answer any more: its connection may be closed, or open and silent. */
+/** Detects when Redis stops responding, whether its connection is closed or still open. */
 export class Silence {
-  /** Kept when Redis has not come back in time. */
+  /** Resolves when Redis has not recovered within the timeout. */
   readonly gone: Promise<undefined>;
   readonly #place: string;
   readonly #timer: NodeJS.Timeout;
@@ -27,7 +30,7 @@ export class Silence {
     return this.#isTold;
   }
 
-  /** Redis has answered. */
+  /** Records a response from Redis. */
   heard(): void {
     this.#heardMs = performance.now();
     if (this.#isTold) tell(`Redis at ${this.#place} is responding again; resuming the sweep`, true);

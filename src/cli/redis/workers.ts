@@ -4,12 +4,12 @@ import { ENGINE } from "../../scenario/index.ts";
 import { tell } from "../output/print.ts";
 import { countPresent } from "./presence.ts";
 
-/** The workers that serve a sweep. Says when there are none, and who takes no part. */
+/** Tracks the workers available to a sweep. Warns if there are none, or if some have a different engine version. */
 export class Staff {
   readonly #redis: Redis;
   readonly #place: string;
   #count = 0;
-  /** At the last look. */
+  /** The warning text at the previous poll. */
   #seen: string | undefined;
   #told = "";
 
@@ -18,7 +18,7 @@ export class Staff {
     this.#place = place;
   }
 
-  /** Worker threads of this engine at the last look. */
+  /** The number of worker threads with this engine version at the last poll. */
   get count(): number {
     return this.#count;
   }
@@ -38,7 +38,7 @@ export class Staff {
             `no worker of ${ENGINE} is connected yet; start one with: npx lightcone worker --redis ${this.#place}`,
           ]),
     ].join("\n");
-    // Workers that Redis has lost with everybody else are back a moment later.
+    // Warn only if two consecutive polls agree, because workers reconnect shortly after a Redis outage.
     if ((this.#seen ?? text) === text && text !== this.#told) {
       if (text !== "") tell(text, true);
       this.#told = text;

@@ -1,12 +1,12 @@
 import type { SweepRow } from "../../experiments/index.ts";
 
-/** Rows that were computed before, one after another. */
+/** An iterator over previously computed rows. */
 export interface KnownRows {
-  /** Undefined after the last one. */
+  /** Returns the next row, or undefined at the end. */
   next(): SweepRow | undefined;
 }
 
-/** The next rows: `most` of them, or fewer where there are no more. */
+/** Returns the next rows up to the given limit, or fewer at the end. */
 export function takeRows(known: KnownRows | undefined, most: number): SweepRow[] {
   const rows: SweepRow[] = [];
   while (rows.length < most) {

@@ -21,8 +21,8 @@ export const RECORDED_COMMANDS = [
 ] as const;
 
 /**
- * The flags that determine a result. A result file may come from anyone, so `rerun` accepts no other flags from it.
- * Never list a flag that names a file, loads code or connects to a server.
+ * The flags that determine a result. Result files are untrusted, so `rerun` accepts no other flags from them. Never
+ * list a flag that names a file, loads code or connects to a server.
  */
 export const RECORDED_FLAGS: readonly string[] = [
   "--baseline",
@@ -69,12 +69,19 @@ export function recordInvocation(command: Command): void {
     );
 }
 
-/** Returns the name of the file that holds the record of a CSV or NDJSON file; undefined for formats that embed their record. */
+/**
+ * Returns the name of the sidecar file that holds the record of a CSV or NDJSON file, or undefined for formats that
+ * embed their record.
+ */
 export function sidecarOf(file: string): string | undefined {
   return /\.(csv|ndjson)$/.test(file) ? `${file}.meta.json` : undefined;
 }
 
-/** Writes the sidecar of a finished file if it needs one. @throws OutsideError if the sidecar cannot be written. */
+/**
+ * Writes the sidecar of a finished file if it needs one.
+ *
+ * @throws OutsideError if the sidecar cannot be written.
+ */
 export function writeSidecar(file: string, record: ResultRecord): void {
   const sidecar = sidecarOf(file);
   if (sidecar === undefined || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;

@@ -10,7 +10,7 @@ import {
 } from "../../experiments/index.ts";
 import type { Target } from "../output/atomic-file.ts";
 
-/** The rows of a sweep, written as CSV or as one JSON object while they come. Without a target they go to stdout. */
+/** Streams the rows of a sweep as CSV or as one JSON object. Writes to stdout if there is no target file. */
 export class RowSink {
   readonly #columns: SweepColumns;
   readonly #record: ResultRecord;
@@ -33,14 +33,14 @@ export class RowSink {
     if (text !== "") this.#put(text);
   }
 
-  /** All rows are written. */
+  /** Completes the output after the last row. */
   close(): void {
     if (this.#isFirst) this.#put(this.#before());
     if (this.#json) this.#put("]}\n");
     this.#target?.finish();
   }
 
-  /** An input error ends the sweep. True when JSON that was begun was ended with the errors. */
+  /** Terminates JSON output that has already started by appending the input errors. Returns whether it did so. */
   fail(errors: readonly InputError[]): boolean {
     if (!this.#json || this.#isFirst) return false;
     this.#put(`],"errors":${JSON.stringify(errors)}}\n`);

@@ -17,19 +17,19 @@ import type { RowsHead } from "./rows-head.ts";
 import { wholeLines, type Line } from "./whole-lines.ts";
 
 /*
- * A file of rows is one JSON object with a row on each line, in the order of the runs:
+ * A rows file is a single JSON object with one row per line, in run order:
  *
  *   {"lightcone":"rows","engine":…,"shard":…,"source":…,"question":…,"rows":[
  *   {"index":0,"seed":"1",…}
  *   ,{"index":1,"seed":"2",…}
  *   ]}
  *
- * One that was cut off at any byte still has its first rows.
+ * If the file is truncated at any byte, the complete rows before that point remain readable.
  */
 const BEGINNING = '{"lightcone":"rows",';
 const END = "]}";
 
-/** A row that is unreadable or out of place. */
+/** Thrown for a row that is malformed, missing or out of order. */
 export class DamagedRowsError extends OutsideError {}
 
 /** Reads the rows of a shard, or of an interrupted sweep. */
@@ -59,7 +59,7 @@ export class RowsReader {
     this.#wholeBytes = first.endByte;
   }
 
-  /** @param minRows - Number of rows that the file is known to have had. An earlier end is an error. */
+  /** @param minRows - Number of rows that the file is known to have had. Finding fewer is an error. */
   static open(file: string, minRows = 0): Result<RowsReader, InputError> {
     const place = { file, line: 0, column: 0 };
     try {
@@ -84,25 +84,26 @@ export class RowsReader {
     }
   }
 
-  /** The number of rows that were read. */
+  /** The number of rows read so far. */
   get rows(): number {
     return this.#rows;
   }
 
-  /** The size of the file up to the last row that was read. */
+  /** The byte offset of the end of the last row read. */
   get wholeBytes(): number {
     return this.#wholeBytes;
   }
 
-  /** True when the end was reached, and the file was written to its end. */
+  /** Whether the closing line has been read. */
   get isComplete(): boolean {
     return this.#isComplete;
   }
 
   /**
-   * Returns the next row; undefined after the last whole one.
+   * Returns the next row, or undefined after the last complete one.
    *
-   * @throws DamagedRowsError if the line is not a row, if its index is not the next one of the shard, or if the file ends before `minRows`.
+   * @throws DamagedRowsError if the line is not a row, if its index is not the shard's next index, or if the file ends
+   *   before `minRows`.
    */
   next(): SweepRow | undefined {
     const line = this.#lines.next().value;
@@ -126,7 +127,7 @@ export class RowsReader {
   /**
    * Returns the rows of the next jobs, or fewer at the end of the file.
    *
-   * @throws DamagedRowsError if a row is not that of its job.
+   * @throws DamagedRowsError if a row does not match its job.
    */
   take(jobs: readonly SweepJob[]): SweepRow[] {
     const rows: SweepRow[] = [];
@@ -140,12 +141,16 @@ export class RowsReader {
     return rows;
   }
 
-  /** Reads the end of the file, after the row of the last job. @throws DamagedRowsError if another row follows. */
+  /**
+   * Asserts that no row follows the row of the last job.
+   *
+   * @throws DamagedRowsError if another row follows.
+   */
   expectEnd(): void {
     if (this.next() !== undefined) throw this.#damaged("this row follows the last run of the sweep");
   }
 
-  /** Returns an error at the line that was read last. */
+  /** Closes the file and returns an error located at the last line read. */
   #damaged(problem: string): DamagedRowsError {
     this.#lines.return(undefined);
     return new DamagedRowsError({
@@ -158,7 +163,7 @@ export class RowsReader {
   }
 }
 
-/** Returns undefined if the line is not JSON or lacks a part that every row has. */
+/** Parses a row. Returns undefined if the line is not JSON or lacks a required field. */
 function parseRow(line: string): SweepRow | undefined {
   try {
     const row = JSON.parse(line.replace(/^,/, "")) as SweepRow;
@@ -169,7 +174,7 @@ function parseRow(line: string): SweepRow | undefined {
   }
 }
 
-/** Whether the writer of a file has come to its end; false where it was killed or is at work. */
+/** Returns whether the file has its closing line. It does not if its writer was killed or is still running. */
 export function isWrittenToEnd(file: string): boolean {
   const tail = Buffer.alloc(END.length);
   const input = openSync(file, "r");
@@ -178,21 +183,21 @@ export function isWrittenToEnd(file: string): boolean {
   return tail.toString() === END;
 }
 
-/** Returns true if the writer of a file stopped before the end of the header line, which includes an empty file. */
+/** Returns whether the file is empty or truncated within its header line. */
 export function isCutInHeader(file: string): boolean {
   if (!statSync(file).isFile()) return false;
   const [first] = wholeLines(file);
   return first === undefined && BEGINNING.startsWith(readFileSync(file, "utf8").slice(0, BEGINNING.length));
 }
 
-/** Writes rows to a file as they come. Throws if another process has written, replaced or removed the file. */
+/** Appends rows to a file. Throws if another process has modified, replaced or removed the file. */
 export class RowsWriter {
   readonly #file: string;
   readonly #out: number;
   #rows: number;
   #bytes: number;
 
-  /** @param after - A reader of the same file. Writing continues after the file's last whole row. */
+  /** @param after - A reader of the same file. Writing continues after the file's last complete row. */
   constructor(file: string, head: RowsHead, after?: RowsReader) {
     this.#file = file;
     if (after !== undefined) {
@@ -222,7 +227,7 @@ export class RowsWriter {
     this.#rows += rows.length;
   }
 
-  /** `isComplete`: nothing more was asked for. */
+  /** Closes the file. If `isComplete` is set, writes the closing line first. */
   close(isComplete: boolean): void {
     if (isComplete) this.#put(`${END}\n`);
     closeSync(this.#out);
@@ -234,7 +239,10 @@ export class RowsWriter {
     this.#bytes += Buffer.byteLength(text);
   }
 
-  /** Looks the file up by name, because the descriptor may refer to a file that has been replaced. */
+  /**
+   * Throws if the file does not have the expected size. Looks the file up by name, because the descriptor may refer to
+   * a file that has been replaced.
+   */
   #expectSize(bytes: number): void {
     if (statSync(this.#file, { throwIfNoEntry: false })?.size !== bytes) throw sharedFile(this.#file);
   }

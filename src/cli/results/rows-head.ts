@@ -7,7 +7,7 @@ import {
 } from "../../experiments/index.ts";
 import type { Invoked } from "./result-record.ts";
 
-/** What the rows of a file follow from. */
+/** The header of a rows file: all inputs that determine its rows. */
 export interface RowsHead extends ResultRecord {
   readonly shard: Shard;
   /** The scenario with the settings of `--set`. */
@@ -15,7 +15,7 @@ export interface RowsHead extends ResultRecord {
   readonly question: SweepQuestion;
 }
 
-/** A sweep that is not divided is the only one of its shards. */
+/** An unsharded sweep is treated as shard 1 of 1. */
 const WHOLE: Shard = { number: 1, of: 1 };
 
 export function headOf(source: SweepSource, question: SweepQuestion & Invoked, shard = WHOLE): RowsHead {
@@ -31,7 +31,10 @@ export function recordOf({ engine, file, scenario, set, seeds, rerun }: RowsHead
 
 const OTHERS = ["seeds", "precision", "confidence", "baseline"] as const;
 
-/** What makes the rows of one file no part of another one's sweep, each in a few words; the file's own name may be another. */
+/**
+ * Returns a short description of each difference that prevents two headers from belonging to the same sweep. The name
+ * of the scenario file may differ.
+ */
 export function differencesOf(one: RowsHead, other: RowsHead): string[] {
   const told = (what: string, a: unknown, b: unknown): string[] =>
     JSON.stringify(a) === JSON.stringify(b) ? [] : [`${what} ${textOf(a)} instead of ${textOf(b)}`];

@@ -7,13 +7,13 @@ import { thousands } from "../output/print.ts";
 import { DamagedRowsError, RowsReader } from "./rows-file.ts";
 import { differencesOf, type RowsHead } from "./rows-head.ts";
 
-/** Missing shards that are named, at most. */
+/** Maximum number of missing shards to list in an error. */
 const MOST_NAMED = 10;
 
 /** The files of all shards of a sweep. */
 export class ShardFiles {
   readonly head: RowsHead;
-  /** One reader of each shard, at the end of its file. */
+  /** One exhausted reader per shard. */
   readonly #checked: readonly RowsReader[];
 
   private constructor(readers: readonly RowsReader[]) {
@@ -21,7 +21,10 @@ export class ShardFiles {
     this.#checked = readers;
   }
 
-  /** Reads all files once: an error names each that is missing, not finished, damaged, of another sweep, or contradicted by another. */
+  /**
+   * Reads and validates all files. Returns an error for each shard that is missing, incomplete, damaged, from another
+   * sweep, or inconsistent with a duplicate.
+   */
   static open(files: readonly string[]): Result<ShardFiles, readonly InputError[]> {
     const opened = files.map((file) => RowsReader.open(file));
     const readers = opened.flatMap((one) => (one.ok ? [one.value] : []));
@@ -45,7 +48,10 @@ export class ShardFiles {
     return ok(new ShardFiles(groups.map(([first]) => first!)));
   }
 
-  /** The rows of the whole sweep in the order of the runs, read anew. Reading throws a `DamagedRowsError` if a file has lost rows. */
+  /**
+   * Reopens the files and returns the rows of the whole sweep in run order. Reading throws a `DamagedRowsError` if a
+   * file has lost rows.
+   */
   rows(): KnownRows {
     const readers = this.#checked.map(({ file, rows }) => {
       const reader = RowsReader.open(file, rows);
@@ -82,7 +88,7 @@ function findMissing(groups: readonly (readonly RowsReader[])[]): InputError[] {
   ];
 }
 
-/** Reads the files of one shard side by side: there may be several, but all must say the same. */
+/** Validates the rows of one shard. If the shard was given in several files, their rows must be identical. */
 function findWrongRow(readers: readonly RowsReader[]): InputError[] {
   const [first, ...others] = readers;
   if (first === undefined) return [];

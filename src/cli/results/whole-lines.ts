@@ -2,18 +2,21 @@ import { closeSync, openSync, readSync } from "node:fs";
 
 export interface Line {
   readonly text: string;
-  /** The offset of the next line in the file, bytes. */
+  /** The byte offset of the next line in the file. */
   readonly endByte: number;
 }
 
 const CHUNK_BYTES = 1 << 20;
 
-/** The lines of a file, one after another, each without its line break. What comes after the last break is left out: it may be half a line. */
+/**
+ * Yields the lines of a file without their line breaks. Omits any text after the last line break, because it may be an
+ * incomplete line.
+ */
 export function* wholeLines(file: string): Generator<Line, undefined> {
   const input = openSync(file, "r");
   try {
     const chunk = Buffer.alloc(CHUNK_BYTES);
-    /** What was read of a line that goes on. */
+    /** The chunks read so far of a line that spans several chunks. */
     let begun: Buffer[] = [];
     let endByte = 0;
     for (let size = readSync(input, chunk); size > 0; size = readSync(input, chunk)) {

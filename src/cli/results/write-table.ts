@@ -15,7 +15,7 @@ import { writeSidecar } from "./result-record.ts";
 
 const ENDINGS = [".csv", ".json", ".parquet"];
 
-/** What is wrong with the name of a table's file: its ending says how it is written. */
+/** Returns an error if the file extension does not select a table format. */
 export function checkTableName(out: string): InputError | undefined {
   if (ENDINGS.some((ending) => out.endsWith(ending))) return undefined;
   const accepted = [`a name that ends in ${ENDINGS.join(", ")}`];
@@ -24,10 +24,10 @@ export function checkTableName(out: string): InputError | undefined {
 }
 
 /**
- * Writes the rows of a sweep to a file, which appears only when it is complete.
+ * Writes the rows of a sweep to a file atomically.
  *
  * @param shouldStop - Called after each batch with its number of rows.
- * @returns False if `shouldStop` ended the work, which leaves the file unchanged.
+ * @returns False if `shouldStop` aborted the write, which leaves the file unchanged.
  */
 export async function writeTable(
   out: string,

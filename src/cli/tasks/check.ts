@@ -9,7 +9,7 @@ interface CheckJob {
   readonly question: HistoryCheckOptions;
   /** The contents of the file if it is standard input or a pipe, which the main thread reads. */
   readonly chunks: readonly Uint8Array[] | undefined;
-  /** See `Ending.stopFlag`. The time limit expires when it is set. */
+  /** The cancellation flag. Setting it makes the time limit expire immediately. */
   readonly stopFlag: Int32Array;
 }
 

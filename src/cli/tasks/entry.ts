@@ -26,7 +26,7 @@ export default async function runTask({ name, input, pipes, port }: TaskJob): Pr
   for (const [file, bytes] of pipes) piped.set(file, bytes);
   const { default: task } = await TASKS[name]();
   const result = task(input as never, (update: unknown) => port.postMessage(update, []));
-  // A thread's stderr is asynchronous, and the thread may be terminated as soon as it returns.
+  // Flush stderr, because it is asynchronous in a worker thread and the thread may be terminated as soon as it returns.
   if (!isMainThread) await new Promise((resolve) => process.stderr.write("", resolve));
   return result;
 }

@@ -18,8 +18,9 @@ export type RunTask = <Name extends keyof Tasks>(
 ) => Promise<ReturnType<Tasks[Name]> | undefined>;
 
 /**
- * Calls `work` with a worker thread for synchronous tasks. The main thread stays free, so every termination signal stops a task at
- * any point. Work on objects that cannot be cloned, such as a run, uses `Ending.attempt` instead.
+ * Calls `work` with a worker thread for synchronous tasks. The main thread stays free, so any termination signal can
+ * stop a task at any point. For objects that cannot be cloned, such as a run, use `Cancellation.runInterruptibly`
+ * instead.
  */
 export function withTaskThread<T>(work: (runTask: RunTask, ending: Ending) => Promise<T>): Promise<T> {
   return withEnding(async (ending) => {

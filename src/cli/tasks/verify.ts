@@ -14,7 +14,7 @@ export interface Verified {
 }
 
 interface VerifyUpdate {
-  /** The result if the command is interrupted now. */
+  /** The result to report if the command is interrupted now. */
   readonly result: DeterminismReport;
   readonly maxEvents: number;
   readonly position?: RunPosition;

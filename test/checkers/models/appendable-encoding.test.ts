@@ -19,7 +19,7 @@ const values: Value[] = [
   { a: "\0" },
 ];
 
-it("is another text for every value, however texts are appended", () => {
+it("encodes distinct values as distinct strings, even after appends", () => {
   const texts = values.filter((value) => typeof value === "string");
   const all = new Set(values.map((value) => JSON.stringify(value)));
   for (const a of texts) {
@@ -34,11 +34,11 @@ it("is another text for every value, however texts are appended", () => {
       expect(values.map(encodeAppendable)).not.toContain(encodeAppendable(value) + encodeAppendable(text));
 });
 
-it("is nothing for nil", () => {
+it("encodes null as the empty string", () => {
   expect(encodeAppendable(null)).toBe(encodeAppendable(""));
 });
 
-it("is described as the value", () => {
+it("formats an encoded value as the original value", () => {
   for (const value of values) expect(formatAppendable(encodeAppendable(value))).toBe(JSON.stringify(value));
   expect(formatAppendable(`${encodeAppendable(1)}a`)).toBe('1 and "a" after it');
 });

@@ -1,24 +1,27 @@
 import type { Operation, Value } from "../../../src/history/index.ts";
 
 /**
- * The levels by their definitions, for half a dozen operations on texts: every order, every causality is tried. Shares no
- * code with the checkers.
+ * Brute-force definitions of the consistency models, feasible for about six operations on string values. They try every
+ * order and every causal relation, and share no code with the checkers.
  */
 interface Call {
   readonly operation: Operation;
   readonly process: number;
   readonly key: string;
-  /** What it wants to find; undefined when it only writes. */
+  /** The value that the call must observe, or undefined if it only writes. */
   readonly finds: string | undefined;
-  /** What it leaves of what it found; undefined when it leaves it as it was. */
+  /** Maps the current value to the new one. Undefined if the call does not write. */
   readonly leaves: ((text: string) => string) | undefined;
-  /** A refused cas: what it must not find. */
+  /** For a failed cas, the value that it must not observe. */
   readonly refuses: string | undefined;
 }
 
 export type BruteLevel = (calls: readonly Call[]) => boolean;
 
-/** Is there a choice of unknown writes that happened, such that the level holds? `initial` is what a key holds at first. */
+/**
+ * Returns whether the consistency model holds for some subset of indeterminate writes having taken effect. `initial` is
+ * the initial value of every key.
+ */
 export function holds(level: BruteLevel, operations: readonly Operation[], initial: string): boolean {
   first = initial;
   const every = operations.flatMap((operation) => toCall(operation, operation.type === "info"));
@@ -57,15 +60,15 @@ function toCall(operation: Operation, happened: boolean): Call[] {
   return [{ ...base, finds: text(expected), leaves: () => text(next) }];
 }
 
-/** The elements of a set, each once and in order: equal sets have equal texts. */
+/** Returns a canonical string for a set, with its elements deduplicated and sorted. */
 function setText(elements: readonly string[]): string {
   return [...new Set(elements)].sort().join(" ").trim();
 }
 
-/** One order of all calls explains all of them. */
+/** Sequential consistency: a single order of all calls explains every call. */
 export const sequential: BruteLevel = (calls) => explain(calls, processOrder, () => true);
 
-/** Each process has an order of all writes and its own calls. */
+/** PRAM: each process has an order of all writes and its own calls that explains its calls. */
 export const pram: BruteLevel = (all) => {
   const calls = withoutRefused(all);
   return processesOf(calls).every((process) =>
@@ -77,7 +80,7 @@ export const pram: BruteLevel = (all) => {
   );
 };
 
-/** Some causality explains every call by some order of its own past. */
+/** Causal consistency: under some causal order, each call is explained by some order of its causal past. */
 export const causal: BruteLevel = (all) =>
   someCausality(all, (calls, isBefore) =>
     calls.every((call) => explain(pastOf(calls, call, isBefore), isBefore, (other) => other === call)),
@@ -119,7 +122,10 @@ function pastOf(calls: readonly Call[], call: Call, isBefore: Before): Call[] {
   return calls.filter((other) => other === call || isBefore(other, call));
 }
 
-/** Tries what each finder may have seen: every set of writes to its key, and process order, closed under "before". */
+/**
+ * Returns whether `test` holds for some causal order. Tries every set of same-key writes that each reader may have
+ * seen, transitively closed with process order.
+ */
 function someCausality(
   all: readonly Call[],
   test: (calls: readonly Call[], isBefore: Before) => boolean,
@@ -157,7 +163,7 @@ function explain(calls: readonly Call[], isBefore: Before, isAsked: (call: Call)
   return orders(calls, isBefore, (order) => isExplained(order, isAsked));
 }
 
-/** Is the test true of some order of the calls? */
+/** Returns whether `test` holds for some order of the calls. */
 function orders(
   calls: readonly Call[],
   isBefore: Before,
@@ -182,7 +188,10 @@ function isExplained(order: readonly Call[], isAsked: (call: Call) => boolean): 
   });
 }
 
-/** The session guarantees speak of who wrote what was read: some way to tell that must satisfy them. Registers only. */
+/**
+ * Returns whether `test` holds for some assignment of reads to the writes that they observed, which is how session
+ * guarantees are defined. Supports only registers.
+ */
 function someWriters(all: readonly Call[], test: (sessions: Sessions) => boolean): boolean {
   const calls = withoutRefused(all);
   const finders = calls.filter(({ finds }) => finds !== undefined);
@@ -191,7 +200,7 @@ function someWriters(all: readonly Call[], test: (sessions: Sessions) => boolean
     if (finder === undefined) return test({ calls, seen });
     const writes = calls.filter((one) => one.key === finder.key && one.leaves?.("") === finder.finds);
     const writers: Writer[] = finder.finds === first ? [...writes, "initial"] : writes;
-    // What an unknown write would have written is no thin air: then it must have happened.
+    // If an indeterminate write explains the value, the read is not out of thin air, and that write must have happened.
     if (writers.length === 0)
       return (
         !notHappened.some((one) => one.key === finder.key && one.leaves?.("") === finder.finds) &&
@@ -206,7 +215,7 @@ type Writer = Call | "initial";
 
 interface Sessions {
   readonly calls: readonly Call[];
-  /** Who wrote what a call found; absent for what nobody wrote. */
+  /** The write that each read observed. Absent if the value was never written. */
   readonly seen: ReadonlyMap<Call, Writer>;
 }
 
@@ -214,7 +223,7 @@ function isOlder(version: Writer, write: Call): boolean {
   return version === "initial" || (version.key === write.key && processOrder(version, write));
 }
 
-/** Does the call find something older than the write, under the same key? */
+/** Returns whether the call reads a version of the same key that is older than `write`. */
 function findsOlder({ seen }: Sessions, call: Call, write: Call): boolean {
   const version = seen.get(call);
   return version !== undefined && call.key === write.key && isOlder(version, write);
@@ -237,7 +246,7 @@ export const readYourWrites: BruteLevel = (all) =>
       ),
   );
 
-/** Does the call find what its process had found before it wrote? */
+/** Returns whether the call reads the same version that its process read before `write`. */
 function findsAgain({ calls, seen }: Sessions, call: Call, write: Call): boolean {
   return calls.some(
     (earlier) =>
@@ -249,7 +258,7 @@ function findsAgain({ calls, seen }: Sessions, call: Call, write: Call): boolean
   );
 }
 
-/** The versions read, one after another, and each process's order of writes have no cycle. */
+/** Monotonic reads: the order in which versions are read, combined with each process's write order, is acyclic. */
 export const monotonicReads: BruteLevel = (all) =>
   someWriters(all, ({ calls, seen }) =>
     processesOf(calls).every((process) =>
@@ -277,7 +286,7 @@ function isAcyclic<Node>(nodes: readonly Node[], edge: (a: Node, b: Node) => boo
   }
 }
 
-/** A call that found what `write` wrote, and a later one of its process: all pairs. */
+/** Returns the calls that follow, in the same process, a call that observed `write`. */
 function afterSeeing(sessions: Sessions, write: Call): Call[] {
   return sessions.calls.filter((later) =>
     sessions.calls.some((read) => sessions.seen.get(read) === write && processOrder(read, later)),

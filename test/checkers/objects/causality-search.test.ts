@@ -9,7 +9,10 @@ import { createDraw, type Draw } from "../random-history.ts";
 const LEVELS: readonly CausalLevel[] = ["causal", "causal-memory", "causal-convergence"];
 type Registers = Readonly<Record<string, Value>>;
 
-/** An object by hand: an operation to try, and what it does. `isRight`: it can answer so; `next`: what it leaves, whatever it answers. */
+/**
+ * A handwritten reference model. `draw` generates an operation. `step` returns whether its result is legal (`isRight`)
+ * and the state that follows regardless of the result (`next`).
+ */
 interface Thing {
   readonly draw: (draw: Draw, count: number) => { f: string; input: Value; output: Value };
   readonly step: (held: Value, operation: Operation) => { isRight: boolean; next: Value };
@@ -53,7 +56,7 @@ const things: Readonly<Record<string, Thing>> = {
 
 const cases = Object.keys(things).flatMap((name) => LEVELS.map((level) => [level, name] as const));
 
-it.each(cases)("%s of a %s is what its definition says", (level, name) => {
+it.each(cases)("%s of a %s matches its definition", (level, name) => {
   const thing = things[name]!;
   const counts = { found: 0, exhausted: 0 };
   const count = tries(150);
@@ -79,7 +82,9 @@ function randomOperations(thing: Thing, draw: Draw): readonly Operation[] {
 
 type Before = (a: Operation, b: Operation) => boolean;
 
-/** Tries every partial order that keeps the order of processes. `after`: by operation a bit for each later one. */
+/**
+ * Tries every partial order that extends process order. `after` holds, for each operation, a bitmask of its successors.
+ */
 function someCausality(operations: readonly Operation[], thing: Thing, level: CausalLevel): boolean {
   const later = operations.map((a) => operations.filter((b) => b.index > a.index));
   const own = operations.map(({ process }, index) =>

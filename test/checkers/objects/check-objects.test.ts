@@ -16,8 +16,8 @@ const FORK = `0 invoke write 1
   1 invoke read
   1 ok read 1`;
 
-describe("levels of single operations", () => {
-  it("names callers, values and the pattern, and draws its arrows", () => {
+describe("consistency models for single operations", () => {
+  it("name the callers, values, pattern and relations of a violation", () => {
     const { "causal-convergence": converged, causal } = judge("register", FORK, {
       callerOf: ({ process }: { process: number }) => `c${process}`,
     });
@@ -49,7 +49,7 @@ describe("levels of single operations", () => {
     expect(results["pram"]!.verdict).toBe("invalid");
   });
 
-  it("read-your-writes finds a text that lacks what its reader appended to it", () => {
+  it("read-your-writes detects a read that lacks the reader's own append", () => {
     const { "read-your-writes": result } = judge(
       "kv",
       `1 invoke put "a"\n1 ok put "a"\n0 invoke get\n0 ok get "a"
@@ -58,25 +58,25 @@ describe("levels of single operations", () => {
     expect(result!.verdict).toBe("invalid");
   });
 
-  it("say which stronger level they follow from", () => {
+  it("report the stronger model that implies them", () => {
     const results = judge("register", "0 invoke write 1\n0 ok write 1\n0 invoke read\n0 ok read 1");
     expect(results["linearizable"]!.follows).toBeUndefined();
     expect(results["pram"]).toMatchObject({ verdict: "valid", follows: "linearizable" });
   });
 
-  it("are unknown when a read returns siblings, and say so", () => {
+  it("are unknown, with an explanation, if a read returns siblings", () => {
     const results = judge("register", `${FORK}\n2 invoke read\n2 ok read {"siblings":[1,2]}`);
     for (const { name } of OBJECT_LEVELS) expect(results[name]).toMatchObject({ verdict: "unknown" });
     expect(results["causal"]!.why).toContain("siblings");
   });
 
-  it("are unknown, with the budget, when it runs out", () => {
+  it("are unknown if the budget is exhausted, and name the limit", () => {
     const results = judge("register", FORK, { maxBytes: 8 });
     expect(results["causal"]).toMatchObject({ verdict: "unknown", budget: { kind: "memory", limit: 8 } });
     expect(results["causal-memory"]!.why).toMatch(/not known: more than 8 bytes of memory/);
   });
 
-  it("hold for a queue when one order explains it, and are searched for when none does", () => {
+  it("hold for a linearizable queue, and are decided by search otherwise", () => {
     const valid = judge("queue", "0 invoke enqueue 1\n0 ok enqueue 1\n1 invoke dequeue\n1 ok dequeue 1");
     expect(valid["causal"]).toMatchObject({ verdict: "valid", follows: "linearizable" });
     const text =

@@ -6,7 +6,7 @@ import * as brute from "./brute-levels.ts";
 import { drawRegisters, drawTexts, type SmallShape } from "./small-histories.ts";
 import { tries } from "../../thorough.ts";
 
-/** What few histories violate takes longer ones to find. */
+/** Session guarantees are rarely violated, so finding violations requires longer histories. */
 const sessionLevels = {
   "writes-follow-reads": brute.writesFollowReads,
   "monotonic-reads": brute.monotonicReads,
@@ -42,7 +42,10 @@ function drawShape(draw: Draw, values: number, least: number): SmallShape {
   };
 }
 
-/** Against the definitions, on the same small random histories; a failure prints the seed. */
+/**
+ * Each test compares the checker with the brute-force definitions on the same small random histories. A failure prints
+ * the seed.
+ */
 describe.each([
   ["registers, no value twice", "cas-register", 350, 0, 3, registerLevels],
   ["registers with few values", "cas-register", 200, 2, 3, registerLevels],
@@ -70,7 +73,7 @@ describe.each([
       expect(Math.min(valid, histories.length - valid)).toBeGreaterThan(histories.length / 40);
   });
 
-  it("gives witnesses that are violations by themselves", () => {
+  it("returns witnesses that are violations on their own", () => {
     for (const { seed, operations } of histories) {
       const { results } = checkLevels(operations, models[model]!, "all");
       for (const [name, level] of Object.entries(levels)) {
@@ -82,7 +85,7 @@ describe.each([
     }
   });
 
-  it("keeps the hierarchy", () => {
+  it("respects the hierarchy of consistency models", () => {
     for (const { seed, operations } of histories) {
       const { results } = checkLevels(operations, models[model]!, "all");
       for (const { name } of OBJECT_LEVELS) {

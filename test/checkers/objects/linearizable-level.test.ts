@@ -18,7 +18,7 @@ function toEntries(operations: readonly Operation[]): HistoryEntry[] {
   return entries.sort(([a], [b]) => a - b).map(([, entry]) => entry);
 }
 
-/** What a read of the witness returned is written in the witness, unless nobody had begun to write it by then. */
+/** Asserts that the witness includes the write for each of its reads, unless no such write had been invoked by then. */
 function expectNoLooseReads(seed: number, witness: readonly Operation[], all: readonly Operation[]): void {
   const isWriteOf = (read: Operation, { f, type, input, invokeEntry }: Operation): boolean =>
     f === "write" && type !== "fail" && input === read.output && invokeEntry < read.completeEntry;
@@ -33,7 +33,7 @@ function expectNoLooseReads(seed: number, witness: readonly Operation[], all: re
 }
 
 it.each(createKinds().map((kind) => [`${kind.model}, ${kind.about}`, kind] as const))(
-  "%s: the witness cannot be ordered by itself, and is small",
+  "%s: the witness is small and not linearizable on its own",
   (_, kind) => {
     let [witnesses, largest] = [0, 0];
     for (let seed = 0; seed < tries(120); seed++) {

@@ -9,7 +9,7 @@ import { tries } from "../../thorough.ts";
 
 type Step = (held: readonly Value[], operation: Operation) => [answer: Value, held: readonly Value[]];
 
-/** What a queue and a counter answer, and what they hold then. */
+/** Reference models of a queue and a counter. Each returns the result and the next state. */
 const objects: Record<string, Step> = {
   queue: (held, { f, input }) =>
     f === "enqueue" ? [input, [...held, input]] : [held[0] ?? null, held.slice(1)],
@@ -20,7 +20,10 @@ const objects: Record<string, Step> = {
   },
 };
 
-/** By the definition: for each process some order of all operations that keeps every process's order and gives its answers. */
+/**
+ * Checks PRAM by definition: for each process, some order of all operations respects every process order and produces
+ * that process's results.
+ */
 function isPram(operations: readonly Operation[], step: Step): boolean {
   const canOrder = (left: readonly Operation[], held: readonly Value[], own: number): boolean =>
     left.every(({ process }) => process !== own) ||
@@ -41,7 +44,7 @@ function isPram(operations: readonly Operation[], step: Step): boolean {
   return operations.every(({ process }) => canOrder(operations, [], process));
 }
 
-it.each(["queue", "counter"])("PRAM of a %s is what its definition says", (model) => {
+it.each(["queue", "counter"])("PRAM of a %s matches its definition", (model) => {
   let valid = 0;
   const count = tries(300);
   for (let seed = 0; seed < count; seed++) {
@@ -61,7 +64,7 @@ it.each(["queue", "counter"])("PRAM of a %s is what its definition says", (model
   expect(Math.min(valid, count - valid)).toBeGreaterThan(count / 40);
 });
 
-it("PRAM is not searched for where keys begin with different values", () => {
+it("the PRAM search reports no false violation if keys have different initial values", () => {
   const model = withInitialValue(models["kv"]!, (key) => (key === "x" ? "a" : "b"));
   const entry = { process: 0, f: "get", key: "x" };
   const read = toOperations([

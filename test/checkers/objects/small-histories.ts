@@ -5,17 +5,17 @@ export interface SmallShape {
   readonly operations: number;
   readonly processes: number;
   readonly keys: number;
-  /** Values are drawn from so few; 0: no value is written twice. */
+  /** Number of distinct values to draw from, or 0 if every written value is unique. */
   readonly values: number;
   readonly hasCas: boolean;
-  /** Of 100 writes so many are unknown, so many fail. */
+  /** Percentages of writes that are indeterminate (`info`) and that fail (`fail`). */
   readonly info: number;
   readonly fail: number;
 }
 
 /**
- * A history in which reads return any value that was written to the key, now and then one that is written later or never, so that
- * every level is violated often and satisfied often.
+ * Generates a register history in which a read returns any value written to its key, or occasionally one that is
+ * written later or never. Every consistency model is therefore often violated and often satisfied.
  */
 export function drawRegisters(shape: SmallShape, draw: Draw): HistoryEntry[] {
   const entries: HistoryEntry[] = [];
@@ -45,7 +45,7 @@ export function drawRegisters(shape: SmallShape, draw: Draw): HistoryEntry[] {
   return entries;
 }
 
-/** The same for texts that are appended to: no piece is appended twice. */
+/** Generates a similar history of appendable strings, in which every appended piece is unique. */
 export function drawTexts(shape: SmallShape, draw: Draw): HistoryEntry[] {
   const entries: HistoryEntry[] = [];
   const texts = new Map<string, string[]>();

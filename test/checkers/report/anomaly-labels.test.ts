@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { formatAnomalyPattern } from "../../../src/checkers/report/index.ts";
 
-test("an anomaly's name comes with its meaning, and a pattern without one stays as it is", () => {
+test("formats an anomaly with its explanation, and leaves a pattern without one unchanged", () => {
   expect(formatAnomalyPattern("G2-item")).toContain("write skew");
   expect(formatAnomalyPattern("CyclicCO")).toBe("CyclicCO");
 });

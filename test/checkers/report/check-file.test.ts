@@ -21,8 +21,8 @@ function judge(text: string, question: HistoryCheckOptions = {}): CheckReport {
   return judged.value;
 }
 
-describe("a judgement", () => {
-  it("lists the first operations of the history where they are asked for", () => {
+describe("a check report", () => {
+  it("lists the first operations of the history on request", () => {
     expect(judge(stale).operations).toBeUndefined();
     const { operations } = judge(stale, { operations: 2 });
     expect(operations).toMatchObject([
@@ -31,7 +31,7 @@ describe("a judgement", () => {
     ]);
   });
 
-  it("has the verdict, and each operation of the witness with its places", () => {
+  it("includes the verdict and the location of each witness operation", () => {
     const { verdict, family, model, levels, read } = judge(stale, { model: "register" });
     expect({ verdict, family, model }).toEqual({ verdict: "invalid", family: "objects", model: "register" });
     expect(levels["linearizable"]!.witness!.operations).toMatchObject([
@@ -55,7 +55,7 @@ describe("a judgement", () => {
     expect(read).toMatchObject({ format: "edn", operations: 3, unknown: 1, startUs: 2, endUs: 6 });
   });
 
-  it("has the neighbours of the witness, and the faults", () => {
+  it("includes the operations around the witness, and the faults", () => {
     const { levels, faults } = judge(stale);
     expect(levels["linearizable"]!.witness!.around).toMatchObject([
       { text: "write 2: unknown", invokeLine: 6 },
@@ -65,7 +65,7 @@ describe("a judgement", () => {
     ]);
   });
 
-  it("has the fault that was active at the witness, after 10,000 others", () => {
+  it("includes the fault that was active during the witness, even after 10,000 others", () => {
     const pause = ["pause", "resume"].map((f) => `{:time 0, :process :nemesis, :type :info, :f :${f}}\n`);
     const { faults } = judge(pause.join("").repeat(10_000) + stale);
     expect(faults).toHaveLength(10_001);
@@ -78,7 +78,7 @@ describe("a judgement", () => {
     expect(structuredClone(judgement)).toEqual(judgement);
   });
 
-  it("shows neighbours once, where several levels have one witness", () => {
+  it("lists surrounding operations only once if several models share a witness", () => {
     const own = stale.replaceAll(":process 1", ":process 0");
     const { levels } = judge(own, { level: "linearizable,causal,read-your-writes" });
     const isFollowed = ({ follows }: { follows?: string }): boolean =>
@@ -88,8 +88,8 @@ describe("a judgement", () => {
   });
 });
 
-describe("a question", () => {
-  it("may leave the model out: it is guessed, and said so", () => {
+describe("check options", () => {
+  it("may omit the model, which is then inferred and reported", () => {
     expect(judge(stale)).toMatchObject({
       model: "register",
       guess: "The model was inferred from the operations (write, read): register.",
@@ -97,7 +97,7 @@ describe("a question", () => {
     expect(judge(stale, { model: "register" }).guess).toBeUndefined();
   });
 
-  it("with mistakes is answered with all of them", () => {
+  it("are validated together, so that every error is reported", () => {
     const judged = checkHistoryFile("", "h", { model: "registre", level: "casual" }, () => 0);
     expect(!judged.ok && judged.error).toMatchObject([
       { file: "--model", nearest: "register" },
@@ -105,7 +105,7 @@ describe("a question", () => {
     ]);
   });
 
-  it("has its time measured by the clock that is handed over", () => {
+  it("measure the time limit with the supplied clock", () => {
     const cas = (process: number, type: string): string =>
       `{:process ${process}, :type :${type}, :f :cas, :value [${process % 5} ${(process * 7) % 5}]}`;
     const clients = Array.from({ length: 40 }, (_, process) => process);
@@ -123,7 +123,7 @@ describe("a question", () => {
   });
 });
 
-/** One JSON line for each entry; operations one after the other. */
+/** Returns a JSON Lines history of sequential operations. */
 function record(
   ...operations: readonly (readonly [process: number, f: string, asked: unknown, told: unknown])[]
 ): string {
@@ -134,13 +134,13 @@ function record(
   return lines.map((line) => JSON.stringify(line)).join("\n");
 }
 
-describe("right answers", () => {
+describe("expected results", () => {
   const expectedBy = (text: string, question: HistoryCheckOptions): unknown[] =>
     Object.values(judge(text, question).levels)[0]!.witness!.operations.flatMap(({ expected = [] }) =>
       expected.map(({ key, text: answer, after }) => [key, answer, after?.invokeLine]),
     );
 
-  it("are what the register held when the read began, and what was written meanwhile", () => {
+  it("are the register's value when the read began, and any concurrent writes", () => {
     const before = record([0, "write", 1, 1], [0, "write", 2, 2], [0, "write", 3, 3]);
     const during = [
       { process: 1, type: "invoke", f: "write", value: 4, time: 10_000 },
@@ -154,7 +154,7 @@ describe("right answers", () => {
     ]);
   });
 
-  it("say which read gave one, and count only what can have happened", () => {
+  it("mark reads that returned one, and exclude impossible writes", () => {
     const cas = { process: 3, type: "invoke", f: "cas", value: [7, 8], time: 6500 };
     const text = [
       record([0, "write", 1, 1], [0, "write", 2, 2], [1, "read", null, 2]),
@@ -168,7 +168,7 @@ describe("right answers", () => {
     for (const { expected } of reads) expect(expected).toMatchObject([{ text: "2", isGiven: true }]);
   });
 
-  it("are told for the reads of transactions, by key", () => {
+  it("are reported per key for reads in transactions", () => {
     const text = record(
       [
         0,
@@ -217,21 +217,21 @@ describe("right answers", () => {
     expect(operations.at(-1)!.expected!.map((answer) => answer.text)).toEqual(["1"]);
   });
 
-  it("are none where no single write tells the answer", () => {
+  it("are omitted if no single write determines the result", () => {
     const counted = record([0, "add", 1, 1], [0, "add", 2, 2], [1, "read", null, 7]);
     expect(expectedBy(counted, { model: "counter" })).toEqual([]);
     const appended = record([0, "put", "a", "a"], [0, "append", "b", "b"], [1, "get", null, "a"]);
     expect(expectedBy(appended, { model: "kv" })).toEqual([]);
   });
 
-  it("have the elements that a set lacks", () => {
+  it("include the elements missing from a set", () => {
     const text = record([0, "add", 1, 1], [0, "add", 2, 2], [1, "read", null, [2]]);
     expect(expectedBy(text, { model: "set" })).toEqual([[undefined, "one with 1", 1]]);
   });
 });
 
 describe("occurrences", () => {
-  it("are counted with the first and the last", () => {
+  it("are counted, with the first and last instance", () => {
     const behind = [1, 2, 3, 4].flatMap((value) => [
       [0, "write", value, value] as const,
       [1, "read", null, value === 1 ? 1 : value - 1] as const,
@@ -242,7 +242,7 @@ describe("occurrences", () => {
     expect(judge(record(...behind.slice(0, 2))).occurrences).toEqual([]);
   });
 
-  it("are counted for transactions by anomaly", () => {
+  it("are counted per anomaly for transactions", () => {
     const lost = [1, 2, 3].flatMap((key) => {
       const both = [0, 1].map((process) => {
         const steps = [
@@ -265,7 +265,7 @@ describe("occurrences", () => {
   });
 });
 
-it("tells what became of the elements of a set, and whether the last reads agree", () => {
+it("reports the outcome of each set element, and whether the final reads agree", () => {
   const text = record([0, "add", 1, 1], [0, "read", null, [1]], [1, "read", null, []]);
   expect(judge(text)).toMatchObject({
     elements: { attempted: 1, lost: 1, elements: [{ text: "1", outcome: "lost", add: { invokeLine: 1 } }] },
@@ -273,7 +273,7 @@ it("tells what became of the elements of a set, and whether the last reads agree
   });
 });
 
-it("tells what a read of all accounts should have added up to", () => {
+it("reports the expected total for a read of all accounts", () => {
   const text = record([0, "read", null, { a: 1, b: 2 }], [1, "read", null, { a: 2, b: 2 }]);
   const [read] = judge(text, { model: "bank" }).levels["linearizable"]!.witness!.operations;
   expect(read).toMatchObject({
@@ -282,7 +282,7 @@ it("tells what a read of all accounts should have added up to", () => {
   });
 });
 
-it("does not tell a read of an empty list that an empty list would have been right", () => {
+it("does not list the empty list as expected for a read that wrongly returned it", () => {
   const txn = (process: number, time: number, type: string, value: unknown): string =>
     JSON.stringify({ process, type, f: "txn", value, time });
   const both = [

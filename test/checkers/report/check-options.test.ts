@@ -39,7 +39,7 @@ const READS: Readonly<Record<string, readonly RecordedEntry[][]>> = {
   "bank-with-overdraft": BALANCES,
 };
 
-describe("initial values by key", () => {
+describe("per-key initial values", () => {
   it.each(Object.keys(models))("are honored at every level, or rejected, by %s", (model) => {
     if (READS[model] === undefined)
       expect(() => checkHistory([], model, undefined, initial("x=1"))).toThrow("takes no initial value");
@@ -87,7 +87,7 @@ describe("an option that cannot take effect", () => {
     expect(() => checkHistory(history, model, undefined, options)).toThrow(message);
   });
 
-  it("is an error for a misspelled level next to all", () => {
+  it("is an error if a misspelled consistency model is listed with `all`", () => {
     expect(() => checkHistory(byKey("read"), "register", "all,casual")).toThrow('did you mean "causal"');
   });
 });

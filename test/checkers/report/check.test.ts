@@ -11,15 +11,15 @@ const read = (value: unknown): RecordedEntry[] => [
   { process: "bob", type: "ok", f: "read", value },
 ];
 
-describe("check, for tests of others", () => {
-  it("judges what was recorded", () => {
+describe("checkHistory", () => {
+  it("checks recorded entries", () => {
     expect(checkHistory([...write, ...read(1)], "register", "linearizable").verdict).toBe("valid");
     const { verdict, why } = checkHistory([...write, ...read(undefined)], "register", "linearizable");
     expect(verdict).toBe("invalid");
     expect(why).toContain("read = null by bob cannot be linearized");
   });
 
-  it("takes a file's text and bytes, too, and all options of a question", () => {
+  it("also accepts text, bytes and check options", () => {
     const text = read(0)
       .map((entry) => JSON.stringify({ ...entry, value: entry.value ?? null }))
       .join("\n");
@@ -29,7 +29,7 @@ describe("check, for tests of others", () => {
     );
   });
 
-  it("takes values that JSON has no word for", () => {
+  it("accepts values that JSON cannot represent", () => {
     const both = (written: unknown, answer: unknown): string =>
       checkHistory([...write.map((entry) => ({ ...entry, value: written })), ...read(answer)], "register")
         .verdict;
@@ -59,7 +59,7 @@ describe("check, for tests of others", () => {
   });
 });
 
-it("says that the bank model does not detect a lost transfer", () => {
+it("warns that the bank model does not detect a lost transfer", () => {
   const operation = (f: string, value: unknown) =>
     (["invoke", "ok"] as const).map((type) => ({ type, process: 0, f, value }));
   const audit = operation("read", { a: 5, b: 5 });

@@ -42,7 +42,7 @@ test("the store is linearizable", async () => {
 });
 // Here the example ends.
 
-test("the example in docs/checking-histories.md is the one above", () => {
+test("the example in docs/checking-histories.md matches the code above", () => {
   const own = readFileSync("test/checkers/report/example.test.ts", "utf8");
   const [, example] = /checking-histories\.md\.\n([^]*?)\/\/ Here the example ends/.exec(own)!;
   expect(history).toHaveLength(12);

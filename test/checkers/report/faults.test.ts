@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { toFaults } from "../../../src/checkers/report/faults.ts";
 import type { FaultEntry } from "../../../src/history/index.ts";
 
-/** One entry a line, from line 1 on; every name as Jepsen writes it, twice. */
+/** Returns two entries per name, as Jepsen logs them, on consecutive lines starting at 1. */
 function twice(...names: readonly string[]): FaultEntry[] {
   return names.flatMap((f) => [f, f]).map((f, at) => ({ f, value: null, timeUs: at * 10, line: at + 1 }));
 }
@@ -26,11 +26,11 @@ it.each([
       { name: "strobe-clock", fromLine: 3, fromUs: 20, toLine: 6, toUs: 50 },
     ],
   ],
-])("reads %s", (_what, names, faults) => {
+])("parses %s", (_what, names, faults) => {
   expect(toFaults(twice(...names))).toEqual(faults);
 });
 
-it("tells what the injector said when it was done", () => {
+it("includes the value of the nemesis's completion entry", () => {
   const entries: FaultEntry[] = [
     { f: "start", value: null, line: 1 },
     { f: "start", value: "cut off n1", line: 2 },

@@ -16,7 +16,7 @@ it.each([
   ["kv", ["append", "a"], ["get", "a"]],
   ["list-append", ["txn", [["append", "x", 1]]], ["txn", [["r", "x", [1]]]]],
   ["rw-register", ["txn", [["w", "x", 1]]], ["txn", [["r", "x", 1]]]],
-] as const)("guesses %s", (name, ...answers) => {
+] as const)("infers %s", (name, ...answers) => {
   const lines = answers.flatMap(([f, value], process) =>
     ["invoke", "ok"].map((type) => JSON.stringify({ process, type, f, value })),
   );

@@ -7,7 +7,7 @@ function transaction(...steps: readonly Value[]): Operation {
   return { ...places, f: "txn", type: "ok", input: steps, output: steps };
 }
 
-it("tells a long transaction by its steps on the objects in question", () => {
+it("summarizes a long transaction by its steps on the relevant keys", () => {
   const steps = Array.from({ length: 15 }, (_, key) => ["w", key, key * 10]);
   expect(summarizeOperation(transaction(...steps), new Set(["3", "7"]))).toBe(
     "w 3 30, w 7 70 and 13 steps elsewhere",
@@ -15,7 +15,7 @@ it("tells a long transaction by its steps on the objects in question", () => {
   expect(summarizeOperation(transaction(...steps.slice(0, 3)), new Set(["1"]))).toBe("w 0 0, w 1 10, w 2 20");
 });
 
-it("leaves the middle of a long text out", () => {
+it("elides the middle of a long summary", () => {
   const told = summarizeOperation(transaction(["w", "k".repeat(500), 1]), new Set());
   expect(told.length).toBeLessThanOrEqual(160);
   expect(told).toMatch(/^w k+ … k+ 1$/);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { checkHistoryFile } from "../../../src/checkers/report/index.ts";
 
-it("looks for the expected values of a witness only until the time limit", () => {
+it("stops searching for the expected values of a witness at the time limit", () => {
   const history = ["w 1 1", "r 1 1", "w 1 2", "r 1 2", "r 1 1"].join("\n-----\n") + "\n";
   const expectedValues = (msPerPoll: number): number => {
     let nowMs = 0;

@@ -3,7 +3,7 @@ import { checkHistory, writeReport } from "../../../src/checkers/report/index.ts
 
 const template = '<script id="judgements" type="application/json">\n[]\n</script>';
 
-test("a report holds the judgements, and nothing in a history ends its script", () => {
+test("embeds the check results in the report, escaped so that no history can close the script tag", () => {
   const entry = { process: 1, f: "read", key: "</script><b>$&" } as const;
   const judgement = checkHistory([
     { ...entry, type: "invoke" },

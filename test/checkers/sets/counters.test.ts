@@ -4,7 +4,7 @@ import { toOperations, type HistoryEntry } from "../../../src/history/index.ts";
 import * as brute from "../objects/brute-levels.ts";
 import { createDraw, type Draw } from "../random-history.ts";
 
-/** Reads return the sum of most of what was added. */
+/** Generates a counter history in which each read reflects most of the earlier increments. */
 function drawCounters(draw: Draw): HistoryEntry[] {
   const added: number[] = [];
   return Array.from({ length: 4 + draw(3) }, () => {
@@ -40,7 +40,7 @@ it.each([
   expect(Math.min(valid, count - valid)).toBeGreaterThan(count / 40);
 });
 
-it("a counter on two sides of a partition is causal, and not sequential", () => {
+it("a partitioned counter is causally but not sequentially consistent", () => {
   const call = (process: number, f: string, value: number): HistoryEntry[] => [
     { process, f, type: "invoke", value: f === "read" ? null : value },
     { process, f, type: "ok", value },

@@ -9,13 +9,13 @@ import { tries } from "../../thorough.ts";
 const describeText = (text: string): ReturnType<typeof describeElements> =>
   describeElements(operationsOf(text));
 
-/** Every entry a second after the one before. */
+/** Parses a history whose entries are one second apart. */
 function operationsOf(text: string): Operation[] {
   return toOperations(entriesOf(text).map((entry, index) => ({ ...entry, timeUs: index * 1_000_000 })));
 }
 
 describe("elements of a set", () => {
-  it("are stable, stale, lost, never read or unexpected, with places and times", () => {
+  it("are classified as stable, stale, lost, never read or unexpected, with positions and times", () => {
     const report = describeText(`0 invoke add 1\n0 ok add 1\n0 invoke add 2\n0 ok add 2
       1 invoke read\n1 ok read [2]\n1 invoke read\n1 ok read [1,9]
       0 invoke add 3\n0 ok add 3\n0 invoke add 4\n0 info add 4`);
@@ -56,7 +56,7 @@ describe("elements of a set", () => {
     expect(report.lostLatenciesUs).toEqual([1e6, 1e6, 1e6, 1e6, 1e6]);
   });
 
-  it("come back, and may be there twice", () => {
+  it("may reappear or be duplicated", () => {
     const { elements, returned, duplicated } =
       describeText(`0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read [1]
       1 invoke read\n1 ok read []\n1 invoke read\n1 ok read [1,1]`);
@@ -64,7 +64,7 @@ describe("elements of a set", () => {
     expect(elements).toMatchObject([{ outcome: "stable", isStale: true, returned: 3, duplicated: 3 }]);
   });
 
-  it("have the outcome that looking at each read gives", () => {
+  it("have the same outcomes as a naive scan of every read", () => {
     for (let seed = 0; seed < tries(200); seed++) {
       const shape = { operations: 14, processes: 3, keys: 2, values: seed % 2 === 0 ? 0 : 5, missing: 30 };
       const operations = toOperations(drawSets(shape, createDraw(seed)));
@@ -107,7 +107,7 @@ describe("convergence", () => {
     ]);
   });
 
-  it("does not mind the order in which a set is returned", () => {
+  it("ignores the order of a set's elements", () => {
     const text = `0 invoke add 1\n0 ok add 1\n0 invoke read\n0 ok read [1,2]\n1 invoke read\n1 ok read [2,1]`;
     expect(describeConvergence(operationsOf(text))).toMatchObject([{ agrees: true }]);
   });

@@ -3,7 +3,7 @@ import { describeElements } from "../../../src/checkers/index.ts";
 import { toOperations } from "../../../src/history/index.ts";
 import { entriesOf } from "../entries.ts";
 
-it("tells which elements of a queue were lost, came out twice, or were never put in", () => {
+it("reports queue elements that were lost, duplicated or never enqueued", () => {
   const enqueues = [1, 2, 3].map((element) => `0 invoke enqueue ${element}\n0 ok enqueue ${element}`);
   const text = `${enqueues.join("\n")}\n0 invoke enqueue 4\n0 info enqueue 4
     1 invoke dequeue\n1 ok dequeue 1\n1 invoke dequeue\n1 ok dequeue 1\n1 invoke dequeue\n1 ok dequeue 9`;

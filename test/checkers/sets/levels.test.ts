@@ -30,7 +30,10 @@ const levels: Record<string, (operations: readonly Operation[]) => boolean> = {
   ),
 };
 
-/** Against the definitions, on the same small random histories; a failure prints the seed. What few violate takes longer ones to find. */
+/**
+ * Each test compares the checker with the brute-force definitions on the same small random histories. A failure prints
+ * the seed. Rare violations require the longer histories.
+ */
 describe.each([
   ["sets, no element twice", 150, 0, 4],
   ["sets with few elements", 150, 2, 4],
@@ -59,7 +62,7 @@ describe.each([
       expect(Math.min(valid, histories.length - valid)).toBeGreaterThan(histories.length / 40);
   });
 
-  it("gives small witnesses that are violations by themselves", () => {
+  it("returns small witnesses that are violations on their own", () => {
     for (const { seed, operations } of histories) {
       const { results } = checkLevels(operations, models["set"]!, "all");
       for (const [name, level] of asked) {
@@ -72,7 +75,7 @@ describe.each([
     }
   });
 
-  it("keeps the hierarchy", () => {
+  it("respects the hierarchy of consistency models", () => {
     for (const { seed, operations } of histories) {
       const { results } = checkLevels(operations, models["set"]!, "all");
       for (const { name } of OBJECT_LEVELS) {
@@ -84,7 +87,7 @@ describe.each([
   });
 });
 
-/** The operations of a witness, in whose reads are only elements that it adds, and those that nobody ever added. */
+/** Returns the witness operations, removing from each read the elements that were added only outside the witness. */
 function withoutOthers(some: readonly Operation[], all: readonly Operation[]): Operation[] {
   const isOther = (element: Value, key: string | undefined): boolean => {
     const isItsAdd = (one: Operation): boolean =>
@@ -102,11 +105,11 @@ function withoutOthers(some: readonly Operation[], all: readonly Operation[]): O
   );
 }
 
-describe("a set that merges", () => {
+describe("a mergeable set", () => {
   const judge = (text: string): ReturnType<typeof checkLevels>["results"] =>
     checkLevels(toOperations(entriesOf(text)), models["set"]!, "all").results;
 
-  it("is causal, and not sequential, on two sides of a partition", () => {
+  it("is causally but not sequentially consistent across a partition", () => {
     const results = judge(`0 invoke add 1\n0 ok add 1\n1 invoke add 2\n1 ok add 2
       0 invoke read\n0 ok read [1]\n1 invoke read\n1 ok read [2]`);
     expect(results["sequential"]!.verdict).toBe("invalid");
@@ -114,7 +117,7 @@ describe("a set that merges", () => {
     for (const { name } of OBJECT_LEVELS.slice(2)) expect(results[name]!.verdict).toBe("valid");
   });
 
-  it("says through whom a read knows of what it lacks", () => {
+  it("reports the causal chain from a missing add to the read", () => {
     const { causal } = judge(`0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read [1]
       1 invoke add 2\n1 ok add 2\n2 invoke read\n2 ok read [2]`);
     expect(causal!.why).toBe(

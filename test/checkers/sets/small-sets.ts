@@ -5,13 +5,15 @@ export interface SetShape {
   readonly operations: number;
   readonly processes: number;
   readonly keys: number;
-  /** Elements are drawn from so few; 0: none is added twice. */
+  /** Number of distinct elements to draw from, or 0 if every added element is unique. */
   readonly values: number;
-  /** Of 100 elements that were added a read lacks so many. */
+  /** Percentage of added elements that a read omits. */
   readonly missing: number;
 }
 
-/** Reads return most of what was added, and now and then something that is added later or never. */
+/**
+ * Generates a set history in which reads return most added elements, and occasionally one that is added later or never.
+ */
 export function drawSets(shape: SetShape, draw: Draw): HistoryEntry[] {
   const entries: HistoryEntry[] = [];
   const added = new Map<string, Value[]>();
@@ -40,7 +42,7 @@ export function drawSets(shape: SetShape, draw: Draw): HistoryEntry[] {
   return entries;
 }
 
-/** The session guarantees by their definitions: of all that one answer holds, and of nothing else. */
+/** A session guarantee by its definition, stated only in terms of the elements that reads return. */
 type Guarantee = (operations: readonly Operation[]) => boolean;
 
 const isRead = ({ f, type }: Operation): boolean => f === "read" && type === "ok";
@@ -63,7 +65,10 @@ export const monotonicReads: Guarantee = (all) =>
       all.every((before) => !isRead(before) || !isEarlier(before, read) || holdsAll(read, before)),
     );
 
-/** Of each element that a read holds some add is such that the read holds all that it has to follow. */
+/**
+ * Returns a guarantee that each element in a read has some add whose session predecessors all satisfy `isBefore` for
+ * that read.
+ */
 function follows(isBefore: (read: Operation, before: Operation) => boolean): Guarantee {
   return (all) =>
     all.filter(isRead).every((read) =>

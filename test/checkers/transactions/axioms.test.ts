@@ -22,7 +22,7 @@ const LEVELS: readonly Axiomatic[] = [
   "strong-session-serializable",
   "strict-serializable",
 ];
-/** Of a transaction that contradicts itself their axioms say more or less than their makers. */
+/** For internally inconsistent transactions, the axioms of these levels differ from their original definitions. */
 const BELOW_ATOMIC: readonly Axiomatic[] = ["read-committed", "cursor-stability"];
 const NAMES = TRANSACTION_LEVELS.map(({ name }) => name);
 const CASES = tries(700);
@@ -57,7 +57,7 @@ describe.each<TransactionStyle>(["list-append", "rw-register"])("random small %s
     expect(Math.min(counts.valid, counts.invalid)).toBeGreaterThan(CASES / 100);
   });
 
-  it("keep what levels imply, and never lack an anomaly where a level does not hold", () => {
+  it("respect the implications between levels, and have an anomaly for every violated level", () => {
     const broken = cases.flatMap(({ seed, report: { results, anomalies } }) =>
       NAMES.flatMap((name) => {
         const { verdict } = results[name]!;
@@ -72,7 +72,7 @@ describe.each<TransactionStyle>(["list-append", "rw-register"])("random small %s
     expect(broken).toEqual([]);
   });
 
-  it("are judged alike level by level and all at once", () => {
+  it("get the same verdicts whether levels are checked separately or together", () => {
     for (const { seed, operations, report } of cases.slice(0, isThorough ? 200 : 15)) {
       for (const name of NAMES) {
         const alone = checkTransactions(operations, style, [name]).results[name]!.verdict;

@@ -8,9 +8,10 @@ import {
 import type { TransactionStyle } from "../../../src/checkers/transactions/index.ts";
 
 /**
- * The levels of isolation straight from their axioms (Cerone, Bernardi & Gotsman, CONCUR 2015; with the order of sessions as
- * in Biswas & Enea, OOPSLA 2019, where the name says so, and for causal and prefix), by trying every order of commits and every visibility: for histories
- * of a handful of transactions.
+ * Isolation levels that are checked directly from their axioms (Cerone, Bernardi & Gotsman, CONCUR 2015), by trying
+ * every commit order and every visibility relation. Feasible only for a handful of transactions.
+ *
+ * The session levels, causal and prefix also require session order, as in Biswas & Enea, OOPSLA 2019.
  */
 export type Axiomatic =
   | "read-committed"
@@ -27,7 +28,9 @@ export type Axiomatic =
   | "strong-session-serializable"
   | "strict-serializable";
 
-/** True when the level allows the history. Unknown transactions may have committed or not. */
+/**
+ * Returns whether the isolation level allows the history. An indeterminate transaction may or may not have committed.
+ */
 export function allows(
   level: Axiomatic,
   operations: readonly Operation[],
@@ -41,7 +44,7 @@ export function allows(
   );
 }
 
-/** One order of commits, in which every transaction is its place. */
+/** Evaluates the axioms for one commit order. Transactions are identified by their index in that order. */
 class Axioms {
   readonly #order: readonly Operation[];
   readonly #style: TransactionStyle;
@@ -57,7 +60,10 @@ class Axioms {
     return this.#isTraceable() && this.#holds(level);
   }
 
-  /** Elle's reading of lists: every version that anybody saw is the beginning of one list, a transaction's own ones too. */
+  /**
+   * Checks Elle's interpretation of lists: every observed version, including a transaction's own, is a prefix of a
+   * single final list.
+   */
   #isTraceable(): boolean {
     if (this.#style === "rw-register") return true;
     return this.#order.every(
@@ -68,7 +74,7 @@ class Axioms {
           const key = toKeyString(name);
           const all = this.#versionOf(key, this.#order.length - 1) as Value[];
           const list = (value ?? []) as Value[];
-          // Equal elements are still different appends: a transaction sees its own where they end up.
+          // Equal elements are still distinct appends, so a transaction must see its own at their final positions.
           const own = steps
             .slice(0, step)
             .filter((one) => one[0] !== "r" && toKeyString(one[1]) === key).length;
@@ -109,14 +115,17 @@ class Axioms {
     }
   }
 
-  /** Every transaction has one that holds `all` of these, with no conflict since. */
+  /**
+   * Returns whether every transaction has a snapshot that includes the transactions given by `all`, with no conflicting
+   * write after it.
+   */
   #hasSnapshots(all: (at: number) => readonly number[]): boolean {
     return this.#order.every((_, at) =>
       this.#cuts(at, all(at)).some((cut) => this.#explains(at, range(cut)) && !this.#conflicts(cut, at)),
     );
   }
 
-  /** The snapshots that hold all of these: how many commits each has. */
+  /** Returns the snapshots that include `all`, each as its number of commits. */
   #cuts(at: number, all: readonly number[]): number[] {
     return range(at + 1).filter((cut) => all.every((one) => one < cut));
   }
@@ -129,7 +138,7 @@ class Axioms {
     });
   }
 
-  /** The places of what the same process had completed when it began this. */
+  /** Returns the indices of the transactions that the same process completed before this one began. */
   #sessionOf(at: number): number[] {
     const { process, invokeEntry } = this.#order[at]!;
     return range(this.#order.length).filter((one) => {
@@ -142,7 +151,7 @@ class Axioms {
     return this.#order.every((_, at) => this.#sessionOf(at).every((one) => one < at));
   }
 
-  /** Visibility that is transitive and holds sessions, chosen for one transaction after the other. */
+  /** Searches, one transaction at a time, for a visibility relation that is transitive and includes session order. */
   #isCausal(visible: readonly (readonly number[])[]): boolean {
     const at = visible.length;
     if (at === this.#order.length) return true;
@@ -167,7 +176,9 @@ class Axioms {
     );
   }
 
-  /** INT and EXT: do the reads follow from what the seen transactions leave and what the transaction does itself? */
+  /**
+   * Checks the INT and EXT axioms: every read follows from the visible transactions and the transaction's own writes.
+   */
   #explains(at: number, seen: readonly number[]): boolean {
     const operation = this.#order[at]!;
     if (operation.type !== "ok") return true;
@@ -182,7 +193,7 @@ class Axioms {
     return true;
   }
 
-  /** "PL-2": every read by itself returns a version that somebody before committed, or what the transaction wrote. */
+  /** Checks PL-2: each read returns a previously committed version or the transaction's own write. */
   #readsCommitted(at: number): boolean {
     const operation = this.#order[at]!;
     if (operation.type !== "ok") return true;
@@ -197,7 +208,9 @@ class Axioms {
     return true;
   }
 
-  /** Once a read has shown something of a transaction, no later one misses what that transaction wrote. */
+  /**
+   * Checks monotonic atomic view: once a read observes a transaction, no later read misses that transaction's writes.
+   */
   #readsForward(at: number): boolean {
     const operation = this.#order[at]!;
     if (operation.type !== "ok") return true;
@@ -227,7 +240,10 @@ class Axioms {
     return this.#style === "list-append" ? [...(version as Value[]), ...mine] : (mine.at(-1) ?? version);
   }
 
-  /** Of a key that it writes, what it read last before that is the newest version. */
+  /**
+   * Checks cursor stability: for each key that the transaction writes, its last read before the write returned the
+   * latest version.
+   */
   #losesNothing(at: number): boolean {
     const operation = this.#order[at]!;
     if (operation.type !== "ok") return true;
@@ -260,7 +276,7 @@ class Axioms {
     return stepsOf(this.#order[one]!).some(([f, name]) => f !== "r" && toKeyString(name) === key);
   }
 
-  /** What the key holds after a transaction; lists hold all that was appended in the order of commits. */
+  /** Returns the value of a key after a transaction. A list contains all appends so far, in commit order. */
   #versionOf(key: string, one: number): Value {
     const all = range(one + 1).flatMap((each) =>
       stepsOf(this.#order[each]!).flatMap(([f, name, value]) =>

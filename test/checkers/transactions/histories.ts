@@ -1,8 +1,8 @@
 import { readHistory, toOperations, type Operation } from "../../../src/history/index.ts";
 
 /**
- * A history in short: one transaction a line, micro-operations as Elle writes them. Transactions overlap, each by a process of
- * its own; a line that begins with `fail` or `info` ends so.
+ * Parses a compact history with one transaction per line, in Elle's micro-operation syntax. All transactions are
+ * concurrent, each in its own process. A leading `fail` or `info` sets the outcome.
  */
 export function concurrently(text: string): Operation[] {
   return read(
@@ -12,7 +12,10 @@ export function concurrently(text: string): Operation[] {
   );
 }
 
-/** The same, one transaction after the other; `p0`, `p1`, … before one is its process. */
+/**
+ * Parses the same syntax as `concurrently`, but the transactions run sequentially. A leading `p0`, `p1`, … sets the
+ * process.
+ */
 export function oneByOne(text: string): Operation[] {
   return read(
     linesOf(text).flatMap(({ process, type, value }, index) =>

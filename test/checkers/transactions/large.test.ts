@@ -9,7 +9,7 @@ import { isThorough, tries } from "../../thorough.ts";
 
 const NAMES = TRANSACTION_LEVELS.map(({ name }) => name);
 
-/** Stores that are broken in one way or not at all, and what their histories certainly hold. */
+/** Stores with at most one defect, and the levels that their histories are guaranteed to satisfy. */
 const STORES = [
   { title: "a strict store", stale: 0, torn: 0, wild: 0, holds: NAMES },
   {
@@ -26,7 +26,7 @@ const STORES = [
 describe.each<TransactionStyle>(["list-append", "rw-register"])(
   "%s histories of 60 transactions",
   (style) => {
-    it.each(STORES)("of $title keep what levels imply", ({ stale, torn, wild, holds }) => {
+    it.each(STORES)("from $title respect the implications between levels", ({ stale, torn, wild, holds }) => {
       const shape = {
         style,
         transactions: 60,
@@ -59,7 +59,7 @@ describe.each<TransactionStyle>(["list-append", "rw-register"])(
 );
 
 describe("large histories", () => {
-  it("of lists are held to strict serializability, and one stale read is found among them", () => {
+  it("of lists are checked for strict serializability, and a single stale read is detected", () => {
     const entries = elleWorkload("append", isThorough ? 20_000 : 4_000, 1);
     const strict = ["strict-serializable", "read-committed"];
     const { results, anomalies } = checkTransactions(toOperations(entries), "list-append", strict);
@@ -82,7 +82,7 @@ describe("large histories", () => {
     expect(found.results["read-committed"]!.verdict).toBe("valid");
   });
 
-  it("of registers are held to causality, and a process that does not find its own write is found among them", () => {
+  it("of registers are checked for causal consistency, and a process that misses its own write is detected", () => {
     const entries = elleWorkload("w", isThorough ? 3_000 : 1_000, 1);
     const judge = (some: typeof entries): string =>
       checkTransactions(toOperations(some), "rw-register", ["causal"]).results["causal"]!.verdict;
@@ -93,7 +93,7 @@ describe("large histories", () => {
     expect(judge([...entries, ...own])).toBe("invalid");
   });
 
-  it("end as unknown, and never as a guess, when the budget is small", () => {
+  it("are reported as unknown if the budget is too small", () => {
     const operations = toOperations(elleWorkload("w", 2000, 2));
     for (const options of [{ maxSteps: 500 }, { maxBytes: 1000 }, { shouldStop: () => true }]) {
       const { results } = checkTransactions(

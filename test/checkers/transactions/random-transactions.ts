@@ -7,12 +7,18 @@ export interface Shape {
   readonly transactions: number;
   readonly processes: number;
   readonly keys: number;
-  /** Micro-operations of a transaction, at most. */
+  /** Maximum number of micro-operations per transaction. */
   readonly length: number;
-  /** Of 100 transactions so many read from a snapshot of some time ago, so many read each key as of another time, … */
+  /**
+   * Percentages of transactions that read from an old snapshot (`stale`) and that read each key at a different time
+   * (`torn`).
+   */
   readonly stale: number;
   readonly torn: number;
-  /** … so many of their reads are something that was or was to be written at any time, so many are unknown, so many fail. */
+  /**
+   * Percentages of reads that return an arbitrary attempted write (`wild`), and of transactions that are indeterminate
+   * (`info`) or fail (`fail`).
+   */
   readonly wild: number;
   readonly info: number;
   readonly fail: number;
@@ -26,15 +32,16 @@ interface Call {
   output: MicroOperation[] | undefined;
 }
 
-/** By key all versions that were committed, and every value that anybody wanted to write. */
+/** The committed versions and the attempted writes of each key. */
 interface Store {
   readonly versions: Map<number, Value[]>;
   readonly asked: Map<number, Value[]>;
 }
 
 /**
- * Transactions on a store that carries out each at one moment between its invocation and its completion; some are answered
- * from the past, or from several pasts at once. Without `stale`, `torn` and `wild` it is strictly serializable.
+ * Generates transactions against a store that executes each at one point between its invocation and completion. Some
+ * read from an old snapshot, or from several. If `stale`, `torn` and `wild` are 0, the history is strictly
+ * serializable.
  */
 export function randomTransactions(shape: Shape, draw: Draw): HistoryEntry[] {
   const store: Store = { versions: new Map(), asked: new Map() };
@@ -89,7 +96,7 @@ function drawInput({ style, keys, length }: Shape, draw: Draw, next: () => numbe
   });
 }
 
-/** Runs one transaction on the newest versions, or on old ones where the lot says so, and commits what it wrote. */
+/** Executes one transaction on the latest versions, or on randomly chosen older ones, and commits its writes. */
 function carryOut(input: MicroOperation[], shape: Shape, store: Store, draw: Draw): MicroOperation[] {
   const lot = draw(100);
   const back = lot < shape.stale ? 1 + draw(2) : 0;

@@ -53,8 +53,9 @@ function generate(shape: Shape, seed: number, initial: Value = null): Operation[
 }
 
 /**
- * Lists, for each value that `reader` read, the transactions that can have written it; undefined stands for the initial value.
- * For a register, an aborted or intermediate write from the future counts only if there is no earlier committed source.
+ * Lists, for each value that `reader` read, the transactions that may have written it. Undefined stands for the initial
+ * value. For a register, an aborted or intermediate write from the future counts only if there is no earlier committed
+ * source.
  */
 function sourcesOfReads(
   reader: Operation,
@@ -79,7 +80,7 @@ function sourcesOfReads(
   });
 }
 
-/** Returns true if a transaction read its own append, which identifies that element for every other reader too. */
+/** Returns whether a transaction read its own append, which also identifies that element for every other reader. */
 function readsOwnAppend(operation: Operation): boolean {
   return stepsOf(operation).some(
     ([f, key], at, steps) =>
@@ -105,7 +106,7 @@ describe.each<[TransactionStyle, Value]>([
     return { seed, operations, report: checkTransactions(operations, style, NAMES, {}, initial) };
   });
 
-  it.each(AXIOMATIC)("agree with a brute force over all executions under %s", (level) => {
+  it.each(AXIOMATIC)("agree with a brute-force search over all executions under %s", (level) => {
     const counts = { valid: 0, invalid: 0 };
     for (const { seed, operations, report } of cases) {
       if (BELOW_ATOMIC.includes(level) && report.anomalies!.includes("internal")) continue;
@@ -126,7 +127,7 @@ describe.each<[TransactionStyle, Value]>([
     }
   });
 
-  it("explain a violation only with a listed anomaly and with dependencies that every assignment has", () => {
+  it("explain a violation only with a listed anomaly and with dependencies common to every assignment", () => {
     // Short transactions with many aborts and arbitrary reads often have both a dirty and a committed source for one read.
     const dirtyCases = Array.from({ length: tries(3000) }, (_, seed) => {
       const shape = { style, transactions: 4, length: 2, values: 3, stale: 20, wild: 50, info: 10, fail: 25 };
@@ -223,7 +224,7 @@ describe("handwritten histories", () => {
     expect(results["read-committed"]!.witness).toEqual({ operations, relations: [], pattern: "G1a" });
   });
 
-  it("names a lost update as such at every level that forbids it", () => {
+  it("reports the lost-update pattern at every level that forbids it", () => {
     const operations = concurrently("[:r :x 1] [:w :x 2]\n[:r :x 1] [:w :x 2]");
     const report = checkTransactions(operations, "rw-register", NAMES, {}, 1);
     const patterns = violated(report).map((level) => report.results[level]!.witness!.pattern);

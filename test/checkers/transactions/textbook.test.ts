@@ -8,7 +8,10 @@ const NAMES = TRANSACTION_LEVELS.map(({ name }) => name);
 const L = "list-append";
 const R = "rw-register";
 
-/** What a history is called, where from, its verdicts as the levels that it violates, and Adya's names of what is wrong. */
+/**
+ * A test case: the title with its source, the transaction style, the history, the violated levels, and the anomalies by
+ * Adya's names.
+ */
 type Row = [
   title: string,
   style: TransactionStyle,
@@ -27,7 +30,7 @@ const ATOMIC = `${CAUSAL} read-atomic`;
 const VIEW = `${ATOMIC} monotonic-atomic-view`;
 const COMMITTED = `${VIEW} cursor-stability read-committed`;
 const UNCOMMITTED = `${COMMITTED} read-uncommitted`;
-/** What only the clock forbids, and what only the order of a process's transactions does. */
+/** Levels that are violated only because of real-time order, or only because of session order. */
 const PAST = "strict-serializable strong-snapshot-isolation";
 const PREFIX_OF_SESSIONS = `${PAST} strong-session-serializable strong-session-snapshot-isolation prefix`;
 const CAUSAL_OF_SESSIONS = `${PREFIX_OF_SESSIONS} causal`;

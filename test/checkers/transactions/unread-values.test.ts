@@ -13,7 +13,7 @@ const REPEATED = -7;
 type Step = readonly [string, Value, Value];
 
 it.each<TransactionStyle>(["list-append", "rw-register"])(
-  "what nobody read may have been written any number of times: %s",
+  "repeating values that are never read does not change any verdict: %s",
   (style) => {
     for (let seed = 0; seed < tries(400); seed++) {
       const draw = createDraw(seed);
@@ -27,7 +27,7 @@ it.each<TransactionStyle>(["list-append", "rw-register"])(
   },
 );
 
-/** The same history in which all values that were not read are one. */
+/** Returns the history with all unread values replaced by a single value. */
 function withRepeated(entries: readonly HistoryEntry[]): HistoryEntry[] {
   const steps = ({ value }: HistoryEntry): readonly Step[] => value as unknown as readonly Step[];
   const read = new Set(

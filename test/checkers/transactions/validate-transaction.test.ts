@@ -3,7 +3,10 @@ import { formatInputError } from "../../../src/base/index.ts";
 import { validateHistoryForModel, models } from "../../../src/checkers/index.ts";
 import { readHistory, toOperations } from "../../../src/history/index.ts";
 
-/** The first thing that does not fit in a history of one transaction and perhaps more lines; undefined when all does. */
+/**
+ * Validates a history of one transaction and optional further lines. Returns the first error, or undefined if there is
+ * none.
+ */
 function misfit(model: string, value: string, output = value, more = ""): string | undefined {
   const text = `{:process 0 :type :invoke :f :txn :value ${value}}
 {:process 0 :type :ok :f :txn :value ${output}}
@@ -14,8 +17,8 @@ ${more}`;
   return errors[0] === undefined ? undefined : formatInputError(errors[0]);
 }
 
-describe("the form of transactions", () => {
-  it("is accepted when it is Elle's", () => {
+describe("transaction validation", () => {
+  it("accepts Elle's format", () => {
     expect(
       misfit("list-append", "[[:append 1 2] [:r :x nil]]", "[[:append 1 2] [:r :x [1 2]]]"),
     ).toBeUndefined();
@@ -38,14 +41,14 @@ describe("the form of transactions", () => {
     expect(misfit(model, value)).toContain(report);
   });
 
-  it("tells of a wrong answer where it stands", () => {
+  it("reports the location of a malformed result", () => {
     const report = misfit("list-append", "[[:r :x nil]]", "[[:r :x 3]]");
     expect(report).toContain(
       "h.edn:2:1: micro-operation 1 of this transaction: a read must return a list, not 3",
     );
   });
 
-  it("does not mix with single operations, nor with models that have none", () => {
+  it("rejects transactions mixed with single operations, or under a model without transactions", () => {
     const more = "{:process 0 :type :invoke :f :read :value nil}";
     expect(misfit("list-append", "[]", "[]", more)).toContain("h.edn:3:1: read is not a transaction");
     expect(misfit("register", "[]")).toContain("txn is not an operation of the model register");

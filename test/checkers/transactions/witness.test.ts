@@ -29,7 +29,7 @@ const cases = Array.from({ length: tries(500) }, (_, seed) => {
 }).filter(({ operations }) => inferRegisters(operations).findings.length === 0);
 
 describe("a witness", () => {
-  it("violates the level by itself", () => {
+  it("violates the level on its own", () => {
     const levels = [
       "read-atomic",
       "causal",
@@ -48,7 +48,7 @@ describe("a witness", () => {
         if (verdict !== "invalid") continue;
         const alone = checkTransactions(witness!.operations, "rw-register", [level]).results[level]!;
         expect(`seed ${seed}, ${level}: ${alone.verdict}`).toBe(`seed ${seed}, ${level}: invalid`);
-        // Small histories without an order have a cycle that conclusions find: a witness that says why, not only that.
+        // For small histories, inference must find a cycle, so that the witness explains why no order exists.
         expect(`seed ${seed}, ${level}: ${witness!.pattern}`).not.toContain("no-order");
         const places = witness!.relations.flatMap(({ from, to }) => [from, to]);
         expect(places.every((place) => place < witness!.operations.length)).toBe(true);
@@ -56,7 +56,7 @@ describe("a witness", () => {
     }
   });
 
-  it("concludes who wrote first from who saw one and read the other", () => {
+  it("infers write order from a reader that sees one writer and the other's value", () => {
     const fractured = concurrently("[:w :x 1] [:w :y 1]\n[:w :x 2] [:w :y 2]\n[:r :x 2] [:r :y 1]");
     const { results } = checkTransactions(fractured, "rw-register", ["serializable"]);
     expect(results["serializable"]!.witness!.pattern).toBe("G-single");
@@ -65,7 +65,7 @@ describe("a witness", () => {
     );
   });
 
-  it("tells in sentences why each transaction comes before the next", () => {
+  it("explains in sentences why each transaction precedes the next", () => {
     const [skew] = cases.flatMap(({ operations }) => {
       const { results } = checkTransactions(operations, "rw-register", ["serializable"]);
       return results["serializable"]!.witness?.pattern === "G2-item" ? [results["serializable"]!] : [];
@@ -75,7 +75,7 @@ describe("a witness", () => {
     );
   });
 
-  it("takes the transactions of a session in their order", () => {
+  it("follows the session order of transactions", () => {
     const fork = oneByOne(`p0 [:w :x 0] [:w :y 0]
 p1 [:w :x 1]
 p2 [:w :y 1]
@@ -85,7 +85,7 @@ p2 [:r :y 1] [:r :x 0]`);
     expect(results["strong-session-serializable"]!.witness!.pattern).toBe("G-nonadjacent");
   });
 
-  it("has two cycles where it depends on the order of two writers which of them there is", () => {
+  it("includes two cycles if the order of two writers determines which one occurs", () => {
     const undecided = concurrently(`[:r :d nil] [:w :g 1] [:r :f nil]
 [:r :g 1] [:w :c 2]
 [:w :b 3] [:r :d nil] [:r :a 4]

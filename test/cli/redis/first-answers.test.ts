@@ -5,7 +5,7 @@ import type { Answer } from "../../../src/cli/execution/executor.ts";
 const answer = (...events: number[]): Answer =>
   ({ ok: true, value: events.map((count, index) => ({ index, events: count })) }) as unknown as Answer;
 
-it("a second answer to a task is equal when the rows that both have are", () => {
+it("a duplicate result matches if the rows common to both are equal", () => {
   const answers = new FirstAnswers();
   expect(answers.compare("a", answer(5, 6))).toBe("first");
   expect(answers.compare("b", answer(7))).toBe("first");

@@ -42,7 +42,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     await server?.kill();
   });
 
-  it("a sweep that is cancelled leaves nothing in Redis; both sides report a mismatch of engine versions", async () => {
+  it("a canceled sweep leaves nothing in Redis, and both sides report an engine version mismatch", async () => {
     const old = ["worker:4", "sweep:1"].map(
       (role) => new Redis(server.url, { connectionName: `lightcone/0.1.0:${role}` }),
     );
@@ -68,7 +68,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     for (const redis of old) redis.disconnect();
   });
 
-  it("three workers, one killed and one stopped in the middle of their runs, Redis killed: the same table", async () => {
+  it("produces the same table when one of three workers is killed, one is frozen and Redis restarts", async () => {
     const question = ["sweep", "small.yaml", "--vary", "loss=0,0.1", "--seeds", "100"];
     expect(await run(...question, "--out", "alone.csv")).toMatchObject({ code: 0 });
     const workers = [1, 2, 3].map(() => begin("worker", "--redis", server.url, "--workers", "1"));
@@ -79,7 +79,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
       ),
     );
     const sweep = begin(...question, "--redis", server.url, "--out", "together.csv");
-    // A worker has one task at a time, and takes the next one in the moment in which it gives the answer back.
+    // Each worker holds one task at a time, and takes the next as soon as it returns a result.
     await server.ask((redis) =>
       vi.waitFor(async () => expect(await redis.llen(list("active"))).toBe(3), {
         timeout: 300_000,
@@ -97,7 +97,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     expect(files()).not.toContain("together.csv.resume");
   });
 
-  it("two sweeps at once get their own answers from the worker that is left", async () => {
+  it("two concurrent sweeps get their own results from the remaining worker", async () => {
     const pools = await Promise.all([openPool(), openPool()]);
     const asked = pools.map(async (pool, index) => {
       if (!pool.ok) throw new Error(pool.error.problem);
@@ -113,7 +113,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     expect(await server.ask((redis) => redis.keys("sweep-*"))).toEqual([]);
   });
 
-  it("a second answer that differs from the first ends the sweep, and names the runs", async () => {
+  it("fails the sweep and names the runs if a duplicate result differs from the first", async () => {
     const pool = await openPool();
     if (!pool.ok) throw new Error(pool.error.problem);
     const source = { file: "small.yaml", text: small, set: [] };
@@ -130,7 +130,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
   });
 });
 
-it("a Redis that is not there is told at once", async () => {
+it("reports an unreachable Redis immediately", async () => {
   write("small.yaml", small);
   for (const words of [["sweep", "small.yaml"], ["worker"]]) {
     const { code, err } = await run(...words, "--redis", "redis://127.0.0.1:1");

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { Redis } from "ioredis";
 
-/** A real Redis for a test, on a port of its own, which can be killed and started again. */
+/** A real Redis server on its own port, which tests can kill and restart. */
 export class RedisServer {
   readonly url: string;
   readonly #words: readonly string[];
@@ -15,14 +15,14 @@ export class RedisServer {
     this.#words = ["--port", String(port), "--bind", "127.0.0.1", ...keeping];
   }
 
-  /** `folder`: for what it keeps. */
+  /** Starts a server that persists its data in `folder`. */
   static async start(folder: string): Promise<RedisServer> {
     const server = new RedisServer(await findPort(), folder);
     await server.restart();
     return server;
   }
 
-  /** Returns when it answers. */
+  /** Starts the server process and waits until it responds. */
   async restart(): Promise<void> {
     this.#process = spawn("redis-server", this.#words, { stdio: "ignore" });
     await this.ask((redis) => redis.ping());

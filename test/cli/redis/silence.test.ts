@@ -6,7 +6,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it("a Redis that is silent is told, and told again when it answers; after a minute nobody waits for it", async () => {
+it("reports an unresponsive Redis and its recovery, and times out after a minute", async () => {
   vi.useFakeTimers();
   const said: string[] = [];
   vi.spyOn(process.stderr, "write").mockImplementation((text) => said.push(String(text)) > 0);

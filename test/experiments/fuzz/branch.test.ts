@@ -19,7 +19,7 @@ run: { until: 2s }
 );
 const runner = new TrialRunner();
 
-it("a trial that branches from a rare moment is the run that its document gives from the start", () => {
+it("a trial that branches from a rare state matches a run of its scenario from the start", () => {
   const luck = new FuzzRandom("1", "branches");
   const campaign = drawCampaign(subject, kindsFor(3), luck);
   const moments = new BranchPoints(campaign.activeUs);
@@ -37,7 +37,7 @@ it("a trial that branches from a rare moment is the run that its document gives 
   }
 });
 
-it("a trial whose faults follow what happens is the run that its document gives", () => {
+it("a trial with reactive faults matches a run of its scenario", () => {
   const luck = new FuzzRandom("1", "pursuits");
   const campaign = drawCampaign(subject, kindsFor(3), luck);
   const states = new Set<string>();

@@ -3,16 +3,16 @@ import { Fuzzer, runFuzzJob, fuzzTargetOf, TrialRunner } from "../../../src/expe
 import { open } from "../../scenario/open.ts";
 import { tries } from "../../thorough.ts";
 
-/** `npm run soak:fuzz` looks at 100,000. */
+/** Total number of runs. `npm run soak:fuzz` uses 100,000. */
 const RUNS = Number(process.env["FUZZ_RUNS"] ?? tries(2_000));
 
 const registers = "workload: { thinkTime: 10ms }";
 const transactions = "workload: { kind: transactions, thinkTime: 10ms }";
 
-/** A limit for what hangs: a hundred times what a run takes. */
+/** Timeout for detecting a hang: about a hundred times the expected duration. */
 const HANGS_AFTER_MS = 60_000 + 200 * RUNS;
 
-/** Programs with what they promise, under any fault that ends. */
+/** Programs and the guarantees that they provide under any temporary fault. */
 const STORES: Readonly<Record<string, string>> = {
   abd: `cluster: { program: abd }\n${registers}\nchecks: [linearizable, abd/*]`,
   "acceptors without a proposer of their own": `cluster: { program: multi-paxos, options: { proposers: any } }\n${registers}\nchecks: [linearizable, multi-paxos/*]`,
@@ -29,7 +29,10 @@ const STORES: Readonly<Record<string, string>> = {
 const graph = (services: string, checks: string): string =>
   `services: { ${services} }\nclients: { app: { calls: front, count: 2, thinkTime: 20ms } }\nchecks: [${checks}]`;
 
-/** Service graphs. A proxy turns a duplicated or retried request into a new write, so these promise invariants but no consistency level. */
+/**
+ * Service graphs. A proxy turns a duplicated or retried request into a new write, so these guarantee invariants but no
+ * consistency model.
+ */
 const GRAPHS: Readonly<Record<string, string>> = {
   "a balancer, services and Raft": graph(
     "front: { program: load-balancer, calls: api }, api: { replicas: 2, concurrency: 4, calls: db }, db: { program: raft }",
@@ -49,7 +52,7 @@ const GRAPHS: Readonly<Record<string, string>> = {
 const SYSTEMS = Object.entries({ ...STORES, ...GRAPHS });
 
 it.each(SYSTEMS)(
-  "%s keeps its promises",
+  "%s upholds its guarantees",
   (_, store) => {
     const text = `lightcone: 2\ntitle: T\nnetwork: { latency: 5ms }\nrun: { until: 2s }\n${store}\n`;
     const runner = new TrialRunner();

@@ -29,7 +29,7 @@ checks: [read-committed]
 
 const runner = new TrialRunner();
 
-/** Jobs are begun `ahead` at a time and end in the wrong order, as threads do it. */
+/** Runs a search that starts `ahead` jobs at a time and completes them out of order, as threads do. */
 function search(
   text: string,
   plan: Omit<FuzzPlan, "subject" | "seed">,
@@ -43,7 +43,7 @@ function search(
   }
 }
 
-it("finds a dirty read, leaves two transactions of it, and the document shows it again", () => {
+it("finds a dirty read and shrinks it to a reproducible scenario with two transactions", () => {
   const { failures } = search(dirtyReads, { runs: 50 });
   expect(failures.map(({ properties }) => properties)).toEqual([["read-committed"]]);
   const found = open(formatScenarioYaml(failures[0]!.data));
@@ -63,7 +63,7 @@ it("finds a dirty read, leaves two transactions of it, and the document shows it
   expect(checks).toMatchObject([{ name: "read-committed", verdict: "invalid", why: failures[0]!.why }]);
 });
 
-it("gives the same result whoever is first", () => {
+it("gives the same result for any job completion order", () => {
   const [inTurn, atOnce] = [1, 3].map((ahead) =>
     search(dirtyReads, { runs: 100 }, { ahead, reduces: false }),
   );
@@ -71,11 +71,11 @@ it("gives the same result whoever is first", () => {
   expect(atOnce).toEqual(inTurn);
 });
 
-it("finds nothing in a store that keeps its promises", () => {
+it("finds no failure in a correct store", () => {
   expect(search(store("program: raft"), { runs: 30 })).toMatchObject({ runs: 30, failures: [] });
 });
 
-it("does not judge what the document expects to be violated", () => {
+it("skips checks that the scenario expects to be violated", () => {
   const text = store("program: quorum, options: { r: 1, w: 1 }").replace(
     "linearizable",
     "linearizable: invalid",

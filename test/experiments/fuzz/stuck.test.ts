@@ -40,7 +40,7 @@ it("reports a system as stuck if it makes no progress for 28 times its longest t
   expect(waitsLongEnough({ ...stuck, network: { latency: "5min" } })).toBe(false);
 });
 
-it("shrinks a saved lack of progress, and dates it at the end of its own run", () => {
+it("shrinks a saved liveness failure and reports it at the end of its own run", () => {
   const runner = new TrialRunner();
   const stuck = confirmStuck(trial({ program: "single-node", nodes: 1 }, {}), runner)!;
   const saved = parseScenario(formatScenarioYaml(expectViolation(stuck, PROGRESS)), "stuck.yaml");

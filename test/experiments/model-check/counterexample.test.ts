@@ -8,7 +8,7 @@ it.each([
     "options: { bug: send-before-sync }, disk: { fsyncLatency: 1ms }",
     "maxCrashes: 1",
   ],
-])("%s breaks the same invariant in an ordinary run", (_, options, bounds) => {
+])("%s violates the same invariant in an ordinary run", (_, options, bounds) => {
   const text = `cluster: { nodes: 3, program: two-phase-commit, ${options} }\nmodelCheck: { ${bounds} }`;
   expect(refute(text)).toEqual(["two-phase-commit/consistency"]);
 });

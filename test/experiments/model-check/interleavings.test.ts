@@ -6,7 +6,10 @@ import { Search } from "../../../src/experiments/model-check/search.ts";
 import { compile } from "../../../src/scenario/index.ts";
 import { openText } from "./open-text.ts";
 
-/** Nodes that remember who wrote to them, in order. At its start each writes to `receiverOf` itself. */
+/**
+ * Returns a program whose nodes record the senders of their messages in order. At startup, each node sends one message
+ * to `receiverOf(self)`.
+ */
 function lettersTo(receiverOf: (self: number) => number): Program {
   return {
     name: "letters",
@@ -34,15 +37,15 @@ function ordersOf(
   return countInterleavings(new Search(own, { ...NO_BOUNDS, messages: "once", ...bounds }), 100_000);
 }
 
-it("n messages to n nodes have one order, n messages to one node have n!", () => {
+it("n messages to n nodes have one interleaving, and n messages to one node have n!", () => {
   expect([1, 2, 3, 4, 5].map((nodes) => ordersOf(nodes, (self) => self))).toEqual([1, 1, 1, 1, 1]);
   expect([1, 2, 3, 4, 5].map((nodes) => ordersOf(nodes, () => 0))).toEqual([1, 2, 6, 24, 120]);
 });
 
-it("counts each message as delivered or lost: n! × 2^n orders", () => {
+it("counts each message as delivered or lost: n! × 2^n interleavings", () => {
   expect([1, 2, 3].map((nodes) => ordersOf(nodes, () => 0, { messages: "lossy" }))).toEqual([2, 8, 48]);
 });
 
-it("counts the orders with a duplicate: n! + n × (n + 1)! / 2", () => {
+it("counts the interleavings with a duplicate: n! + n × (n + 1)! / 2", () => {
   expect([1, 2, 3].map((nodes) => ordersOf(nodes, () => 0, { maxDuplicates: 1 }))).toEqual([2, 8, 42]);
 });

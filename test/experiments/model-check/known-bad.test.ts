@@ -4,7 +4,7 @@ import { isThorough } from "../../thorough.ts";
 import { openText } from "./open-text.ts";
 import { refute } from "./refute.ts";
 
-// The deliberate mistakes of the gallery's programs, without the schedules that its scenarios need for them.
+// The deliberate bugs of the gallery's programs, found without the handwritten schedules that its scenarios use.
 
 const raft = (options: string, rest = ""): string =>
   `cluster: { nodes: 3, program: raft, options: { reads: log, ${options} }${rest} }`;
@@ -42,13 +42,13 @@ it.each([
     "quorum/monotonic-versions",
   ],
 ])(
-  "the shortest schedule for %s within { %s } breaks %s in an ordinary run",
+  "the shortest counterexample for %s within { %s } violates %s in an ordinary run",
   (cluster, bounds, invariant) => {
     expect(refute(`${cluster}\nmodelCheck: { ${bounds} }`)).toEqual([invariant]);
   },
 );
 
-it("finds no violation in Raft's first term, whatever the order", () => {
+it("finds no violation in any interleaving of Raft's first term", () => {
   const exploration = new ModelChecker(openText(`${raft("bug: none")}\nmodelCheck: { maxTerms: 1 }`));
   exploration.advance(Infinity);
   const { ended, properties, lucky } = exploration.finish("complete");

@@ -1,6 +1,6 @@
 import { parseScenario, type Scenario } from "../../../src/scenario/index.ts";
 
-/** A scenario of one second with these sections. */
+/** Parses a one-second scenario with the given sections. */
 export function openText(sections: string): Scenario {
   const text = sections.includes("lightcone:")
     ? sections

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ModelChecker } from "../../../src/experiments/index.ts";
 import { openText } from "./open-text.ts";
 
-/** What is found of one property of two-phase commit with two resource managers, and in how many steps. */
+/** Checks one property of two-phase commit with two resource managers. Returns the finding and its number of steps. */
 function judge(explore: string): string {
   const sections = `cluster: { nodes: 3, program: two-phase-commit }\nmodelCheck: { ${explore} }`;
   const exploration = new ModelChecker(openText(sections));
@@ -11,22 +11,22 @@ function judge(explore: string): string {
   return steps === undefined ? finding : `${finding} ${steps}`;
 }
 
-it("always: every state is looked at, and the first that breaks it is a nearest one", () => {
+it("always: checks every state and reports the shortest counterexample", () => {
   expect(judge("always: [committed <= 2]")).toBe("holds");
-  // Both prepare, both votes arrive, the decision falls, and it arrives at one.
+  // Six steps: two prepares, two vote deliveries, the decision, and its delivery to one participant.
   expect(judge("always: [committed == 0]")).toBe("violated 6");
 });
 
-it("sometimes: there is a state, or there is none", () => {
+it("sometimes: holds exactly when a matching state is reachable", () => {
   expect(judge("sometimes: [committed == 1 and prepared == 1]")).toBe("holds 6");
   expect(judge("sometimes: [committed == 1 and aborted == 1]")).toBe("violated");
 });
 
-it("eventually: everyone decides, unless the coordinator may crash and stay away", () => {
+it("eventually: every participant decides unless the coordinator can crash permanently", () => {
   expect(judge("eventually: [committed + aborted == 2]")).toBe("holds");
   expect(judge("maxCrashes: 1, eventually: [committed + aborted >= 1]")).toBe("violated 3");
 });
 
-it("eventually: bounds that stop a node leave the answer open", () => {
+it("eventually: is unknown if the bounds stop a node", () => {
   expect(judge("maxTimeouts: 1, eventually: [committed + aborted == 2]")).toBe("unknown");
 });

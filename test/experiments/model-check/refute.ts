@@ -3,7 +3,7 @@ import { ModelChecker } from "../../../src/experiments/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { openText } from "./open-text.ts";
 
-/** Explores, runs the counter-example as any scenario, and gives the checks that fail in that run. */
+/** Model checks a scenario, replays the counterexample as an ordinary run, and returns the checks that fail in it. */
 export function refute(sections: string): readonly string[] {
   const exploration = new ModelChecker(openText(sections));
   exploration.advance(Infinity);

@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { ModelChecker } from "../../../src/experiments/index.ts";
 import { openText } from "./open-text.ts";
 
-// Gray & Lamport, "Consensus on Transaction Commit", 2006: the counts that TLC gives for the specification TwoPhase.
+// The expected counts are TLC's for the TwoPhase specification (Gray & Lamport, "Consensus on Transaction Commit",
+// 2006).
 
 function explore(managers: number, messages: "set" | "once" | "lossy", symmetry = false) {
   const exploration = new ModelChecker(
@@ -15,7 +16,7 @@ function explore(managers: number, messages: "set" | "once" | "lossy", symmetry 
   return { states, transitions, depth, found: properties.map(({ name, finding }) => `${name} ${finding}`) };
 }
 
-it("has 288 states, 1,146 transitions and depth 11 with 3 resource managers whose messages stay", () => {
+it("has 288 states, 1,146 transitions and depth 11 with 3 resource managers and a persistent message set", () => {
   expect(explore(3, "set")).toEqual({
     states: 288,
     transitions: 1_146,
@@ -29,12 +30,12 @@ it("has 584 states when each message is delivered once, and 1,880 when any may b
   expect(explore(3, "lossy").states).toBe(1_880);
 });
 
-it("has 80 and 314 states with 3 and 5 resource managers that are interchangeable", () => {
+it("has 80 and 314 states with 3 and 5 resource managers under symmetry reduction", () => {
   expect(explore(3, "set", true).states).toBe(80);
   expect(explore(5, "set", true).states).toBe(314);
 });
 
-it("does not take separate writes for duplicates in a store with idempotency keys", () => {
+it("does not mistake separate writes for duplicates in a store with idempotency keys", () => {
   const exploration = new ModelChecker(
     openText(`cluster: { nodes: 1, program: single-node, options: { idempotency: 24h } }
 modelCheck: { operations: [{ write: [x, 1] }, { write: [y, 2] }, { write: [z, 3] }], always: [primary <= 1] }`),

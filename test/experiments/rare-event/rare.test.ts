@@ -43,13 +43,13 @@ function prepare(from: SweepSource, asked: RareEventQuery): PreparedRare {
 function search(from: SweepSource, asked: RareEventQuery, most = 200, precision = 0.9): RareResult {
   const rare = new RareSearch(prepare(from, asked), { confidence: 0.99, precision, most });
   const runner = new RareRunner();
-  // Results come in any order.
+  // Deliver results out of order.
   while (!rare.isOver)
     for (const job of [rare.next(), rare.next()].reverse()) if (job) rare.take(runner.run(job));
   return rare.result();
 }
 
-/** The mean time for a birth-death chain to get from 0 to `reach`, s. */
+/** Returns the mean first-passage time of a birth-death chain from 0 to `threshold`, in seconds. */
 function passageTimeS(birthRate: number, deathRate: (level: number) => number, threshold: number): number {
   let [stepS, totalS] = [0, 0];
   for (let level = 0; level < threshold; level++) {
@@ -63,7 +63,7 @@ function covers({ everyS }: RareResult, exactS: number): boolean {
   return everyS!.low <= exactS && exactS <= everyS!.high;
 }
 
-/** A queue at 30% load, with more options for its service, more sections, and another rate. */
+/** Returns a queue at 30% load by default, with additional service options and sections. */
 function lightQueue(service: string, more = "", rate = "30/s"): SweepSource {
   const text = `lightcone: 2
 title: A queue
@@ -79,7 +79,7 @@ function withWork(work: string): SweepSource {
 }
 
 describe("when the assumptions of splitting fail", () => {
-  it("counts a level that every periodic pause reaches", () => {
+  it("directly measures a level that every periodic pause reaches", () => {
     const { method, everyS } = search(lightQueue("pauses: { interval: 40s, duration: 1s }"), question);
     expect(method).toBe("direct");
     expect(everyS!.value / 40).toBeCloseTo(1, 1);
@@ -121,12 +121,12 @@ describe("when the assumptions of splitting fail", () => {
     expect(rare.result().everyS).toBeUndefined();
   });
 
-  it("does not suggest more effort if there is no load", () => {
+  it("does not suggest more splits if there is no load", () => {
     const { inconclusive } = search({ ...source, set: [["clients.people.rate", "0/s"]] }, question);
     expect(inconclusive).toMatch(/^the level stayed at 0 .* has a load/);
   });
 
-  it("gives up on a level beyond the queue's limit", () => {
+  it("stops searching for a level beyond the queue's limit", () => {
     const result = search(lightQueue("maxInFlight: 3"), { ...question, splits: 5 });
     expect([result.everyS, result.estimates]).toEqual([undefined, 50]);
     expect(result.inconclusive).toContain("no branch exceeded 3");
@@ -146,8 +146,9 @@ describe("the mean time to a level", () => {
     expect([result.method, covers(result, passageTimeS(rate, deathRate, threshold))]).toEqual([method, true]);
   });
 
-  // A naive splitting estimator for an M/M/1 queue at half load stands in for the simulator, which is too slow for so many searches.
-  it.each([25, 200])("covers the exact value as often as stated at an effort of %i", (branches) => {
+  // Use a naive splitting estimator for an M/M/1 queue at half load, because the simulator is too slow for this many
+  // searches.
+  it.each([25, 200])("covers the exact value at the stated confidence with %i splits", (branches) => {
     const random = new RandomStreams("coverage").get("chain");
     const climbs = (from: number, to: number): boolean => {
       let level = from;
@@ -178,7 +179,7 @@ describe("the mean time to a level", () => {
 });
 
 describe("rare events", () => {
-  it("gives no interval from a few splitting estimates", () => {
+  it("gives no interval from too few splitting estimates", () => {
     const { estimates, everyS, inconclusive } = search(source, { ...question, threshold: 20, splits: 10 }, 4);
     expect([estimates, everyS]).toEqual([4, undefined]);
     expect(inconclusive).toContain("at least 20 estimates");
@@ -187,7 +188,7 @@ describe("rare events", () => {
   it.each([
     [{}, ["3", "3.1"]],
     [{ seed: "x" }, ["x", "x.1"]],
-  ])("derives its seeds from the scenario's or the given one: %o", (given, seeds) => {
+  ])("derives its seeds from the scenario's seed or the given one: %o", (given, seeds) => {
     const prepared = prepare(lightQueue("", "seed: 3"), { ...question, splits: 2, ...given });
     const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.1, most: 10 });
     const direct = rare.next()!;
@@ -198,7 +199,7 @@ describe("rare events", () => {
   it.each([
     [3, { method: "direct", everyS: expect.anything() as unknown }],
     [40, { inconclusive: "the direct run did not finish; allow more time" }],
-  ])("keeps what a stopped direct run has observed, for level %i", (threshold, expected) => {
+  ])("keeps the observations of a stopped direct run, for level %i", (threshold, expected) => {
     const prepared = prepare(lightQueue(""), { ...question, threshold, splits: 100_000 });
     const rare = new RareSearch(prepared, { confidence: 0.999, precision: 0.01, most: 10 });
     let polls = 0;
@@ -213,7 +214,7 @@ describe("rare events", () => {
     expect(result.everyS.high).toBeGreaterThan(exactS);
   });
 
-  it("watches a service that starts after another system", () => {
+  it("observes a service that is listed after another system", () => {
     const { text } = lightQueue("");
     const behind = text
       .replace("calls: s", "calls: b")
@@ -229,14 +230,14 @@ describe("rare events", () => {
   it.each([
     { threshold: 4, method: "direct" },
     { threshold: 12, method: "splitting" },
-    // One in a million.
+    // A probability of about one in a million.
     ...(isThorough ? [{ threshold: 20, method: "splitting" }] : []),
   ])("agrees with the gambler's ruin, and finds a run that reaches $threshold", ({ threshold, method }) => {
     const result = search(source, { ...question, threshold });
     const { probability, path } = result;
     const exactS = passageTimeS(0.5, () => 1, threshold);
     expect([result.method, covers(result, exactS)]).toEqual([method, true]);
-    // From 1, with a load of one half: 1 / (2ⁿ − 1).
+    // At a load of 0.5, the probability of reaching level n from level 1 is 1 / (2ⁿ − 1).
     expect(probability!.low).toBeLessThan(1 / (2 ** threshold - 1));
     expect(probability!.high).toBeGreaterThan(1 / (2 ** threshold - 1));
     expect(reachedIn(path!)).toBe(threshold);
@@ -246,13 +247,13 @@ describe("rare events", () => {
     ["queue-lenght of s", 'no gauge "queue-lenght"; did you mean queue-length?'],
     ["arrived of s", 'no gauge "arrived"'],
     ["active of t", 'no system or node "t"'],
-  ])("refuses %s", (gauge, problem) => {
+  ])("rejects %s", (gauge, problem) => {
     const prepared = prepareRare(source, { ...question, gauge });
     expect(prepared.ok ? "" : prepared.error[0]!.problem).toContain(problem);
   });
 });
 
-/** The level of an ordinary run of the document with these seeds, at the moment that was told. */
+/** Replays the scenario with these reseeds as an ordinary run, and returns its level at the reported time. */
 function reachedIn({
   seed,
   reseeds,
@@ -279,7 +280,7 @@ function reachedIn({
   return queue.length + inUse.present;
 }
 
-it("sums each watched measure over all nodes that have it", () => {
+it("sums each observed gauge over all nodes that have it", () => {
   const text = readFileSync("scenarios/messages/backpressure.yaml", "utf8");
   const nodesOf = (gauge: string): readonly string[] =>
     prepare({ file: "backpressure.yaml", text, set: [] }, { ...question, gauge }).plan.watched.nodes;

@@ -14,14 +14,14 @@ const factor = (path: string, text: string): Factor => {
   return read.value;
 };
 
-it("has the first points of Joe & Kuo's Sobol sequence", () => {
+it("matches the first points of Joe & Kuo's Sobol sequence", () => {
   expect(sobolPoints(3, 4)).toEqual([
     [0.5, 0.5, 0.5],
     [0.75, 0.25, 0.25],
     [0.25, 0.75, 0.75],
     [0.375, 0.375, 0.625],
   ]);
-  // As SciPy 1.17 has them.
+  // Reference values from SciPy 1.17.
   expect(sobolPoints(40, 1, 7)[0]!.slice(30)).toEqual([
     0.625, 0.875, 0.125, 0.625, 0.875, 0.875, 0.375, 0.125, 0.625, 0.125,
   ]);
@@ -33,13 +33,13 @@ it("spreads every 2^m points of the sequence evenly over each dimension", () => 
     expect(new Set(points.map((point) => Math.floor(point[dimension]! * 64))).size).toBe(64);
 });
 
-it("gives each part of each factor one point of a Latin hypercube", () => {
+it("puts one Latin hypercube point in each stratum of each factor", () => {
   const points = samplePoints([factor("a", "0..10"), factor("b", "0..10")], { method: "latin", points: 10 });
   for (const index of [0, 1])
     expect(new Set(points.map((set) => Math.floor(Number(set[index]![1])))).size).toBe(10);
 });
 
-it("reads values of ranges and lists", () => {
+it("maps fractions to the values of ranges and lists", () => {
   const valuesOf = (one: Factor): string[] => [0, 0.5, 0.999, 1].map((share) => factorValue(one, share));
   expect(valuesOf(factor("x", "0..0.3"))).toEqual(["0", "0.15", "0.2997", "0.3"]);
   expect(valuesOf(factor("x", "log(1ms..1s)"))).toEqual(["1ms", "31.6ms", "993ms", "1000ms"]);

@@ -12,7 +12,7 @@ it.each([
   ["log(1..1.4641, 5)", ["1", "1.1", "1.21", "1.331", "1.4641"]],
   ["log(1000ms..1020ms, 6)", ["1000ms", "1004ms", "1008ms", "1012ms", "1016ms", "1020ms"]],
   ["0, log(0.001..0.1, 3)", ["0", "0.001", "0.01", "0.1"]],
-])("reads the values %s", (text, values) => {
+])("parses %s", (text, values) => {
   expect(parseValueList(text)).toEqual({ ok: true, value: values });
 });
 
@@ -23,7 +23,7 @@ it.each([
   ["linear(0..1, 20000)", "from 2 to 10000"],
   ["linear(5, 7)", '"5" is not a range'],
   ["log(0..1, 3)", "above 0"],
-])("refuses the values %s", (text, problem) => {
+])("rejects %s", (text, problem) => {
   expect(parseValueList(text)).toMatchObject({
     ok: false,
     error: expect.stringContaining(problem) as string,

@@ -60,7 +60,10 @@ function numbersIn(value: Plain): number[] {
   return typeof value === "number" ? [value] : value.flatMap(numbersIn);
 }
 
-/** Whole numbers from 0 up to, not including, this one: in steps that become half as long, so that a limit is found quickly. */
+/**
+ * Yields smaller nonnegative integers, starting at 0 and halving the distance to `number`, so that a boundary is found
+ * quickly.
+ */
 function* shrinkInteger(number: number): Iterable<number> {
   for (let step = number; step >= 1; step = Math.floor(step / 2)) yield number - step;
 }

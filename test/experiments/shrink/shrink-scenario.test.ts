@@ -20,7 +20,7 @@ run: { until: 1200ms }
 checks: [linearizable]
 `;
 
-it("leaves of a failure two operations and a fault, and it still is one", () => {
+it("shrinks a failing scenario to two operations and at most one fault, and it still fails", () => {
   const find = knownFailure(open(store), runner)!;
   const { data, properties } = reduce({ find, demanded: ["linearizable"], tries: 500 }, runner);
   expect(properties).toEqual(["linearizable"]);
@@ -31,7 +31,7 @@ it("leaves of a failure two operations and a fault, and it still is one", () => 
   expect(resultOf(open(formatScenarioYaml(data))).verdict).toBe("valid");
 });
 
-it("has another client ask elsewhere in place of a fault", () => {
+it("replaces a fault with a second client that targets another node", () => {
   const reordered = {
     lightcone: 2,
     title: "Of two writes, the last to arrive wins",
@@ -53,7 +53,7 @@ it("has another client ask elsewhere in place of a fault", () => {
   expect(value["workload"]).toMatchObject({ clients: 2, overrides: { c1: { target: "n2" } } });
 });
 
-it("finds nothing to make small in a run without a violation", () => {
+it("finds nothing to shrink in a run without a violation", () => {
   expect(knownFailure(open(store.replace("bug: minority-quorum", "")), runner)).toBeUndefined();
 });
 
@@ -65,7 +65,7 @@ run: { until: 1s }
 checks: [read-committed]
 `;
 
-it.runIf(isThorough)("leaves nothing that a naive search could make smaller", () => {
+it.runIf(isThorough)("returns a result that a brute-force search cannot shrink further", () => {
   const find = knownFailure(open(database), runner)!;
   const { data } = reduce({ find, demanded: ["read-committed"], tries: 2_000 }, runner);
   const smallest = toSketch(data);
@@ -76,7 +76,10 @@ it.runIf(isThorough)("leaves nothing that a naive search could make smaller", ()
   expect(failing).toEqual([]);
 });
 
-/** Every way to do up to three steps on one key in one or two transactions, the second one begun a little later or not. */
+/**
+ * Yields every script of up to three steps on one key, in one or two transactions. The second transaction starts 0 to
+ * 10 ms after the first.
+ */
 function* shortScripts(): Iterable<readonly object[]> {
   for (const steps of [1, 2, 3].flatMap(stepsOf))
     for (let first = 1; first <= steps.length; first++)

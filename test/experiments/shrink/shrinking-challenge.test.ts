@@ -3,7 +3,10 @@ import { FuzzRandom } from "../../../src/experiments/fuzz/random.ts";
 import { plainPasses, type Plain } from "./plain-passes.ts";
 import { shrink } from "../../../src/experiments/shrink/shrink.ts";
 
-/** Of https://github.com/jlink/"shrinking-challenge": what fails, and how a value is drawn. */
+/**
+ * A problem from https://github.com/jlink/shrinking-challenge: a failure predicate, a generator and the expected
+ * minimum.
+ */
 interface Challenge {
   readonly fails: (value: Plain) => boolean;
   readonly draw: (luck: FuzzRandom) => Plain;
@@ -14,7 +17,7 @@ const listOf = (length: number, most: number, luck: FuzzRandom): number[] =>
   Array.from({ length }, () => luck.between(0, most));
 
 const challenges: Readonly<Record<string, Challenge>> = {
-  // Each element is a place in the list; no two may point at each other.
+  // Property: each element is an index into the list, and no two elements point at each other.
   coupling: {
     draw(luck) {
       const length = luck.between(1, 12);
@@ -29,7 +32,7 @@ const challenges: Readonly<Record<string, Challenge>> = {
     },
     smallest: [1, 0],
   },
-  // Removing the first element of that value leaves none of it.
+  // Property: after the first occurrence of a value is removed, the list no longer contains the value.
   deletion: {
     draw(luck) {
       const length = luck.between(1, 20);
@@ -50,7 +53,7 @@ const challenges: Readonly<Record<string, Challenge>> = {
 };
 
 it.each(Object.entries(challenges))(
-  "%s ends in the same smallest value from 100 starts",
+  "%s shrinks to the same minimum from 100 starting values",
   (name, challenge) => {
     const { draw, fails, smallest } = challenge;
     const luck = new FuzzRandom("1", name);

@@ -2,11 +2,11 @@ import { expect, it } from "vitest";
 import { effectiveSamples, seriesMean } from "../../../src/experiments/index.ts";
 import { drawExponential, RandomStreams } from "../../../src/kernel/index.ts";
 
-it("is exact where all values are equal", () => {
+it("returns an interval of zero width if all values are equal", () => {
   expect(seriesMean(new Array<number>(500).fill(4), 0.95)).toEqual({ value: 4, low: 4, high: 4 });
 });
 
-it("knows what a series is worth: n (1 − a) / (1 + a) independent values for neighbours with correlation a", () => {
+it("estimates an effective sample size of n (1 − a) / (1 + a) for lag-1 autocorrelation a", () => {
   const random = new RandomStreams("worth").get("values");
   const series: number[] = [];
   for (let index = 0; index < 2_000; index++)

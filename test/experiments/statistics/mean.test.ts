@@ -9,7 +9,7 @@ it("does not extend the interval of mostly zero values below zero", () => {
   expect(sampleMean(tally, 0.95)!.low).toBe(0);
 });
 
-it("gives Law's textbook case: 1.343 ± 0.237 at 90% (Simulation Modeling and Analysis, example 4.27)", () => {
+it("matches the textbook result 1.343 ± 0.237 at 90% (Law, Simulation Modeling and Analysis, example 4.27)", () => {
   const values = [1.2, 1.5, 1.68, 1.89, 0.95, 1.49, 1.58, 1.55, 0.5, 1.09];
   const { value, low, high } = meanInterval(createMoments(values), 0.9)!;
   expect(value.toFixed(3)).toBe("1.343");
@@ -17,11 +17,11 @@ it("gives Law's textbook case: 1.343 ± 0.237 at 90% (Simulation Modeling and An
   expect((high - value).toFixed(3)).toBe("0.237");
 });
 
-it("has no interval for a single value", () => {
+it("returns no interval for a single value", () => {
   expect(meanInterval(createMoments([3]), 0.95)).toBeUndefined();
 });
 
-it("finds no difference between variants that do not differ: 0 ± 0, whatever they measured", () => {
+it("reports a difference of exactly 0 between identical variants, regardless of their variance", () => {
   const values = Array.from({ length: 50 }, (_, index) => Math.sqrt(index) / 7);
   const pairs = values.map((value) => [value, value] as const);
   expect(differenceInterval(pairs, 0.95)).toEqual({
@@ -30,7 +30,7 @@ it("finds no difference between variants that do not differ: 0 ± 0, whatever th
   });
 });
 
-it("tells a difference that each variant's own variation would hide", () => {
+it("detects a paired difference that the variance of each variant would hide", () => {
   const luck = [5, 90, 12, 44, 71, 3, 60, 25];
   const pairs = luck.map((value, index) => [value, value + 1 + (index % 2) / 10] as const);
   const { low, high } = differenceInterval(pairs, 0.95)!;

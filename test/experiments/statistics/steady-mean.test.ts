@@ -28,7 +28,10 @@ function latencies({ load, serviceTime }: Queue, requests: number, seed: string)
   return series;
 }
 
-/** Returns how many intervals were given and how many cover the Pollaczek-Khinchine mean. Each series is the next one's pilot. */
+/**
+ * Counts the runs that produce an interval and the intervals that cover the Pollaczek-Khinchine mean. Each series is
+ * the pilot for the next.
+ */
 function study(queue: Queue, requests: number, runs: number): { given: number; covering: number } {
   const exact = 1 + (queue.load * queue.secondMoment) / 2 / (1 - queue.load);
   const counts = { given: 0, covering: 0 };
@@ -44,7 +47,7 @@ function study(queue: Queue, requests: number, runs: number): { given: number; c
 }
 
 type Case = readonly [name: string, requests: number, runs: number, queue: Queue];
-/** At these lengths only some runs get an interval, which is where selecting them by their own data ruins coverage. */
+/** At these run lengths only some runs get an interval, so selecting runs by their own data would reduce coverage. */
 const CASES: readonly Case[] = [["M/M/1 at 0.8", 25_000, 600, markovian(0.8)]];
 const MORE_CASES: readonly Case[] = [
   ["M/M/1 at 0.5", 10_000, 1_000, markovian(0.5)],
@@ -55,7 +58,7 @@ const MORE_CASES: readonly Case[] = [
 ];
 
 it.each(isThorough ? [...CASES, ...MORE_CASES] : CASES)(
-  "covers the mean latency of %s with %i requests in 92 of 100 intervals",
+  "covers the mean latency of %s with %i requests in at least 92 of 100 intervals",
   (_, requests, runs, queue) => {
     const { given, covering } = study(queue, requests, runs);
     expect(given).toBeGreaterThan(80);
@@ -77,7 +80,7 @@ it("discards the warm-up", () => {
   expect([mean.low < 1.25, mean.high > 1.25, mean.high - mean.low < 0.2]).toEqual([true, true, true]);
 });
 
-it("refuses a series that never settles, and an empty one", () => {
+it("reports a nonstationary series and an empty series as too short", () => {
   const rising = Array.from({ length: 20_000 }, (_, at) => at);
   expect(steadyMean(rising, rising, 0.95)).toMatchObject({ kind: "too-short", values: 20_000 });
   expect(steadyMean([], [], 0.95)).toEqual({ kind: "too-short", values: 0, atLeast: 10_000 });

@@ -45,7 +45,7 @@ function interrupted(recovers: Recovers, runs: number): ThresholdResult {
 }
 
 test.each([30, 66.7, 80, 150])(
-  "the web app's median separates the finished runs of a step at %d",
+  "the web app's median separates passing from failing runs for a step at %d",
   async (step) => {
     const api = { row: (_: unknown, job: SweepJob) => rowOf(job, (load) => load < step) };
     const updates: ThresholdSearchState[] = [];
@@ -72,7 +72,7 @@ test.each([30, 66.7, 80, 150])(
 );
 
 test.each([30, 66.7, 80, 150])(
-  "an interrupted search's median separates the runs of a step at %d",
+  "the median of an interrupted search separates passing from failing runs for a step at %d",
   (step) => {
     const results = Array.from({ length: 80 }, (_, runs) => interrupted((load) => load < step, runs + 1));
     const contradicted = results.filter(
@@ -82,7 +82,7 @@ test.each([30, 66.7, 80, 150])(
   },
 );
 
-test("runs that finish after the threshold is located correct its point and interval", () => {
+test("corrects the estimate and interval with runs that finish after the threshold is located", () => {
   const trials = (at: number, passed: number, runs: number): Trials => ({ at, passed, runs, undecided: 0 });
   const first = [trials(20, 4, 4), trials(60, 4, 4), trials(100, 4, 4), trials(140, 0, 4)];
   const known = locateThreshold(first, plan);

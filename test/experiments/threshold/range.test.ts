@@ -7,7 +7,7 @@ it.each([
   ["50ms..2s", { low: 50, high: 2000, unit: "ms" }],
   ["2s .. 5000ms", { low: 2000, high: 5000, unit: "ms" }],
   ["0..0.3", { low: 0, high: 0.3, unit: "" }],
-])("reads %s", (text, value) => {
+])("parses %s", (text, value) => {
   expect(parseRange(text)).toEqual({ ok: true, value });
 });
 
@@ -16,11 +16,11 @@ it.each([
   ["1..2..3", "is not a range"],
   ["9..3", "must go from a lower to a higher value"],
   ["1/s..3ms", "different units"],
-])("refuses %s", (text, problem) => {
+])("rejects %s", (text, problem) => {
   expect(parseRange(text)).toEqual({ ok: false, error: expect.stringContaining(problem) as string });
 });
 
-it("writes values as a document has them, without an exponent", () => {
+it("formats values in scenario syntax, without an exponent", () => {
   expect(rangeValue({ unit: "/s" }, 0.1 + 0.2)).toBe("0.3/s");
   expect(rangeValue({ unit: "" }, 0.0000002)).toBe("0.0000002");
 });

@@ -15,7 +15,7 @@ const plan: ThresholdPlan = {
   mostRuns: 10_000,
 };
 
-it("demands more evidence of each further candidate, so that all errors together stay below 5%", () => {
+it("requires more evidence for each successive candidate, so the total error rate stays below 5%", () => {
   const search = new SafeValueSearch(plan, {
     isFalling: true,
     point: 800,
@@ -24,7 +24,7 @@ it("demands more evidence of each further candidate, so that all errors together
     high: 810,
   } as ThresholdEstimate);
   for (const error of [0.025, 0.0125, 0.00625]) {
-    // Wald's bound for a test of 95% against 99.5% in which every run holds.
+    // Wald's bound for a sequential test of 95% against 99.5% in which every run passes.
     expect(search.remainingRuns).toBe(Math.ceil(Math.log(1 / error) / Math.log(0.995 / 0.95)));
     search.take(8, 16);
   }

@@ -23,7 +23,10 @@ const plan: ThresholdPlan = {
 
 type Share = (at: number) => number | undefined;
 
-/** Searches for the boundary of a made-up response: the share of runs that hold at a value, undefined where they cannot tell. */
+/**
+ * Runs a threshold search on a synthetic response. `share` returns the probability that a run passes at a value, or
+ * undefined if runs there are undecided.
+ */
 function search(share: Share, seed = "1", changes: Partial<ThresholdPlan> = {}): ThresholdResult {
   const random = new RandomStreams(seed).get("runs");
   const experiment = new ThresholdSearch({ ...plan, ...changes });
@@ -45,7 +48,7 @@ function logistic(middle: number, width: number): Share {
 const SEARCHES = isThorough ? 100 : 10;
 
 type Response = readonly [name: string, share: number, boundary: number, response: Share];
-// A logistic curve of width 15 around 447 has the share s at 447 − 15 · ln(s / (1 − s)).
+// A logistic curve of width 15 centered at 447 reaches probability s at 447 − 15 · ln(s / (1 − s)).
 const RESPONSES: readonly Response[] = [
   ["a step", 0.5, 447, (at) => (at < 447 ? 1 : 0)],
   ["steep", 0.5, 447, logistic(447, 6)],
@@ -61,12 +64,12 @@ const RESPONSES: readonly Response[] = [
   ["80% of a response with a jump there", 0.8, 447, (at) => (at < 447 ? 0.95 : 0.5)],
 ];
 
-describe("over responses of many shapes", () => {
+describe("across response curves of many shapes", () => {
   const searches = (): { name: string; isCovered: boolean; isSafe: boolean | undefined }[] =>
     RESPONSES.flatMap(([name, share, boundary, response]) =>
       Array.from({ length: SEARCHES }, (_, seed) => {
         const { low, high, safe } = search(response, `${name} ${seed}`, { share });
-        // A missing end counts as a miss.
+        // An interval with a missing bound counts as a miss.
         return {
           name,
           isCovered: low! <= boundary && boundary <= high!,
@@ -79,14 +82,14 @@ describe("over responses of many shapes", () => {
     results = searches();
   }, 600_000);
 
-  it("covers the boundary in at least 95% of all searches and 80% for each response curve", () => {
+  it("covers the threshold in at least 95% of all searches and 80% for each response curve", () => {
     const missed = results.filter(({ isCovered }) => !isCovered);
     expect(missed.length / results.length).toBeLessThanOrEqual(0.05);
     for (const [name] of RESPONSES)
       expect(missed.filter((one) => one.name === name).length / SEARCHES, name).toBeLessThanOrEqual(0.2);
   });
 
-  it("at most 5% of the searches name a safe value that is not safe, and most name one", () => {
+  it("reports a safe value in most searches, and a wrong one in at most 5%", () => {
     expect(results.filter(({ isSafe }) => isSafe === false).length / results.length).toBeLessThanOrEqual(
       0.05,
     );
@@ -95,14 +98,14 @@ describe("over responses of many shapes", () => {
 });
 
 describe("the safe value", () => {
-  it("is close to the value at which 95% of the runs hold", () => {
+  it("is close to the value at which 95% of runs pass", () => {
     // 447 − 15 · ln(19) = 402.8
     const { safe } = search(logistic(447, 15));
     expect(safe!.value).toBeLessThan(402.8);
     expect(safe!.value).toBeGreaterThan(300);
   });
 
-  it("is above the boundary of a rising response", () => {
+  it("is above the threshold of an increasing response", () => {
     expect(search((at) => (at < 640 ? 0 : 1)).safe!.value).toBeGreaterThanOrEqual(640);
   });
 
@@ -126,40 +129,40 @@ describe("the safe value", () => {
   });
 });
 
-describe("the boundary of an unknown falling response", () => {
-  it("is found to ± 2% with few runs where it is sharp", () => {
+describe("the threshold of an unknown monotonic response", () => {
+  it("is found to ± 2% in few runs for a step response", () => {
     const { kind, holds, point, low, high, runs, safe } = search((at) => (at < 447 ? 1 : 0));
     expect([kind, holds]).toEqual(["found", "up-to"]);
     expect((high! - low!) / 2 / point!).toBeLessThanOrEqual(0.021);
     expect(runs - safe!.runs).toBeLessThan(80);
   });
 
-  it("is found to ± 2% also where it is so flat that runs are at dozens of values", () => {
+  it("is found to ± 2% for a response so flat that runs cover dozens of values", () => {
     const range = { low: 50, high: 220, unit: "/s" };
     const found = ["1", "2"].map((seed) => search(logistic(125, 27), seed, { range, mostRuns: 3800 }));
     expect(found.every(({ isPrecise, assumes }) => isPrecise && assumes === "logistic")).toBe(true);
   });
 
-  it("is told with the wider interval that a budget of runs allows", () => {
+  it("is reported with a wider interval if the run limit is reached", () => {
     const { isPrecise, runs, low, high } = search(logistic(447, 80), "1", { mostRuns: 100 });
     expect([isPrecise, runs]).toEqual([false, 100]);
     expect(high! - low!).toBeGreaterThan(20);
   });
 
-  it("is as precise as asked near the start of a wide range", () => {
+  it("reaches the requested precision near the start of a wide range", () => {
     const range = { low: 1, high: 100_000, unit: "/s" };
     const { low, high, isPrecise } = search((at) => (at < 47 ? 1 : 0), "1", { range });
     expect([isPrecise, low! < 47, high! >= 47]).toEqual([true, true, true]);
     expect((high! - low!) / (high! + low!)).toBeLessThanOrEqual(0.02);
   });
 
-  it("may be the lowest value from which the condition holds", () => {
+  it("is the lowest value at which the condition holds if the response increases", () => {
     const { holds, point } = search((at) => (at < 640 ? 0 : 1));
     expect(holds).toBe("from");
     expect(Math.abs(point! - 640)).toBeLessThan(14);
   });
 
-  it("lies between two whole numbers where the parameter takes no others", () => {
+  it("lies between two consecutive integers for an integer parameter", () => {
     const range = { low: 1, high: 40, unit: "" };
     const { low, high, trials, safe } = search((at) => (at <= 7 ? 1 : 0), "1", { range, isWhole: true });
     expect([low, high, safe!.value]).toEqual([7, 8, 7]);
@@ -167,20 +170,20 @@ describe("the boundary of an unknown falling response", () => {
   });
 });
 
-describe("a response without one boundary", () => {
-  it("holds everywhere, or nowhere", () => {
+describe("a response without a single threshold", () => {
+  it("is reported as holding everywhere or nowhere", () => {
     expect(search(() => 1)).toMatchObject({ kind: "everywhere", isPrecise: true, safe: { value: 900 } });
     expect(search(() => 0)).toMatchObject({ kind: "nowhere", isPrecise: true, runs: 36 });
   });
 
-  it("has no threshold before runs have both outcomes", () => {
+  it("is undecided until both passing and failing runs are observed", () => {
     expect(search((at) => (at < 447 ? 1 : 0), "1", { mostRuns: 6 }).kind).toBe("undecided");
   });
 
   it.each([
     [0.7, "everywhere"],
     [0.3, "found"],
-  ])("decides whether the threshold is in the range if its end holds in %s of the runs", (share, kind) => {
+  ])("decides whether the threshold is in range if the lower bound passes with probability %s", (share, kind) => {
     const whole = { range: { low: 1, high: 2, unit: "" }, isWhole: true };
     for (let seed = 1; seed <= 10; seed++) {
       const result = search((at) => (at === 1 ? share : 1), String(seed), whole);
@@ -188,7 +191,7 @@ describe("a response without one boundary", () => {
     }
   });
 
-  it("tries safe values before an end of the range that no run can decide", () => {
+  it("tries other safe-value candidates before an end of the range where all runs are undecided", () => {
     const response: Share = (at) => (at === 0 ? undefined : at < 300 ? 1 : at < 700 ? 0.8 : 0);
     const range = { low: 0, high: 900, unit: "/s" };
     for (let seed = 1; seed <= 5; seed++)
@@ -204,19 +207,19 @@ describe("a response without one boundary", () => {
     }
   });
 
-  it("is noticed where it holds again at higher values", () => {
+  it("is reported as non-monotonic if the condition holds again at higher values", () => {
     const { kind, reversal } = search((at) => (at > 250 && at < 450 ? 0 : at < 750 ? 1 : 0));
     expect(kind).toBe("not-monotone");
     expect(reversal!.lower.every(({ passed }) => passed === 0)).toBe(true);
     expect(reversal!.higher.every(({ passed, runs }) => passed === runs)).toBe(true);
   });
 
-  it("is not suspected of a falling one", () => {
+  it("is never reported for a monotonically decreasing curve", () => {
     const kinds = Array.from({ length: SEARCHES }, (_, seed) => search(logistic(447, 80), `f${seed}`).kind);
     expect(new Set(kinds)).toEqual(new Set(["found"]));
   });
 
-  it("is not told more closely than runs can tell, and no run is spent on it", () => {
+  it("gives an interval that spans the undecided region, without spending more runs on it", () => {
     const result = search((at) => (at < 400 ? 1 : at < 500 ? undefined : 0));
     expect(result).toMatchObject({ kind: "found", isPrecise: false });
     expect(result.low).toBeLessThanOrEqual(400);
@@ -224,13 +227,13 @@ describe("a response without one boundary", () => {
     expect(result.runs - result.safe!.runs).toBeLessThan(80);
   });
 
-  it("cannot be searched with a condition that no run can decide", () => {
+  it("is undecided if no run can evaluate the condition", () => {
     const result = search(() => 1, "1", { condition: parseSearchCondition("another-metric") });
     expect(result).toMatchObject({ kind: "undecided", runs: 36, undecided: 36 });
   });
 });
 
-it("gives each run a seed of its own", () => {
+it("gives each run a unique seed", () => {
   const experiment = new ThresholdSearch(plan);
   const seeds = new Set<string>();
   for (let round = 0; round < 5; round++) {

@@ -3,7 +3,7 @@ import { formatInputError } from "../../../src/base/index.ts";
 import { readRecording, toOperations, toCanonicalJson, type Recording } from "../../../src/history/index.ts";
 import { recordingOf } from "../sessions/recordings.ts";
 
-/** `0 ok: write a 1 = 1` by invocation. */
+/** Formats each operation, in invocation order, such as `0 ok: write a 1 = 1`. */
 function tell({ entries }: Recording): string[] {
   return toOperations(entries).map(({ process, type, f, key, input, output }) => {
     const answer = type === "ok" ? ` = ${toCanonicalJson(output)}` : "";
@@ -25,8 +25,8 @@ const operation = (
   output: unknown,
 ): string => JSON.stringify({ ClientId: client, Input: input, Call: call, Output: output, Return: end });
 
-describe("porcupine's operations", () => {
-  it("are read with plain inputs and outputs, sorted by time; what touches was at once", () => {
+describe("Porcupine operations", () => {
+  it("are sorted by time, and are concurrent if a return and a call have the same timestamp", () => {
     const recording = recordingOf(
       [
         operation(1, 2000, 4000, { f: "read", key: "a" }, { value: 1 }),
@@ -53,11 +53,11 @@ describe("porcupine's operations", () => {
     [{ type: "put", key: "x", value: 1 }, { err: "timeout" }, "info: put x 1"],
     [{ type: "delete", key: "x" }, {}, "ok: write x null = null"],
     [{ op: "cas", key: "x", args: [1, 2] }, false, "fail: cas x [1,2]"],
-  ])("mean what they description: %j", (input, output, expected) => {
+  ])("are interpreted from the input %j", (input, output, expected) => {
     expect(tell(recordingOf(operation(3, 1, 2, input, output)))).toEqual([`3 ${expected}`]);
   });
 
-  it("may never return, and may have times since 1970", () => {
+  it("can omit the return and use Unix timestamps", () => {
     const text = `{"ClientId":0,"Input":{"f":"write","value":1},"Call":1700000000000000001,"Output":null,"Return":9223372036854775807}
 {"ClientId":1,"Input":{"f":"read"},"Call":1700000000000001001,"Output":1,"Return":1700000000000002001}`;
     const recording = recordingOf(text);
@@ -65,7 +65,7 @@ describe("porcupine's operations", () => {
     expect(recording.entries.map(({ timeUs }) => timeUs)).toEqual([0, 1, 2]);
   });
 
-  it("are refused where a write does not say what it wrote", () => {
+  it("are rejected if a write has no value", () => {
     const result = readRecording(operation(3, 1, 2, { op: "write", key: "x", payload: 1 }, null), "h");
     expect(!result.ok && result.error[0]!.problem).toMatch(/is missing its request/);
     const untold = readRecording('{"client":"a","op":"read","got":1,"start":1,"end":2}', "h");
@@ -91,7 +91,7 @@ describe("porcupine's operations", () => {
     expect(entries.at(-1)!.timeUs).toBe(3_000);
   });
 
-  it("may tell all in one object, with a beginning and an end in other units", () => {
+  it("can be flat objects with start and end times in an unknown unit", () => {
     const text = [
       { client: "a", op: "write", key: "x", value: 1, start: 0.5, end: 1.5 },
       { client: "b", op: "read", key: "x", result: 1, start: 1.25, end: 2.5 },
@@ -110,13 +110,13 @@ describe("porcupine's operations", () => {
     expect(recording.entries.some(({ timeUs }) => timeUs !== undefined)).toBe(false);
   });
 
-  it("are not seen in entries that have a beginning and an end beside their type", () => {
+  it("are not detected in entries that have a type in addition to start and end times", () => {
     const entry = (type: string): string =>
       JSON.stringify({ type, process: 0, f: "read", value: null, start: 1, end: 2 });
     expect(recordingOf(`${entry("invoke")}\n${entry("ok")}`)).toMatchObject({ format: "json-lines" });
   });
 
-  it("count as made by processes of their own where one client has several at once", () => {
+  it("are assigned to separate processes if a client runs several concurrently", () => {
     const text = [operation(0, 1, 9, { f: "read" }, 1), operation(0, 2, 3, { f: "read" }, 1)].join("\n");
     const recording = recordingOf(text);
     expect(tell(recording)).toEqual(["0 ok: read  null = 1", "1 ok: read  null = 1"]);
@@ -125,7 +125,7 @@ describe("porcupine's operations", () => {
     ]);
   });
 
-  it("are refused with the line where something is missing or cannot be", () => {
+  it("are rejected with the line number of a missing or invalid field", () => {
     const good = operation(0, 1, 2, { f: "read" }, 1);
     expect(problemOf(`${good}\n${operation(0, 5, 4, { f: "read" }, 1)}`)).toMatch(
       /^h:2:\d+: this operation returned before/,
@@ -138,11 +138,11 @@ describe("porcupine's operations", () => {
   });
 });
 
-describe("porcupine's events", () => {
+describe("Porcupine events", () => {
   const event = (kind: unknown, id: number, value: unknown): string =>
     JSON.stringify({ ClientId: id, Kind: kind, Value: value, Id: id });
 
-  it("are joined by their ids, in the order of the file", () => {
+  it("are paired by ID, in file order", () => {
     const lines = [
       event(false, 4, { f: "write", value: 1 }),
       event(false, 5, { f: "read" }),
@@ -155,13 +155,13 @@ describe("porcupine's events", () => {
     expect(recording.entries.every(({ timeUs }) => timeUs === undefined)).toBe(true);
   });
 
-  it("are refused where a return has no call", () => {
+  it("are rejected if a return has no call or the kind is invalid", () => {
     expect(problemOf(event(true, 4, null))).toMatch(/^h:1:1: operation 4 returns without a matching call/);
     expect(problemOf(event("done", 4, null))).toMatch(/kind of an event must be false for a call/);
   });
 });
 
-describe("the requests of etcd's robustness tests", () => {
+describe("requests from etcd's robustness tests", () => {
   let time = 0;
   const etcd = (input: object, output: object): string => {
     time += 10;
@@ -188,7 +188,7 @@ describe("the requests of etcd's robustness tests", () => {
     Count: 1,
   });
 
-  it("are reads, writes and compare-and-sets of single keys", () => {
+  it("become single-key read, write and cas operations", () => {
     const recording = recordingOf(
       [
         etcd(txn(null, [put("a", "7")]), { Txn: { Failure: false, Results: [{}] }, Revision: 4 }),
@@ -222,7 +222,7 @@ describe("the requests of etcd's robustness tests", () => {
     expect(recording.notes[0]).toMatch(/^1 requests are omitted/);
   });
 
-  it("may delete with a lease what was put under it", () => {
+  it("treat a lease revocation as a possible deletion of the lease's keys", () => {
     const recording = recordingOf(
       [
         etcd(txn(null, [put("a", "7", 99)]), { Txn: { Failure: false }, Revision: 4 }),
@@ -237,7 +237,7 @@ describe("the requests of etcd's robustness tests", () => {
     ]);
   });
 
-  it("are judged key by key where they concern several", () => {
+  it("are checked per key if they span several keys", () => {
     const deleted = (key: string): object => ({ Type: "delete-operation", Delete: { Key: key } });
     const ranged = (key: string, end = ""): object => ({
       Type: "range-operation",

@@ -13,8 +13,8 @@ function lines(...objects: readonly object[]): string {
   return objects.map((one) => JSON.stringify(one)).join("\n");
 }
 
-describe("operations that are recorded in one object each", () => {
-  it("may have the operation beside input and output, and leave out what is false", () => {
+describe("operations recorded as one object each", () => {
+  it("can have the operation name next to the input and output, and omit false fields", () => {
     const op = (at: number, name: string, more: object): object => ({
       client: 0,
       op: name,
@@ -42,7 +42,7 @@ describe("operations that are recorded in one object each", () => {
     ]);
   });
 
-  it("may tell the outcome where others have the answer", () => {
+  it("can have the outcome in the result field", () => {
     const op = (at: number, kind: string, value: number, result: string): object => ({
       kind,
       value,
@@ -57,7 +57,7 @@ describe("operations that are recorded in one object each", () => {
     ]);
   });
 
-  it("may have values of their own names, and a status for a key that is not there", () => {
+  it("can use custom names for value fields and a status for a missing key", () => {
     const date = (second: number): string => `2031-02-03T04:05:0${second}Z`;
     const op = (at: number, op_type: string, more: object): object => ({
       client_id: at,
@@ -74,7 +74,7 @@ describe("operations that are recorded in one object each", () => {
     expect(tell(text)).toEqual(['ok put x "YQ=="', 'info put x "Yg=="', 'ok get x "YQ=="', "ok get y null"]);
   });
 
-  it("may be lists, or bare values beside the operation's name", () => {
+  it("can be arrays, or have scalar values next to the operation name", () => {
     const listed = lines(
       { start: 1, end: 2, value: ["PUT", "x", 1] },
       { start: 3, end: 4, value: ["GET", "x", 1] },
@@ -95,7 +95,7 @@ describe("operations that are recorded in one object each", () => {
     ]);
   });
 
-  it("may stand in one object with other things", () => {
+  it("can be nested in an object with other fields", () => {
     const ops = [
       { input: { client_id: "ann", kind: "put", key: "x", value: 1 }, call_ns: 1, return_ns: 2, output: {} },
       { input: { client_id: "bob", kind: "put", key: "x", value: 2 }, call_ns: 1, return_ns: null },
@@ -111,7 +111,7 @@ describe("operations that are recorded in one object each", () => {
   });
 });
 
-it("entries of which each has a list are no object around a list", () => {
+it("does not mistake entries with an array field for a wrapper object", () => {
   const entry = (type: string): object => ({ operations: [{ a: 1 }], type, process: 0, f: "read", value: 1 });
   expect(recordingOf(lines(entry("invoke"), entry("ok"))).entries).toHaveLength(2);
 });

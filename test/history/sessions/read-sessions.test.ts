@@ -10,7 +10,7 @@ function problemOf(source: string | Uint8Array): string {
 }
 
 describe("the text format of PolySI, Plume, IsoVista and AWDIT", () => {
-  it("has one read or write a line; the transaction -1 stands for all that were aborted", () => {
+  it("has one read or write per line, with transaction -1 for all aborted transactions", () => {
     const recording = recordingOf(`w(1,101,1,1)
 r(2,0,2,2)
 W( 1 , 102 , 1 , 3 )
@@ -26,19 +26,19 @@ w(9,104,0,-1)
     expect(recording).toMatchObject({ format: "plume", hasClock: false, initial: 0 });
   });
 
-  it("may hold the initial transaction, which is left out", () => {
+  it("can contain an initial transaction, which is omitted", () => {
     const recording = recordingOf("w(1,0,-1,-1)\nw(2,0,-1,-1)\nr(1,0,1,1)\nw(2,5,1,1)\n");
     expect(tellTransactions(recording)).toEqual(["1 ok: r 1 = 0, w 2 5"]);
     expect(recording.notes).toContain("Session -1 gives every key its initial value 0, and is left out.");
   });
 
-  it("starts at 0 even if 0 is written", () => {
+  it("has the initial value 0 even if 0 is written", () => {
     const recording = recordingOf("w(1,0,1,1)\nr(1,0,2,2)\nr(2,0,2,2)\n");
     expect(tellTransactions(recording)).toEqual(["1 ok: w 1 0", "2 ok: r 1 = 0, r 2 = 0"]);
     expect(recording.initial).toBe(0);
   });
 
-  it("starts empty if a key is read as empty and 0 is written to it", () => {
+  it("has the initial value null if a key is read as nil and 0 is written to it", () => {
     const recording = recordingOf("w(1,0,1,1)\nr(1,nil,2,2)\nr(2,0,2,2)\n");
     expect(tellTransactions(recording)).toEqual(["1 ok: w 1 0", "2 ok: r 1 = null, r 2 = null"]);
     expect(recording.initial).toBe(null);
@@ -49,14 +49,14 @@ w(9,104,0,-1)
     expect(tellTransactions(recording)).toContain("1 ok: w 1 0");
   });
 
-  it("is refused with the line that is none", () => {
+  it("is rejected at the first invalid line", () => {
     expect(problemOf("w(1,101,1,1)\nr(1,10")).toMatch(
       /^h:2:1: this line is neither a read nor a write\n {2}found: r\(1,10/,
     );
   });
 });
 
-it("reads AWDIT's format for tests", () => {
+it("parses AWDIT's test format", () => {
   const recording = recordingOf("w 0 0\nw 1 0\n=====\nw 0 1\n-----\nr 0 1\nr 1 0\n");
   expect(tellTransactions(recording)).toEqual([
     "1 ok: w 0 0, w 1 0",
@@ -66,8 +66,8 @@ it("reads AWDIT's format for tests", () => {
   expect(recording).toMatchObject({ format: "awdit-test", initial: null });
 });
 
-describe("dbcop's histories", () => {
-  it("are read as text", () => {
+describe("dbcop histories", () => {
+  it("are parsed from text", () => {
     const recording = recordingOf(
       "// first\n[x:=1 y:=1] [z==2 z:=3]\n\n[y:=3]!\n---\n// second\n[x==? y==1]\n",
     );
@@ -81,7 +81,7 @@ describe("dbcop's histories", () => {
     expect(problemOf("[x:=1]\n[x:=2\n")).toMatch(/^h:2:1: a transaction must be enclosed in square brackets/);
   });
 
-  it("are read as JSON, in each of its forms", () => {
+  it("are parsed from each JSON variant", () => {
     const sessions = `[[{"events":[{"Write":{"variable":0,"version":1}},["r",1,2]],"committed":true}],
 [{"events":[{"Read":{"variable":0,"version":null}}],"committed":false}]]`;
     const expected = ["1 ok: w 0 1, r 1 = 2", "2 fail: r 0 = 0"];
@@ -122,20 +122,20 @@ describe("dbcop's histories", () => {
     false,
   );
 
-  it("are read as bincode", () => {
+  it("are parsed from bincode", () => {
     const recording = recordingOf(binary, "history.bincode");
     expect(tellTransactions(recording)).toEqual(["1 ok: w 7 1152921504606846976, r 8 = 0", "2 fail: "]);
     expect(recording).toMatchObject({ format: "dbcop-binary", initial: 0, hasClock: false });
   });
 
-  it("are refused with the byte where they end too early, wherever that is", () => {
+  it("are rejected with a byte offset if truncated at any point", () => {
     expect(problemOf(binary.subarray(0, -3))).toMatch(/^h: byte \d+: the file ends inside/);
     const cut = Array.from(binary, (_, length) => readRecording(binary.subarray(0, length), "h"));
     expect(cut.filter((read) => read.ok).length).toBe(1);
   });
 });
 
-describe("Cobra's log", () => {
+describe("a Cobra log", () => {
   const log = bytesOf(
     "big",
     "S",
@@ -160,18 +160,18 @@ describe("Cobra's log", () => {
     77,
   );
 
-  it("has one session, whose last transaction may be cut off", () => {
+  it("has one session, whose last transaction can be incomplete", () => {
     const recording = recordingOf(log, "logs/T3.log");
     expect(tellTransactions(recording)).toEqual(["T3 ok: w 500 1, r 501 = null", "T3 info: r 500 = 1"]);
     expect(recording).toMatchObject({ format: "cobra", initial: null, hasClock: false });
   });
 
-  it("may have times", () => {
+  it("can have timestamps", () => {
     const timed = bytesOf("big", "S", 11, 99, "W", 1, 500, 77, "C", 11, 100);
     expect(tellTransactions(recordingOf(timed))).toEqual(["h ok: w 500 1"]);
   });
 
-  it("is refused with the byte that cannot be", () => {
+  it("is rejected if it is truncated or a commit record has the wrong ID", () => {
     expect(problemOf(log.subarray(0, 20))).toMatch(/^h: byte \d+: the file ends inside transaction 1/);
     const wrong = bytesOf("big", "S", 11, "W", 1, 500, 77, "C", 12);
     expect(problemOf(wrong)).toMatch(/transaction 1 has ID 11, but its commit record has ID 12/);

@@ -11,7 +11,7 @@ export function recordingOf(source: string | Uint8Array, name = "h"): Recording 
   return read.value;
 }
 
-/** `1 ok: w x 1, r y = 2`, transaction by transaction in the order of sessions. */
+/** Formats each transaction, ordered by session, such as `1 ok: w x 1, r y = 2`. */
 export function tellTransactions({ entries }: Recording): string[] {
   return toOperations(entries)
     .toSorted((a, b) => a.process - b.process || a.index - b.index)
@@ -20,7 +20,7 @@ export function tellTransactions({ entries }: Recording): string[] {
     });
 }
 
-/** Bytes of 8 for each number, and one for each letter. */
+/** Encodes each number as 8 bytes, each boolean as 1 byte and each string as UTF-8. */
 export function bytesOf(
   order: "little" | "big",
   ...parts: readonly (number | string | boolean)[]

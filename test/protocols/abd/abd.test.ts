@@ -38,7 +38,10 @@ run: { until: 6s }`;
 
 const seeds = Array.from({ length: isThorough ? 40 : 10 }, (_, index) => String(index + 1));
 
-/** Two reads after a write that has reached only n1: the first by way of n1, the second by way of nodes that lack it. */
+/**
+ * A new/old inversion: two reads follow a write that has reached only n1. The first read goes through n1, and the
+ * second through nodes that lack the write.
+ */
 const inversion = `
 network: { latency: 5ms, links: [{ from: n1, to: [n2, n3], latencyByMessage: { Update: 200ms, QueryReply: 200ms } }] }
 workload:
@@ -50,14 +53,14 @@ workload:
   overrides: { c1: { target: n1 }, c2: { target: n1 }, c3: { target: n2 } }
 run: { until: 1s }`;
 
-describe("an atomic register by majorities (Attiya, Bar-Noy & Dolev 1995)", () => {
-  it("stays linearizable under any faults, and its tags are sound", () => {
+describe("the ABD atomic register (Attiya, Bar-Noy & Dolev 1995)", () => {
+  it("remains linearizable with monotonic, unique tags under random faults", () => {
     for (const seed of seeds) expect(verdictOf(runOf({ rest: nemesis }, seed)), `seed ${seed}`).toBe(HELD);
     for (const seed of seeds.slice(0, 10))
       expect(verdictOf(runOf({ nodes: 5, rest: nemesis }, seed)), `seed ${seed}`).toBe(HELD);
   });
 
-  it("needs a read's second phase: without it a later read may return the older value (§1)", () => {
+  it("needs the write-back phase, or a later read can return an older value (§1)", () => {
     expect(verdictOf(runOf({ rest: inversion }))).toBe(HELD);
     const broken = runOf({ options: "{ bug: no-write-back }", rest: inversion });
     expect(verdictOf(broken)).toContain("linearizable invalid");
@@ -67,7 +70,7 @@ describe("an atomic register by majorities (Attiya, Bar-Noy & Dolev 1995)", () =
     expect(answers).toEqual([1, null]);
   });
 
-  it("answers with one of three nodes down, and not with two", () => {
+  it("is available with one of three nodes down, but not with two", () => {
     const write = (down: number): string => `
 workload: { clients: 1, target: n1, script: [{ at: 100ms, client: c1, write: [x, 1] }] }
 faults: [{ at: 0s, crash: [${["n2", "n3"].slice(0, down).join(", ")}] }]
@@ -77,7 +80,7 @@ run: { until: 5s }`;
     expect(outcomes(2)).toMatchObject({ ok: 0, info: 1, inFlight: 0 });
   });
 
-  it("refuses what is no operation of a register", () => {
+  it("rejects cas as unsupported", () => {
     const rest = `
 workload: { clients: 1, script: [{ at: 100ms, client: c1, cas: [x, 1, 2] }] }
 run: { until: 1s }`;
@@ -87,7 +90,7 @@ run: { until: 1s }`;
     });
   });
 
-  it("is found out when a minority is taken for a quorum", () => {
+  it("violates linearizability with the minority-quorum bug", () => {
     const options = "{ bug: minority-quorum }";
     const found = seeds.filter((seed) =>
       verdictOf(runOf({ options, rest: nemesis }, seed)).includes("linearizable invalid"),
@@ -95,7 +98,7 @@ run: { until: 1s }`;
     expect(found.length).toBeGreaterThan(0);
   });
 
-  it("is found out when a replica answers before its disk has the value", () => {
+  it("violates linearizability with the acknowledge-before-sync bug", () => {
     const rest = `
 network: { latency: 5ms }
 workload:

@@ -1,9 +1,10 @@
 import type { Operation } from "../../../src/history/index.ts";
 
 /**
- * Causal convergence (CCv) by its bad patterns, straight from Bouajjani, Enea, Guerraoui & Hamza, POPL 2017, for
- * histories in which every value is written once. Naive on purpose: the judge of the store, not the one that users get.
- * Undefined when none occurs.
+ * Returns the first bad pattern for causal convergence (CCv) in the history, or undefined if there is none (Bouajjani,
+ * Enea, Guerraoui & Hamza, POPL 2017). Requires that every value is written at most once.
+ *
+ * This is a deliberately naive test oracle, independent of the production checker.
  */
 export function badPatternOf(history: readonly Operation[]): string | undefined {
   const operations = history.filter(({ f, type }) => type === "ok" || (f === "write" && type !== "fail"));
@@ -48,7 +49,7 @@ export function badPatternOf(history: readonly Operation[]): string | undefined 
   return isCyclic(closure(places.length, [...edges, ...conflicts])) ? "CyclicCF" : undefined;
 }
 
-/** Row a holds b when there is a path from a to b. */
+/** A reachability matrix. Bit b of row a is set if there is a path from a to b. */
 type Relation = readonly Uint32Array[];
 
 function has(relation: Relation, from: number, to: number): boolean {

@@ -11,7 +11,9 @@ import {
 } from "../store-cluster.ts";
 import { homes, judge, seen, verdictOf, workload } from "./judge.ts";
 
-/** n1's writes reach n3 only 300 ms later, n2's at once: the reply overtakes the question. */
+/**
+ * Writes from n1 reach n3 with an extra 300 ms of delay and writes from n2 do not, so the reply overtakes the question.
+ */
 const overtaken: StoreSetup = {
   latency: "5ms",
   sync: "1ms",
@@ -33,7 +35,7 @@ const overtaken: StoreSetup = {
 };
 
 describe("dependencies", () => {
-  it("keep a write out of sight until what its author had seen is visible (Ladin et al.: ready updates)", () => {
+  it("hide a write until everything its author had seen is visible (Ladin et al.: ready updates)", () => {
     const run = runStore("causal", overtaken);
     expect(seen(run)).toEqual(["question", null, null, "reply", "question"]);
     expect(notesOf(run, "held").map(({ node, text }) => [run.nameOf(node), text])).toEqual([
@@ -43,7 +45,7 @@ describe("dependencies", () => {
     expect(judge(run)).toBeUndefined();
   });
 
-  it("are told in the inspector: what is held back, and what it waits for", () => {
+  it("appear in the inspector with each held write and the write it waits for", () => {
     const script = [
       { at: "100ms", client: "c1", write: ["x", "question"] },
       { at: "150ms", client: "c2", read: "x" },
@@ -61,7 +63,7 @@ describe("dependencies", () => {
     expect(rows).toContainEqual(['held y "reply"', "waits for write 1 of n1"]);
   });
 
-  it("are what does it: without them the reply is seen before the question", () => {
+  it("are necessary, or the reply is visible before the question", () => {
     const run = runStore("causal", {
       ...overtaken,
       options: { antiEntropyInterval: "2s", dependencies: false },
@@ -73,7 +75,7 @@ describe("dependencies", () => {
 });
 
 describe("conflicts", () => {
-  it("end alike everywhere: the greater Lamport stamp wins, whatever arrives last (COPS §3)", () => {
+  it("resolve to the greater Lamport timestamp on every replica, regardless of arrival order (COPS §3)", () => {
     const run = runStore("causal", {
       latency: "5ms",
       workload: {
@@ -91,7 +93,7 @@ describe("conflicts", () => {
 
   const lastToArrive = { options: { conflicts: "arrival" }, link: { loss: 0.1, duplicate: 0.2 } };
 
-  it("may end differently where the last to arrive wins", () => {
+  it("can diverge if the last write to arrive wins", () => {
     const script = [
       { at: "100ms", client: "c1", write: ["x", 1] },
       { at: "100ms", client: "c2", write: ["x", 2] },
@@ -107,7 +109,7 @@ describe("conflicts", () => {
     expect(verdictOf(run, "causal-memory")).toBe("valid");
   });
 
-  it("leave it a causal memory then, for clients that stay; those that move may meet both orders", () => {
+  it("resolved by arrival preserve causal memory for pinned clients, and causal consistency for clients that move", () => {
     const until = "1s";
     const staying = { ...workload, until, overrides: homes };
     const moving = { ...workload, until, target: "random", session: "token" };
@@ -120,7 +122,7 @@ describe("conflicts", () => {
   });
 
   it.each(["lww", "arrival"])(
-    "are not made by a retry: a copy taken elsewhere changes nothing (%s)",
+    "are not caused by a retry at another replica (%s)",
     (conflicts) => {
       const run = runStore("causal", {
         latency: "5ms",
@@ -147,7 +149,7 @@ describe("conflicts", () => {
     },
   );
 
-  it("are none between two writes of a client without a token that moves: both arrive", () => {
+  it("do not occur between two writes of a client that moves without a token", () => {
     const run = runStore("causal", {
       latency: "5ms",
       options: { conflicts: "arrival", antiEntropyInterval: "1s" },
@@ -168,7 +170,7 @@ describe("conflicts", () => {
     for (const held of contentsOf(run).values()) expect(held).toEqual({ x: 1, y: 2 });
   });
 
-  it("are not decided by comparing: a cas is refused, for good", () => {
+  it("cannot be resolved by cas, which is unsupported", () => {
     const script = [{ at: "100ms", client: "c1", cas: ["x", null, 1] }];
     const run = runStore("causal", { workload: { clients: 1, script } });
     expect(operationsOf(run)).toMatchObject([{ type: "fail", error: "unsupported" }]);
@@ -178,7 +180,7 @@ describe("conflicts", () => {
 describe("a crash", () => {
   const n1 = { clients: 2, target: "n1", timeout: "150ms" };
 
-  it("takes nothing back that was read: what is not durable is not shown", () => {
+  it("never loses a value that was read, because only durable writes are visible", () => {
     const run = runStore("causal", {
       latency: "5ms",
       sync: "50ms",
@@ -187,7 +189,7 @@ describe("a crash", () => {
         ...n1,
         script: [
           { at: "80ms", client: "c1", write: ["y", 1] },
-          { at: "100ms", client: "c1", write: ["x", 1] }, // goes with the second sync, 135 ms to 185 ms
+          { at: "100ms", client: "c1", write: ["x", 1] }, // Part of the second fsync, from 135 ms to 185 ms.
           { at: "150ms", client: "c2", read: "x" },
           { at: "190ms", client: "c2", read: "x" },
         ],
@@ -197,7 +199,7 @@ describe("a crash", () => {
     expect(operationsOf(run).map(({ type }) => type)).toEqual(["ok", "ok", "ok", "ok"]);
   });
 
-  it("lets no request be carried out twice: the replica finds on its disk what it took", () => {
+  it("does not cause a request to execute twice, because the replica recovers it from disk", () => {
     const run = runStore("causal", {
       latency: "5ms",
       sync: "1ms",
@@ -220,7 +222,7 @@ describe("a crash", () => {
 });
 
 describe("the invariants", () => {
-  it("find a number that was given twice, after a disk that kept nothing", () => {
+  it("detect a reused sequence number after the disk loses writes", () => {
     const run = runStore("causal", {
       latency: "5ms",
       sync: "1ms",
@@ -242,7 +244,7 @@ describe("the invariants", () => {
   });
 });
 
-describe("a session's token", () => {
+describe("a session token", () => {
   const moving = (session: string, patience = "100ms"): StoreSetup => ({
     latency: "5ms",
     options: { dependencyTimeout: patience, antiEntropyInterval: "50ms" },
@@ -259,7 +261,7 @@ describe("a session's token", () => {
     },
   });
 
-  it("makes a replica wait until it has what the session has seen (Ladin et al.: prev)", () => {
+  it("makes a replica wait until it has everything the session has seen (Ladin et al.: prev)", () => {
     const run = runStore("causal", moving("token"));
     expect(seen(run)).toEqual([1]);
     expect(notesOf(run, "session-waits").map(({ text }) => text)).toEqual([
@@ -267,11 +269,11 @@ describe("a session's token", () => {
     ]);
   });
 
-  it("is what does it: without it a client does not read its own write elsewhere", () => {
+  it("is necessary for a client to read its own write at another replica", () => {
     expect(seen(runStore("causal", moving("none")))).toEqual([null]);
   });
 
-  it("is handed out before a session's first write, which is then the same one wherever it is sent", () => {
+  it("is issued before the session's first write, so the write has the same identity at every replica", () => {
     const run = runStore("causal", {
       latency: "5ms",
       sync: "0",
@@ -281,7 +283,7 @@ describe("a session's token", () => {
     expect(write!.completeUs! - write!.invokeUs!).toBe(20 * MS);
   });
 
-  it("sends the client on to where its write was made, when that lasts too long", () => {
+  it("redirects the client to the replica that has its write after the dependency timeout", () => {
     const run = runStore("causal", moving("token", "20ms"));
     expect(seen(run)).toEqual([1]);
     const { invokeUs, completeUs } = operationsOf(run)[1]!;

@@ -4,7 +4,7 @@ import type { Cluster } from "../../../src/runtime/index.ts";
 import { operationsOf } from "../store-cluster.ts";
 import { badPatternOf } from "./bad-patterns.ts";
 
-/** Values are written once; many clients over few keys, so that much is concurrent. */
+/** Several clients on few keys, so that many operations are concurrent. Each value is written once. */
 export const workload = {
   clients: 4,
   thinkTime: "exponential(15ms)",
@@ -13,7 +13,7 @@ export const workload = {
   until: "3.5s",
 };
 
-/** Each client asks one replica, come what may. */
+/** Overrides that pin each client to one replica. */
 export const homes = {
   c1: { target: "n1" },
   c2: { target: "n2" },
@@ -21,7 +21,7 @@ export const homes = {
   c4: { target: "n3" },
 };
 
-/** What the reads returned, in order of invocation. */
+/** Returns the results of all reads, in invocation order. */
 export const seen = (cluster: Cluster): unknown[] =>
   operationsOf(cluster)
     .filter(({ f }) => f === "read")
@@ -33,7 +33,7 @@ export function verdictOf(cluster: Cluster, level: string): string {
   return checkLevels(operationsOf(cluster), model.value, [level]).results[level]!.verdict;
 }
 
-/** The bad pattern that the history shows; the checker that users get must say the same of it. */
+/** Returns the bad pattern in the history, if any, and asserts that the production checker agrees. */
 export function judge(cluster: Cluster): string | undefined {
   const pattern = badPatternOf(operationsOf(cluster));
   expect(verdictOf(cluster, "causal-convergence")).toBe(pattern === undefined ? "valid" : "invalid");

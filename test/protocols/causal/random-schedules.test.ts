@@ -18,7 +18,7 @@ function expectConverged(cluster: Cluster): void {
 }
 
 describe("random schedules", () => {
-  it("leave histories causally convergent while sessions carry tokens, wherever they ask", () => {
+  it("preserve causal convergence at any replica if sessions carry tokens", () => {
     fc.assert(
       fc.property(
         plans,
@@ -50,7 +50,7 @@ describe("random schedules", () => {
     );
   });
 
-  it("leave them so without tokens while each client asks one replica only", () => {
+  it("preserve causal convergence without tokens if each client uses one replica", () => {
     fc.assert(
       fc.property(plans, options, links, sync, seeds, (faults, chosen, link, disk, luck) => {
         const run = runStore(
@@ -74,7 +74,7 @@ describe("random schedules", () => {
     );
   });
 
-  it("find out a store that forgets dependencies, and clients that move without a token", () => {
+  it("expose a store that ignores dependencies, and clients that move without a token", () => {
     const moving = { ...workload, target: "random" };
     const patternsOf = (setup: StoreSetup): Set<string | undefined> =>
       new Set((isThorough ? [1, 2, 3, 4, 5] : [1, 2]).map((seed) => judge(runStore("causal", setup, seed))));

@@ -13,7 +13,7 @@ import {
   type StoreSetup,
 } from "../store-cluster.ts";
 
-/** n1 is the master; the chain is n2, n3, n4, n5. */
+/** n1 is the master, and the chain is n2, n3, n4, n5. */
 const exact: StoreSetup = { nodes: 5, latency: "5ms", sync: "2ms", untilUs: 2 * SECOND };
 const client = { clients: 2, timeout: "200ms", deadline: "600ms" };
 
@@ -54,17 +54,17 @@ describe("§2: the protocol", () => {
       }),
     );
 
-  it("a read is one question to the tail; a write passes every server's disk and every link", () => {
+  it("a read is one round trip to the tail, and a write passes through every disk and link", () => {
     expect(asking("n2", "n5", 5)).toEqual([5 + 4 * 2 + 3 * 5 + 5, 10]);
     expect(asking("n2", "n3", 3)).toEqual([5 + 2 * 2 + 5 + 5, 10]);
   });
 
-  it("any node passes a request on to where it belongs, the master, too", () => {
+  it("any node, including the master, forwards a request to the right server", () => {
     expect(asking("n4", "n3", 5)).toEqual([5 + 33, 15]);
     expect(asking("n1", "n1", 5)).toEqual([5 + 33, 15]);
   });
 
-  it("reads, writes and cas are carried out in the head's order, the same at every server", () => {
+  it("reads, writes and cas execute in the head's order on every server", () => {
     const cluster = runStore("chain", {
       ...exact,
       workload: {
@@ -83,7 +83,7 @@ describe("§2: the protocol", () => {
   });
 });
 
-describe("§3: a server fails", () => {
+describe("§3: server failure", () => {
   const workload = {
     ...client,
     overrides: { c1: { target: "n2", retry: false }, c2: { target: "n3" } },
@@ -97,18 +97,18 @@ describe("§3: a server fails", () => {
   const endings = (cluster: Cluster): unknown[] =>
     operationsOf(cluster).map(({ type, output }) => (type === "ok" ? output : type));
 
-  it("the head: its successor becomes head, and what was passed on is acknowledged", () => {
+  it("the successor of a failed head becomes the head, and forwarded writes are acknowledged", () => {
     const cluster = failing([crash(312, "n2")]);
     expect(chainOf(cluster)).toEqual(["n3", "n4", "n5"]);
     expect(endings(cluster)).toEqual([1, 1]);
   });
 
-  it("the head: what it had passed on to nobody may be lost, and was acknowledged to nobody", () => {
+  it("a write that a failed head did not forward can be lost, but is never acknowledged", () => {
     const cluster = failing([cut(300, "n2", "n3"), crash(320, "n2")]);
     expect(endings(cluster)).toEqual(["info", null]);
   });
 
-  it("the tail: its predecessor becomes tail and answers what it had sent", () => {
+  it("the predecessor of a failed tail becomes the tail and acknowledges the writes it had forwarded", () => {
     const cluster = runStore("chain", {
       ...exact,
       workload: { ...workload, timeout: "1s", deadline: "1s" },
@@ -117,12 +117,12 @@ describe("§3: a server fails", () => {
     expect(chainOf(cluster)).toEqual(["n2", "n3", "n4"]);
     expect(endings(cluster)).toEqual([1, 1]);
     const [write] = operationsOf(cluster);
-    // Taken out 300 ms after its last heartbeat came; disk and messages take the rest.
+    // The tail is removed 300 ms after its last heartbeat. Disk and network latency account for the rest.
     expect(write!.completeUs).toBeGreaterThan(600 * MS);
     expect(write!.completeUs).toBeLessThan(650 * MS);
   });
 
-  it("in the middle: its predecessor sends its successor what that lacks", () => {
+  it("the predecessor of a failed middle server resends missing updates to the successor", () => {
     const cluster = runStore("chain", {
       ...exact,
       workload: { ...workload, timeout: "1s", deadline: "1s" },
@@ -133,18 +133,18 @@ describe("§3: a server fails", () => {
     expect(contentsOf(cluster).get("n5")).toEqual({ x: 1 });
   });
 
-  it("one after the other, until a single server is head and tail", () => {
+  it("the chain survives successive failures until one server is both head and tail", () => {
     const cluster = failing([crash(400, "n2"), crash(500, "n4"), crash(600, "n5")]);
     expect(chainOf(cluster)).toEqual(["n3"]);
     expect(endings(cluster)).toEqual([1, 1]);
   });
 
-  it("the last one that has everything is waited for, not taken out", () => {
+  it("the last up-to-date server is never removed", () => {
     const cluster = failing([crash(400, "n2"), crash(500, "n4"), crash(600, "n5"), crash(700, "n3")]);
     expect(chainOf(cluster)).toEqual(["n3"]);
   });
 
-  it("and comes back: it joins behind the tail, and answers when it has caught up", () => {
+  it("a restarted server rejoins behind the tail and serves requests after catching up", () => {
     const cluster = failing([crash(250, "n2", 600)]);
     expect(chainOf(cluster)).toEqual(["n3", "n4", "n5", "n2"]);
     expect(notesOf(cluster, "failover").map(({ text }) => text)).toEqual([
@@ -153,14 +153,14 @@ describe("§3: a server fails", () => {
     ]);
   });
 
-  it("so shortly that nobody noticed: it goes on in its place", () => {
+  it("a server that restarts before the failure is detected keeps its position", () => {
     const cluster = failing([crash(400, "n3", 60)]);
     expect(chainOf(cluster)).toEqual(["n2", "n3", "n4", "n5"]);
     expect(endings(cluster)).toEqual([1, 1]);
   });
 });
 
-describe("a server that was only not heard", () => {
+describe("a partitioned server", () => {
   const workload = {
     ...client,
     overrides: { c1: { target: "n2" }, c2: { target: "n5" } },
@@ -173,7 +173,7 @@ describe("a server that was only not heard", () => {
   };
   const isolate: [number, Fault] = [500 * MS, { do: "isolate", nodes: ["n5"], forUs: 1_700 * MS }];
 
-  it("does not answer once its lease has ended, and is the tail again when it has caught up", () => {
+  it("stops serving when its lease expires, and becomes the tail again after catching up", () => {
     const cluster = runStore("chain", { ...exact, untilUs: 3 * SECOND, workload, faults: [isolate] });
     const found = operationsOf(cluster).map(({ type, output }) => (type === "ok" ? output : type));
     expect(found).toEqual([1, 2, "fail", 2]);
@@ -181,8 +181,9 @@ describe("a server that was only not heard", () => {
     expect(checkHistory(cluster).verdict).toBe("valid");
   });
 
-  it("gets no lease from an answer that was for it before it restarted", () => {
-    // The heartbeat of 400 ms is answered at 410 ms; which life counts the higher numbers is up to the seed.
+  it("does not get a lease from a heartbeat reply that was sent before its restart", () => {
+    // The reply to the heartbeat at 400 ms arrives at 410 ms. The seed determines which incarnation uses the higher
+    // sequence numbers.
     const restart = crash(402, "n5", 4);
     for (const seed of [1, 2, 3, 4, 5, 6]) {
       const faults = [restart, isolate];
@@ -192,7 +193,7 @@ describe("a server that was only not heard", () => {
     }
   });
 
-  it("without the master nobody holds a lease; when it is back the chain answers as before", () => {
+  it("has no lease while the master is down, and the chain resumes when the master restarts", () => {
     const cluster = runStore("chain", {
       ...exact,
       untilUs: 3 * SECOND,
@@ -204,7 +205,7 @@ describe("a server that was only not heard", () => {
     expect(chainOf(cluster)).toEqual(["n2", "n3", "n4", "n5"]);
   });
 
-  it("and the one behind it: both drop what only they have before they speak for the chain", () => {
+  it("and its successor both discard their divergent writes before serving again", () => {
     const writes = (who: string, ms: number, above: number, count = 6): object[] =>
       Array.from({ length: count }, (_, n) => ({
         at: `${ms + 3 * n}ms`,
@@ -221,7 +222,7 @@ describe("a server that was only not heard", () => {
         workload: {
           ...client,
           overrides: { c1: { target: "n2", retry: false }, c2: { target: "n5" } },
-          // More than one batch, so that what is shipped again does not reach to the end at once.
+          // Write more than one batch, so that a single retransmission does not reach the end of the log.
           script: [...writes("c1", 50, 1_000, 130), ...writes("c1", 510, 10), ...writes("c2", 850, 20)],
         },
         faults: [[500 * MS, { do: "partition", groups: apart, forUs: (ms - 500) * MS }]],

@@ -10,11 +10,11 @@ const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "
 const quiet = { nodes: 5, untilUs: 6 * SECOND, workload };
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
 const seed = fc.nat(1_000_000);
-/** A chain has nobody to hand over to. */
+/** Fault plans without admin commands, because a chain has no leadership to transfer. */
 const faults = plansWithTrueClocks.map((plan) => plan.filter(([, fault]) => fault.do !== "admin"));
 
 describe("random schedules", () => {
-  it("leave histories linearizable and the chain's invariants whole, and the copies agree in the end", () => {
+  it("preserve linearizability and the chain invariants, and the replicas converge", () => {
     fc.assert(
       fc.property(faults, sync, seed, (plan, disk, luck) => {
         const cluster = runStore("chain", { ...quiet, faults: plan, sync: disk }, luck);
@@ -27,7 +27,7 @@ describe("random schedules", () => {
     );
   });
 
-  it("reads anywhere are not linearizable, without any fault", () => {
+  it("violate linearizability without faults if any server can serve reads", () => {
     const anywhere = { ...workload, clients: 6, readTarget: "random", thinkTime: "exponential(10ms)", keys: 1 };
     for (const luck of [1, 2, 3]) {
       const cluster = runStore("chain", { ...quiet, workload: anywhere, options: { reads: "any" } }, luck);
@@ -36,7 +36,7 @@ describe("random schedules", () => {
     }
   });
 
-  it("give the same fingerprint again from any checkpoint", () => {
+  it("give the same fingerprint when resumed from any checkpoint", () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
     fc.assert(
       fc.property(faults, seed, where, (plan, luck, at) => {

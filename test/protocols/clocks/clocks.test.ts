@@ -29,7 +29,7 @@ const sumOf = (run: Run, field: "ordered" | "unordered" | "backwards"): number =
   run.cluster.nodes.reduce((sum, { state }) => sum + (state as ClocksState)[field], 0);
 
 describe("the clock condition (Lamport 1978)", () => {
-  it.each(["lamport", "vector", "hybrid"])("holds of %s clocks, however physical clocks run", (clock) => {
+  it.each(["lamport", "vector", "hybrid"])("holds for %s clocks under skew, drift and steps", (clock) => {
     for (const seed of seeds) {
       const run = runOf(clock, { clocks: skewed, faults: steps, seed, loss: 0.1 });
       expect(verdictOf(run, "clock-condition"), `seed ${seed}`).toBe("valid");
@@ -37,14 +37,14 @@ describe("the clock condition (Lamport 1978)", () => {
     }
   });
 
-  it("is broken by physical clocks that are apart by more than a message takes, and by one that is stepped", () => {
+  it("is violated by physical clocks whose skew exceeds the message delay, or that are stepped", () => {
     const apart = runOf("physical", { clocks: skewed });
     expect(verdictOf(apart, "clock-condition")).toBe("invalid");
     expect(sumOf(apart, "backwards")).toBeGreaterThan(100);
     expect(verdictOf(runOf("physical", { faults: steps }), "clock-condition")).toBe("invalid");
   });
 
-  it("holds of physical clocks that run true", () => {
+  it("holds for perfectly synchronized physical clocks", () => {
     const run = runOf("physical");
     expect(verdictOf(run, "clock-condition")).toBe("valid");
     expect(sumOf(run, "backwards")).toBe(0);
@@ -52,19 +52,19 @@ describe("the clock condition (Lamport 1978)", () => {
 });
 
 describe("concurrent events", () => {
-  it("are put in an order by Lamport's clocks, all of them", () => {
+  it("are always ordered by Lamport clocks", () => {
     const run = runOf("lamport");
     expect(sumOf(run, "ordered")).toBeGreaterThan(50);
     expect(sumOf(run, "unordered")).toBe(0);
   });
 
-  it("are recognized by vector clocks, all of them", () => {
+  it("are always detected by vector clocks", () => {
     const run = runOf("vector");
     expect(sumOf(run, "ordered")).toBe(0);
     expect(sumOf(run, "unordered")).toBe(sumOf(runOf("lamport"), "ordered"));
   });
 
-  it("are told in notes, as many as are counted", () => {
+  it("produce one annotation for each ordered pair", () => {
     const run = runOf("lamport");
     const notes = valuesOf(run.cluster.notes).filter(({ kind }) => kind === "ordered");
     expect(notes).toHaveLength(sumOf(run, "ordered"));
@@ -75,7 +75,7 @@ describe("concurrent events", () => {
 });
 
 describe("hybrid logical clocks (Kulkarni et al. 2014)", () => {
-  it("stay between their node's physical clock and the fastest one", () => {
+  it("stay between the node's physical clock and the fastest physical clock", () => {
     for (const seed of seeds) {
       const run = runOf("hybrid", { clocks: skewed, faults: steps, seed });
       expect(verdictOf(run, "hybrid-bound"), `seed ${seed}`).toBe("valid");

@@ -1,4 +1,4 @@
-/** The part of delta-crdts that tests use; the package has no types. */
+/** Types for the parts of delta-crdts that the tests use. The package has none. */
 declare module "delta-crdts" {
   export interface AddWinsSet {
     add(element: string): unknown;

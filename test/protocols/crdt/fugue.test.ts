@@ -11,7 +11,7 @@ import {
   type FugueText,
 } from "../../../src/protocols/crdt/fugue.ts";
 
-/** One writer: each of its insertions has a name of its own. */
+/** An editor of a replicated text. Each of its insertions gets a unique ID. */
 class Writer {
   text: FugueText;
   readonly #name: string;
@@ -37,7 +37,9 @@ class Writer {
     return deleted;
   }
 
-  /** Letter by letter, each one behind the one before, or each one in front of it. */
+  /**
+   * Types a word one letter at a time. Each letter goes after the previous one, or before it if `isBackward` is set.
+   */
   type(position: number, word: string, isBackward: boolean): this {
     Array.from(word).forEach((letter, index) =>
       isBackward ? this.insert(position, letter) : this.insert(position + index, letter),
@@ -55,7 +57,7 @@ const edits = fc.array(
 );
 
 describe("Fugue", () => {
-  it("edited by one writer is a plain string", () => {
+  it("behaves like a plain string with a single writer", () => {
     fc.assert(
       fc.property(edits, (made) => {
         const writer = new Writer("a");
@@ -74,7 +76,7 @@ describe("Fugue", () => {
     );
   });
 
-  it("does not interleave what several people type at one place at once, forward or backward (§2)", () => {
+  it("does not interleave concurrent forward or backward typing at the same position (§2)", () => {
     const words = fc.array(fc.tuple(fc.integer({ min: 1, max: 6 }), fc.boolean()), {
       minLength: 2,
       maxLength: 4,
@@ -98,12 +100,12 @@ describe("Fugue", () => {
     );
   });
 
-  it("puts words that were typed in one place at once in the order of replicas' numbers, also beyond ten", () => {
+  it("orders concurrent insertions at the same position numerically by replica ID", () => {
     const words = [2, 9, 10, 11, 100].map((node) => new Writer(String(node)).insert(0, `${node} `).text);
     expect(textOf(words.toReversed().reduce(mergeTexts))).toBe("2 9 10 11 100 ");
   });
 
-  it("keeps what is written inside of a passage that another one deletes", () => {
+  it("preserves text inserted into a concurrently deleted range", () => {
     const start = new Writer("s").insert(0, "one three");
     const editor = new Writer("e", start.text);
     expect(editor.delete(0, 9)).toBe("one three");
@@ -111,13 +113,13 @@ describe("Fugue", () => {
     expect(textOf(mergeTexts(editor.text, writer.text))).toBe("two ");
   });
 
-  it("takes a character beyond the first plane for one", () => {
+  it("treats a code point outside the Basic Multilingual Plane as one character", () => {
     const writer = new Writer("a").insert(0, "a😀b");
     expect(writer.delete(1, 1)).toBe("😀");
     expect(textOf(writer.text)).toBe("ab");
   });
 
-  it("walks a text that is as deep as it is long", () => {
+  it("traverses a tree 20,000 nodes deep without overflowing the stack", () => {
     const word = "x".repeat(20_000);
     const one = new Writer("a").insert(0, word).insert(0, "a");
     const other = new Writer("b").insert(0, word);

@@ -23,7 +23,7 @@ describe.each(names)("%s", (data) => {
     );
   });
 
-  it("is the same by merging contents and by delivering operations, after every step", () => {
+  it("has the same state after every step under state-based and operation-based replication", () => {
     fc.assert(
       fc.property(steps, (taken) => {
         for (let count = 1; count <= taken.length; count++) {
@@ -34,7 +34,7 @@ describe.each(names)("%s", (data) => {
     );
   });
 
-  it(`comes to the same in any ${type.isCausal ? "causal order" : "order"} of delivery (§2.3)`, () => {
+  it(`converges for any ${type.isCausal ? "causal order" : "order"} of delivery (§2.3)`, () => {
     fc.assert(
       fc.property(steps, luck, luck, (taken, one, other) => {
         const { operations, merged } = replicasAfter(data, taken);
@@ -45,7 +45,7 @@ describe.each(names)("%s", (data) => {
     );
   });
 
-  it("changes no content that it is given", () => {
+  it("does not mutate its inputs", () => {
     fc.assert(
       fc.property(steps, (taken) => {
         const { merged } = replicasAfter(data, taken);
@@ -60,7 +60,7 @@ describe.each(names)("%s", (data) => {
 });
 
 describe.each(["lww-register", "or-set", "text"] as const)("%s", (data) => {
-  it("takes an operation that is delivered twice for one", () => {
+  it("ignores duplicate delivery of an operation", () => {
     fc.assert(
       fc.property(stepsOf(data), luck, (taken, order) => {
         const type = DATA_TYPES[data];

@@ -6,7 +6,7 @@ function assignment(value: number, l: number, c = 0, node = 0): Assignment {
 }
 
 describe("LWW-register (specification 8)", () => {
-  it("keeps the assignment with the later stamp, whichever came first", () => {
+  it("keeps the assignment with the later timestamp, in either argument order", () => {
     const early = assignment(1, 10);
     const late = assignment(2, 20);
     expect(latestOf(early, late)).toBe(late);
@@ -15,7 +15,7 @@ describe("LWW-register (specification 8)", () => {
     expect(latestOf(null, null)).toBeNull();
   });
 
-  it("looks at the count before the node, and at the value last of all", () => {
+  it("breaks ties by counter, then by node, then by value", () => {
     expect(latestOf(assignment(1, 10, 1, 0), assignment(2, 10, 0, 9))).toMatchObject({ value: 1 });
     expect(latestOf(assignment(1, 10, 0, 1), assignment(2, 10, 0, 0))).toMatchObject({ value: 1 });
     expect(latestOf(assignment(1, 10, 0, 10), assignment(2, 10, 0, 9))).toMatchObject({ value: 1 });

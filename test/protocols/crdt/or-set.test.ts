@@ -23,18 +23,18 @@ describe("OR-set", () => {
     expect(elementsOf(applyToSet(added, removalOf(both, "a")))).toEqual(["a"]);
   });
 
-  it("does not bring back what was removed when the addition comes once more", () => {
+  it("does not resurrect a removed element when its addition is redelivered", () => {
     const removed = applyToSet(both, removalOf(both, "a"));
     expect(elementsOf(mergeOrSets(removed, both))).toEqual([]);
     expect(elementsOf(add(removed, "a", 0, 1))).toEqual([]);
   });
 
-  it("lets an element be added again after its removal", () => {
+  it("allows a removed element to be added again", () => {
     const removed = applyToSet(both, removalOf(both, "a"));
     expect(elementsOf(add(removed, "a", 0, 2))).toEqual(["a"]);
   });
 
-  it("keeps no trace of removed elements, and one tag a replica of the others (Bieniusa et al. 2012)", () => {
+  it("stores no tombstones and at most one tag per replica for each element (Bieniusa et al. 2012)", () => {
     let set = EMPTY_OR_SET;
     for (let count = 1; count <= 10; count++) set = add(set, "a", 0, count);
     set = add(set, "b", 1, 1);

@@ -7,22 +7,22 @@ import { DATA_TYPES, type DataName } from "../../../src/protocols/multi-leader/d
 import { Replicas, stepsOf, type Step } from "./replicas.ts";
 
 /**
- * Two libraries that were written from the same papers must make the same of the same history, at each replica after each
- * step. Ties are decided by the replicas' numbers, so there are more than ten of them. Set CRDT_HISTORIES for a longer
- * search; a failure prints its seed.
+ * Differential tests: libraries based on the same papers must give the same result for the same history, at each
+ * replica after each step. Replica IDs break ties, so there are more than ten replicas. Set CRDT_HISTORIES for a longer
+ * search. A failure prints its seed.
  */
 const NODES = 12;
 const numRuns = Number(process.env["CRDT_HISTORIES"] ?? 200);
 const timeout = 30_000 + 200 * numRuns;
 
-/** One replica of another library. */
+/** A replica implemented by a reference library. */
 interface Other {
   update(f: string, value: Value): void;
   hear(from: this): void;
   read(): Value;
 }
 
-it("text comes out as Loro's, which is Fugue, too", { timeout }, () => {
+it("the text CRDT matches Loro, which also implements Fugue", { timeout }, () => {
   const property = fc.property(stepsOf("text", NODES), (steps) => {
     const { ours, theirs } = readsAfter("text", steps, (node) => new LoroText(node));
     expect(ours).toEqual(theirs);
@@ -30,7 +30,7 @@ it("text comes out as Loro's, which is Fugue, too", { timeout }, () => {
   fc.assert(property, { numRuns });
 });
 
-it("the OR-set comes out as the add-wins set of delta-crdts", { timeout }, () => {
+it("the OR-set matches the add-wins set of delta-crdts", { timeout }, () => {
   const property = fc.property(stepsOf("or-set", NODES), (steps) => {
     const { ours, theirs } = readsAfter("or-set", steps, (node) => new DeltaSet(node));
     expect(ours).toEqual(theirs);
@@ -38,7 +38,7 @@ it("the OR-set comes out as the add-wins set of delta-crdts", { timeout }, () =>
   fc.assert(property, { numRuns });
 });
 
-/** After each step, what the replica holds that it may have changed. */
+/** Returns, for each step and both implementations, the value at the replica that the step may have changed. */
 function readsAfter(
   data: DataName,
   steps: readonly Step[],
@@ -57,7 +57,7 @@ function readsAfter(
   return reads;
 }
 
-/** Gives the replica that the step may have changed. */
+/** Applies a step and returns the index of the replica that it may have changed. */
 function takeStep(replicas: readonly Other[], step: Step): number {
   if (step.do === "update") {
     replicas[step.node]!.update(step.f, step.value);

@@ -4,7 +4,7 @@ import type { DataType } from "../../../src/protocols/multi-leader/data-type.ts"
 import { DATA_TYPES, type DataName } from "../../../src/protocols/multi-leader/data-types.ts";
 import { includes } from "../../../src/protocols/timestamps/vector.ts";
 
-/** A step of several replicas: an update at one, or one receives everything that another one has. */
+/** A step in a replicated history: a local update, or a full sync from one replica to another. */
 export type Step =
   | {
       readonly do: "update";
@@ -35,7 +35,7 @@ const updates: Readonly<Record<DataName, fc.Arbitrary<readonly [f: string, value
   ),
 };
 
-/** Few times, so that stamps tie. */
+/** Returns an arbitrary for lists of steps. It uses few distinct times, so that timestamps tie. */
 export function stepsOf(data: DataName, nodes = NODES): fc.Arbitrary<Step[]> {
   const node = fc.nat(nodes - 1);
   const update = fc
@@ -45,11 +45,11 @@ export function stepsOf(data: DataName, nodes = NODES): fc.Arbitrary<Step[]> {
   return fc.array(fc.oneof({ arbitrary: update, weight: 2 }, tell), { maxLength: 24 });
 }
 
-/** The same steps in both forms: by merging contents, and by delivering operations. */
+/** Applies the same steps with both state-based and operation-based replication. */
 export class Replicas {
   readonly merged: unknown[];
   readonly applied: unknown[];
-  /** All operations, in an order that causality allows. */
+  /** All operations, in a causal order. */
   readonly operations: Operation[] = [];
   readonly delivered: number[][];
   readonly #type: DataType;
@@ -96,7 +96,10 @@ export function replicasAfter(data: DataName, steps: readonly Step[]): Replicas 
   return replicas;
 }
 
-/** The content after all operations, in the order of `luck`; in a causal order where the type needs one. */
+/**
+ * Returns the state after delivering all operations in the order that `luck` selects. The order is causal if the type
+ * requires it.
+ */
 export function deliverAll(
   type: DataType,
   operations: readonly Operation[],

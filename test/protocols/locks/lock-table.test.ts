@@ -28,7 +28,7 @@ describe("a lock", () => {
     expect(holds(table, "x", 3, "exclusive")).toBe(true);
   });
 
-  it("wounds younger holders for an older one, and lets a younger one wait", () => {
+  it("wounds holders younger than the requester, and makes a younger requester wait", () => {
     const table = createLockTable();
     ask(table, 5, "shared");
     ask(table, 7, "shared");
@@ -36,14 +36,14 @@ describe("a lock", () => {
     expect(ask(table, 8, "exclusive")).toEqual({ granted: false, wounded: [] });
   });
 
-  it("is given to the oldest who waits, whoever came first", () => {
+  it("is granted to the oldest waiter, regardless of arrival order", () => {
     const table = createLockTable();
     ask(table, 1, "exclusive");
     for (const owner of [9, 4, 6]) ask(table, owner, "exclusive");
     expect(release(table, 1)).toEqual([{ owner: 4, key: "x" }]);
   });
 
-  it("is raised by its only holder", () => {
+  it("can be upgraded by its only holder", () => {
     const table = createLockTable();
     ask(table, 1, "shared");
     expect(ask(table, 1, "exclusive").granted).toBe(true);
@@ -51,7 +51,7 @@ describe("a lock", () => {
     expect(holds(table, "x", 1, "exclusive")).toBe(true);
   });
 
-  it("is not given past an older one that waits for it", () => {
+  it("is not granted ahead of an older waiter", () => {
     const table = createLockTable();
     ask(table, 1, "shared");
     ask(table, 2, "exclusive");
@@ -67,7 +67,7 @@ describe("wound-wait", () => {
     ends: fc.boolean(),
   });
 
-  it("never lets an older one wait for a younger one that could be wounded, and forgets whoever is gone", () => {
+  it("never makes an older owner wait for a younger one, and leaks no locks", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const table = createLockTable();

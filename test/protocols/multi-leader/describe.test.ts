@@ -6,7 +6,7 @@ import { runStore, stateOf } from "../store-cluster.ts";
 
 const names = (id: number): string => `n${id + 1}`;
 
-/** What is shown of n2 after these operations at n1. */
+/** Returns the description of n2 after these operations run at n1. */
 function shownOf(options: object, kind: string, ...forms: readonly object[]): NodeDescription {
   const script = forms.map((form, index) => ({ at: `${index + 1}00ms`, client: "c1", ...form }));
   const workload = { kind, clients: 1, overrides: { c1: { target: "n1" } }, script };
@@ -19,8 +19,8 @@ function rowsOf(...run: Parameters<typeof shownOf>): Record<string, string> {
   return Object.fromEntries(shownOf(...run).rows);
 }
 
-describe("a replica shows", () => {
-  it("a register's value, its stamp and whose it is", () => {
+describe("a replica's description shows", () => {
+  it("a register's value, timestamp and writer", () => {
     const physical = rowsOf({ clock: "physical" }, "key-value", { write: ["x", 7] });
     expect(physical).toMatchObject({ x: "7, stamped 105ms by n1", delivered: "n1 1" });
     expect(physical).not.toHaveProperty("physical clock");
@@ -28,14 +28,14 @@ describe("a replica shows", () => {
     expect(lamport).toMatchObject({ x: "8, stamped 2 by n1", "lamport clock": "3" });
   });
 
-  it("a set's elements, and a text in quotes", () => {
+  it("a set's elements, and text in quotes", () => {
     const set = rowsOf({ crdt: "or-set" }, "set", { add: ["x", "b"] }, { add: ["x", "a"] });
     expect(set).toMatchObject({ x: "a, b", "waiting for earlier updates": "0" });
     expect(rowsOf({ crdt: "or-set" }, "set", { remove: ["x", "b"] })).toMatchObject({ x: "no elements" });
     expect(rowsOf({ crdt: "text" }, "text", { insert: ["x", 0, "hi"] })).toMatchObject({ x: '"hi"' });
   });
 
-  it("a text beside it on the stage, as far as there is room", () => {
+  it("a truncated text for the topology view", () => {
     const briefOf = (text: string): string | undefined =>
       shownOf({ crdt: "text" }, "text", { insert: ["x", 0, text] }).brief;
     expect(briefOf("hi")).toBe('"hi"');
@@ -43,7 +43,7 @@ describe("a replica shows", () => {
     expect(shownOf({ crdt: "or-set" }, "set", { add: ["x", "b"] }).brief).toBeUndefined();
   });
 
-  it("how far contents have come when they are merged", () => {
+  it("version and acknowledgment progress under state-based replication", () => {
     const options = { crdt: "g-counter", replication: "state" };
     const rows = rowsOf(options, "counter", { add: ["x", 2] });
     expect(rows).toMatchObject({ x: "2", "own updates": "0", version: "1" });
@@ -51,7 +51,7 @@ describe("a replica shows", () => {
   });
 });
 
-describe("a message reads as", () => {
+describe("describeMessage", () => {
   it.each([
     [{ kind: "Updates", updates: [{ origin: 0, count: 3, key: "x" }] }, "n1's update 3, of x"],
     [{ kind: "Updates", updates: [{ origin: 0 }, { origin: 0 }, { origin: 2 }] }, "3 updates of n1, n3"],
@@ -69,7 +69,7 @@ describe("a message reads as", () => {
       "version 7: x, y",
     ],
     [{ kind: "ContentsReply", version: 7 }, "has version 7"],
-  ])("%j", (message, words) => {
+  ])("formats %j", (message, words) => {
     expect(multiLeader.describeMessage!(message as never, names, [0, 1, 2])).toBe(words);
   });
 });

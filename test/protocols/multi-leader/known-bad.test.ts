@@ -10,7 +10,7 @@ import { contentsOf, runStore } from "../store-cluster.ts";
 
 const luck = fc.array(fc.nat(100), { minLength: 1, maxLength: 24 });
 
-/** Merging in one's own order, or again, leads to other contents. */
+/** Returns whether a random search finds a merge that is not commutative or not idempotent. */
 function breaksMerge(data: DataName, type: DataType): boolean {
   const property = fc.property(stepsOf(data), (steps) => {
     const replicas = new Replicas(type);
@@ -24,7 +24,7 @@ function breaksMerge(data: DataName, type: DataType): boolean {
   return fc.check(property, { numRuns: 500, seed: 1 }).failed;
 }
 
-/** Delivering in another order leads to other contents. */
+/** Returns whether a random search finds two delivery orders that give different states. */
 function breaksDelivery(data: DataName, type: DataType): boolean {
   const property = fc.property(stepsOf(data), luck, luck, (steps, one, other) => {
     const replicas = new Replicas(type);
@@ -46,13 +46,13 @@ const mistakes: readonly (readonly [DataName, Bug, typeof breaksMerge])[] = [
 ];
 
 describe("known-bad variants", () => {
-  it.each(mistakes)("a %s with %s breaks a law that the right one keeps", (data, bug, breaks) => {
+  it.each(mistakes)("a %s with %s violates a law that the correct implementation satisfies", (data, bug, breaks) => {
     expect(breaks(data, dataTypeOf(data, bug))).toBe(true);
     expect(breaks(data, dataTypeOf(data, "none"))).toBe(false);
   });
 
   it.each(["state", "operation"])(
-    "replicas of a counter that sums agree by %s only where nothing is merged",
+    "a merge-by-sum counter with %s replication is correct only if it never merges states",
     (replication) => {
       const add = (client: string): object => ({ at: "100ms", client, add: ["x", 1] });
       const cluster = runStore("multi-leader", {
@@ -69,7 +69,7 @@ describe("known-bad variants", () => {
     },
   );
 
-  it("are refused for data types that cannot make them", () => {
+  it("are rejected for data types that they do not apply to", () => {
     const options = multiLeaderOptions.parse({ crdt: "text", bug: "merge-by-sum" });
     expect(multiLeaderProblems(options)).toMatchObject([
       { option: "bug", accepted: ["none", "no-causal-order"] },

@@ -22,8 +22,8 @@ function held(options: object, workload: object, more: object = {}): unknown[] {
   return Array.from(contentsOf(runStore("multi-leader", setup)).values());
 }
 
-describe.each(both)("replication by %s", (replication) => {
-  it("answers at once at every replica, also when it is cut off", () => {
+describe.each(both)("%s-based replication", (replication) => {
+  it("responds locally at every replica, even during a partition", () => {
     const cluster = runStore("multi-leader", {
       options: { replication },
       latency: "5ms",
@@ -55,7 +55,7 @@ describe.each(both)("replication by %s", (replication) => {
     expect(Array.from(contentsOf(cluster).values())).toEqual([{ x: 1 }, { x: 2 }, { x: 2 }]);
   });
 
-  it("brings updates of a replica that is down by way of the others", () => {
+  it("relays a crashed replica's updates through the other replicas", () => {
     const script = [{ at: "500ms", client: "c1", add: ["x", 1] }];
     const faults = [
       [100 * MS, { do: "cut", from: ["n1"], to: ["n3"] }],
@@ -65,7 +65,7 @@ describe.each(both)("replication by %s", (replication) => {
     expect(held({ crdt: "g-counter", replication }, workload, { faults })).toEqual([{ x: 1 }, { x: 1 }]);
   });
 
-  it("has after a crash what it had acknowledged, and goes on counting from there", () => {
+  it("recovers acknowledged updates after a crash and continues counting from them", () => {
     const script = [
       { at: "100ms", client: "c1", add: ["x", 1] },
       { at: "1s", client: "c1", add: ["x", 2] },
@@ -78,7 +78,7 @@ describe.each(both)("replication by %s", (replication) => {
     expect(held(options, { kind: "counter", script }, { faults })).toEqual([{ x: 3 }, { x: 3 }, { x: 3 }]);
   });
 
-  it("counts a request that is repeated at its replica once, also after a crash", () => {
+  it("deduplicates a request retried at the same replica, even after a crash", () => {
     const script = [{ at: "100ms", client: "c1", add: ["x", 1] }];
     const lost = [[100 * MS, { do: "cut", from: ["n1"], to: ["c1"], forUs: 900 * MS }]];
     const crash = [[500 * MS, { do: "crash", nodes: ["n1"], forUs: 100 * MS }]];
@@ -89,7 +89,7 @@ describe.each(both)("replication by %s", (replication) => {
     }
   });
 
-  it("does not let an update leave before it is on the disk", () => {
+  it("does not replicate an update before it is durable", () => {
     const script = [
       { at: "100ms", client: "c1", add: ["x", 1] },
       { at: "1s", client: "c1", add: ["x", 2] },
@@ -102,7 +102,7 @@ describe.each(both)("replication by %s", (replication) => {
 });
 
 describe("operations", () => {
-  it("are delivered after all that their origin had delivered (Birman, Schiper & Stephenson 1991)", () => {
+  it("are delivered after everything their origin had delivered (Birman, Schiper & Stephenson 1991)", () => {
     const script = [
       { at: "100ms", client: "c1", add: ["x", 1] },
       { at: "200ms", client: "c2", remove: ["x", 1] },
@@ -121,7 +121,7 @@ describe("operations", () => {
     expect(contentsOf(cluster).get("n3")).toEqual({ x: [] });
   });
 
-  it("come again by anti-entropy when all copies were lost", () => {
+  it("are resent by anti-entropy if all copies were lost", () => {
     const script = [{ at: "100ms", client: "c1", write: ["x", 1] }];
     const faults = [
       [50 * MS, { do: "packet-loss", from: ["n1"], to: ["all"], probability: 1, forUs: 200 * MS }],
@@ -133,7 +133,7 @@ describe("operations", () => {
     ]);
   });
 
-  it("of a request that was repeated elsewhere count once where the first had come to by then", () => {
+  it("are not duplicated by a retry at a replica that has already received the original", () => {
     const script = [{ at: "100ms", client: "c1", add: ["x", 1] }];
     const faults = [[100 * MS, { do: "cut", from: ["n1"], to: ["c1"] }]];
     const overrides = { c1: { target: "sticky", timeout: "200ms" } };
@@ -142,8 +142,8 @@ describe("operations", () => {
   });
 });
 
-describe("contents", () => {
-  it("are sent until they are acknowledged, and not again after that", () => {
+describe("state updates", () => {
+  it("are resent only until they are acknowledged", () => {
     const script = [{ at: "100ms", client: "c1", write: ["x", 1] }];
     const setup = {
       options: { replication: "state" },
@@ -162,10 +162,10 @@ describe("contents", () => {
   });
 });
 
-describe("contents after a crash", () => {
+describe("state after a crash", () => {
   const restart = [[500 * MS, { do: "crash", nodes: ["n1"], forUs: 100 * MS }]] as const;
 
-  it("have versions that go on from those that peers may have acknowledged", () => {
+  it("continues from the versions that peers may have acknowledged", () => {
     const writes = ["x", "y", "z"].map((key, index) => ({
       at: `${index + 1}00ms`,
       client: "c1",
@@ -184,7 +184,7 @@ describe("contents after a crash", () => {
     expect(cluster.arrivals).toEqual(before);
   });
 
-  it("get additions with tags that were not used before", () => {
+  it("does not reuse tags for new additions", () => {
     const script = [
       { at: "100ms", client: "c1", add: ["x", 1] },
       { at: "1s", client: "c1", add: ["x", 2] },
@@ -195,14 +195,14 @@ describe("contents after a crash", () => {
   });
 });
 
-describe("stamps", () => {
+describe("timestamps", () => {
   const skewed = [[50 * MS, { do: "clock-step", nodes: ["n1"], byUs: 1 * SECOND }]];
   const script = [
     { at: "100ms", client: "c1", write: ["x", 1] },
     { at: "500ms", client: "c2", write: ["x", 2] },
   ];
 
-  it("of a physical clock lose a later write to an earlier one of a fast clock, and a note says so", () => {
+  it("from a fast physical clock let an earlier write beat a later one, with an annotation", () => {
     const setup = { workload: { clients: 2, overrides: at, script }, faults: skewed as never };
     const cluster = runStore("multi-leader", { options: { clock: "physical" }, ...setup });
     expect(contentsOf(cluster).get("n2")).toEqual({ x: 1 });
@@ -211,7 +211,7 @@ describe("stamps", () => {
     ]);
   });
 
-  it.each(["lamport", "hybrid"])("of a %s clock do not, once word of the earlier one has come", (clock) => {
+  it.each(["lamport", "hybrid"])("from a %s clock let the later write win once its replica has seen the earlier one", (clock) => {
     const workload = { script };
     for (const replication of both)
       expect(held({ clock, replication }, workload, { faults: skewed })).toEqual([
@@ -221,7 +221,7 @@ describe("stamps", () => {
       ]);
   });
 
-  it.each(["lamport", "hybrid"])("of a %s clock go on after a crash where they were", (clock) => {
+  it.each(["lamport", "hybrid"])("from a %s clock remain monotonic after a crash", (clock) => {
     const writes = [...script, { at: "1s", client: "c1", write: ["x", 3] }];
     const faults = [...skewed, [600 * MS, { do: "crash", nodes: ["n1"], forUs: 100 * MS }]];
     for (const replication of both)
@@ -246,7 +246,7 @@ describe("maxSkew", () => {
       faults: faults as never,
     });
 
-  it.each(both)("sends writes from a replica whose clock is fast to another one, by %s", (replication) => {
+  it.each(both)("redirects writes away from a replica with a fast clock under %s-based replication", (replication) => {
     const cluster = run({ replication }, ahead(1 * SECOND));
     expect(notesOf(cluster, "clock-limit").map(({ node }) => node)).toEqual([0]);
     expect(operationsOf(cluster).map(({ type }) => type)).toEqual(["ok", "ok"]);
@@ -254,23 +254,23 @@ describe("maxSkew", () => {
     for (const contents of contentsOf(cluster).values()) expect(contents).toEqual({ x: 2 });
   });
 
-  it("lets a replica alone whose clock is within the limit, or slow", () => {
+  it("does not affect a replica whose clock is slow or within the limit", () => {
     for (const byUs of [100 * MS, -1 * SECOND])
       expect(notesOf(run({}, ahead(byUs)), "clock-limit")).toEqual([]);
   });
 
-  it("does not take the delay of messages for a lead", () => {
+  it("does not mistake message delay for clock skew", () => {
     expect(notesOf(run({ maxSkew: "1ms" }), "clock-limit")).toEqual([]);
   });
 
-  it("lets it write again when its clock has been set right", () => {
+  it("lets a replica accept writes again after its clock is corrected", () => {
     const right = [300 * MS, { do: "clock-step", nodes: ["n1"], byUs: -1 * SECOND }];
     const cluster = run({}, ahead(1 * SECOND), right);
     expect(notesOf(cluster, "clock-limit")).toHaveLength(2);
     expect(stateOf<MultiLeaderState>(cluster, "n1").count).toBe(1);
   });
 
-  it("is an error where no time of day is used", () => {
+  it("is rejected if the CRDT or clock does not use wall-clock time", () => {
     const problems = (options: object): readonly object[] =>
       multiLeaderProblems(multiLeaderOptions.parse({ maxSkew: "1s", ...options }));
     expect(problems({ clock: "hybrid" })).toEqual([]);
@@ -284,7 +284,7 @@ describe("maxSkew", () => {
   });
 });
 
-it("keeps a log of every update, by origin", () => {
+it("logs every update by origin", () => {
   const script = [
     { at: "100ms", client: "c2", write: ["x", 1] },
     { at: "200ms", client: "c2", write: ["x", 2] },

@@ -21,7 +21,10 @@ const choices = fc.record({
   gossipInterval: fc.constantFrom("20ms", "100ms"),
 });
 
-/** A register holds one value; and what takes away, repeated at another replica, may do so twice. */
+/**
+ * Types that never lose an update. A register holds only one value, and a decrement or deletion retried at another
+ * replica can apply twice.
+ */
 const neverLose = ["g-counter", "or-set"];
 
 function lostOf(cluster: Cluster, { kind }: Record<string, unknown>): number | null {
@@ -36,7 +39,7 @@ function lostOf(cluster: Cluster, { kind }: Record<string, unknown>): number | n
 }
 
 describe.each(stores)("%s", (data, workload) => {
-  it("converges under any schedule, once it is quiet, and nothing that was acknowledged is lost", () => {
+  it("converges after any fault schedule and loses no acknowledged update", () => {
     fc.assert(
       fc.property(plans, choices, fc.nat(1_000_000), (faults, chosen, seed) => {
         const options = { crdt: data, ...chosen };

@@ -46,7 +46,7 @@ const anything = nemesis("crash, pause, partition, isolate, cut, slow-link");
 
 const seeds = Array.from({ length: isThorough ? 30 : 5 }, (_, index) => String(index + 1));
 
-/** Two proposers, whose second phase is slower than a first phase: each outbids the other in between. */
+/** Dueling proposers. Phase 2 is slower than phase 1, so each proposer preempts the other before it completes. */
 const duel = `
 network: { latency: 5ms, latencyByMessage: { Accept: 30ms } }
 workload:
@@ -58,7 +58,7 @@ workload:
 run: { until: 5s }`;
 
 describe("Multi-Paxos (Lamport, Paxos Made Simple)", () => {
-  it("is safe and linearizable under any faults, with a distinguished proposer and without (§2.2, §3)", () => {
+  it("is safe and linearizable under random faults, with or without a distinguished proposer (§2.2, §3)", () => {
     for (const seed of seeds) {
       expect(failedChecks(runOf({ rest: anything }, seed)), `seed ${seed}`).toEqual([]);
       const anyone = runOf({ options: "{ proposers: any }", nodes: 3, rest: anything }, seed);
@@ -66,7 +66,7 @@ describe("Multi-Paxos (Lamport, Paxos Made Simple)", () => {
     }
   });
 
-  it("goes on with the vote of the highest ballot, whichever promise comes first (§2.2, P2c)", () => {
+  it("adopts the accepted value with the highest ballot, regardless of the order of promises (§2.2, P2c)", () => {
     const [state] = statesOf(runOf({ rest: "run: { until: 1ms }" }));
     const ballot = { round: 5, node: 0 };
     Object.assign(state!, { phase: "preparing", ballot });
@@ -81,7 +81,7 @@ describe("Multi-Paxos (Lamport, Paxos Made Simple)", () => {
     expect(state!.reported.get(1)!.ballot.round).toBe(4);
   });
 
-  it("chooses a distinguished proposer who answers again once trouble is over, and everybody learns (§2.4)", () => {
+  it("elects a distinguished proposer and resumes after faults end, and all nodes learn the log (§2.4)", () => {
     for (const seed of seeds.slice(0, 10)) {
       const rest = anything.replace("until: 4s }", "until: 6s }");
       const run = runOf({ rest }, seed);
@@ -95,7 +95,7 @@ describe("Multi-Paxos (Lamport, Paxos Made Simple)", () => {
     }
   });
 
-  it("needs a single phase for each command once a proposer is established (§3)", () => {
+  it("skips phase 1 once a proposer is established (§3)", () => {
     const rest = `
 workload: { clients: 1, thinkTime: 10ms, from: 1s, mix: { write: 1 } }
 run: { until: 5s }`;
@@ -106,13 +106,13 @@ run: { until: 5s }`;
     expect(statesOf(run)[0]!.log.length).toBeGreaterThan(100);
   });
 
-  it("makes no progress while two proposers outbid each other; random backoff ends it (§2.4)", () => {
+  it("livelocks with dueling proposers, and makes progress with random backoff (§2.4)", () => {
     const livelock = runOf({ options: "{ proposers: any, backoff: 0s }", rest: duel });
     expect(livelock.result().operations.ok).toBe(0);
     expect(notes(livelock, "prepare")).toBeGreaterThan(100);
     const ended = runOf({ options: '{ proposers: any, backoff: "exponential(50ms)" }', rest: duel });
     expect(ended.result().operations.ok).toBe(2);
-    // Nobody was answered, so there is nothing to judge.
+    // No operation completed, so there is nothing to check.
     expect(failedChecks(livelock)).toEqual(["linearizable inapplicable"]);
     expect(failedChecks(ended)).toEqual([]);
   });
@@ -121,7 +121,7 @@ run: { until: 5s }`;
     ["forget-promise", "crash, crash, isolate"],
     ["ignore-accepted", "isolate, partition, crash"],
     ["accept-anything", "pause, isolate, partition"],
-  ])("with the mistake %s is found out", (bug, kinds) => {
+  ])("violates an invariant with the bug %s", (bug, kinds) => {
     const options = `{ proposers: any, bug: ${bug} }`;
     const found = seeds.flatMap((seed) =>
       failedChecks(runOf({ options, nodes: 3, rest: nemesis(kinds) }, seed)),

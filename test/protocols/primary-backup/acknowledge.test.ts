@@ -10,7 +10,7 @@ cluster: { nodes: 3, program: primary-backup, options: { mode: semi-sync } }
 workload: { clients: 1, script: [{ at: 10ms, client: c1, write: [x, 1] }] }
 run: { until: 1s }`;
 
-it("leaves entries of an earlier epoch alone, however many disks have them (Raft's Figure 8)", () => {
+it("does not acknowledge entries from an earlier epoch by counting replicas (Raft, Figure 8)", () => {
   const { cluster } = createRun(open(text), {});
   cluster.run(Infinity);
   const state = cluster.nodes[0]!.state as PrimaryBackupState;

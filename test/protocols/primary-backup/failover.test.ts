@@ -29,20 +29,20 @@ function crashAt(ms: number, node: string, forMs?: number): [number, Fault] {
 }
 
 describe("failover", () => {
-  it("the next backup in order takes over when it has heard no primary for the timeout", () => {
+  it("the next backup in order takes over when the primary is silent for the timeout", () => {
     const cluster = runStore("primary-backup", { ...exact, workload, faults: [crashAt(401, "n1")] });
-    // The last heartbeat left at 400 ms; a promise takes 11 ms, the candidate's own disk 1 ms.
+    // The last heartbeat was sent at 400 ms. A promise takes 11 ms, and the candidate's own fsync takes 1 ms.
     expect(failoversOf(cluster)).toEqual(["717 ms: n2 takes over in epoch 2"]);
     expect(operationsOf(cluster)[1]!.output).toBe(1);
   });
 
-  it("without fencing it asks nobody", () => {
+  it("without fencing, a backup takes over without collecting promises", () => {
     const options = { fencing: false };
     const cluster = runStore("primary-backup", { ...exact, options, workload, faults: [crashAt(401, "n1")] });
     expect(failoversOf(cluster)).toEqual(["706 ms: n2 takes over in epoch 2"]);
   });
 
-  it("a backup whose log lacks an entry is refused, and the one that has it takes over", () => {
+  it("a backup whose log lacks an entry is rejected, and the one that has it takes over", () => {
     const cut: [number, Fault] = [180 * MS, { do: "cut", from: ["n1"], to: ["n2"] }];
     const cluster = runStore("primary-backup", { ...exact, workload, faults: [cut, crashAt(230, "n1")] });
     expect(notesOf(cluster, "refused").length).toBeGreaterThan(0);
@@ -51,7 +51,7 @@ describe("failover", () => {
     expect(operationsOf(cluster)[1]!.output).toBe(1);
   });
 
-  it("by hand: nobody takes over until an operator asks", () => {
+  it("manual: no backup takes over until an operator promotes it", () => {
     const options = { failover: "manual" };
     const promote: [number, Fault] = [SECOND, { do: "admin", nodes: ["n3"], request: "promote", target: [] }];
     const setup = { ...exact, options, workload, faults: [crashAt(401, "n1")] };
@@ -86,7 +86,7 @@ describe("failover", () => {
   );
 
   it.each([["n2"], ["n2", "n3"]].map((nodes) => [nodes]))(
-    "by hand: has a primary after the promotion of %j under load",
+    "manual: exactly one primary remains after promoting %j under load",
     (nodes) => {
       const faults: [number, Fault][] = [[SECOND, { do: "admin", nodes, request: "promote", target: [] }]];
       const load = { clients: 2, rate: "100/s", mix: { write: 1 }, until: "2s" };
@@ -110,7 +110,7 @@ describe("failover", () => {
     },
   );
 
-  it("by hand: of two backups that are promoted together, the one with the later epoch takes over", () => {
+  it("manual: if two backups are promoted concurrently, the one with the later epoch takes over", () => {
     const promote: [number, Fault] = [
       SECOND,
       { do: "admin", nodes: ["n2", "n3"], request: "promote", target: [] },
@@ -124,7 +124,7 @@ describe("failover", () => {
     expect(failoversOf(runStore("primary-backup", setup))).toEqual(["1012 ms: n3 takes over in epoch 3"]);
   });
 
-  it("by hand: a promoted backup that is refused does not block the promotion of another", () => {
+  it("manual: a rejected promotion does not block the promotion of another backup", () => {
     const promote = (ms: number, node: string): [number, Fault] => [
       ms * MS,
       { do: "admin", nodes: [node], request: "promote", target: [] },
@@ -140,7 +140,7 @@ describe("failover", () => {
     expect(failoversOf(cluster)).toEqual(["1212 ms: n2 takes over in epoch 2"]);
   });
 
-  it("by hand: a primary that restarts and hears no other leads again, in a new epoch", () => {
+  it("manual: a restarted primary that sees no other primary resumes in a new epoch", () => {
     const options = { failover: "manual" };
     const cluster = runStore("primary-backup", {
       ...exact,
@@ -153,7 +153,7 @@ describe("failover", () => {
     ]);
   });
 
-  it("by hand: such a primary goes on asking where its first question was lost", () => {
+  it("manual: a restarted primary retries its takeover if the first request is lost", () => {
     const options = { failover: "manual" };
     const groups = [["n1"], ["rest"]];
     const cut: [number, Fault] = [430 * MS, { do: "partition", groups, forUs: 1200 * MS }];
@@ -168,7 +168,7 @@ describe("failover", () => {
     expect(stateOf(cluster, "n1")).toMatchObject({ role: "primary" } satisfies Partial<PrimaryBackupState>);
   });
 
-  it("two of five copies cannot take over from a primary that they do not hear", () => {
+  it("a partitioned minority of two out of five cannot take over", () => {
     const groups = [["n4", "n5"], ["rest"]];
     const cut: [number, Fault] = [300 * MS, { do: "partition", groups }];
     const cluster = runStore("primary-backup", { ...exact, nodes: 5, workload, faults: [cut] });
@@ -177,7 +177,7 @@ describe("failover", () => {
 });
 
 describe("fencing", () => {
-  /** n1 and n2 do not hear each other; n3 hears both. */
+  /** A partial partition: n1 and n2 cannot reach each other, but both can reach n3. */
   const apart: [number, Fault][] = [
     [300 * MS, { do: "cut", from: ["n1"], to: ["n2"], forUs: 900 * MS }],
     [300 * MS, { do: "cut", from: ["n2"], to: ["n1"], forUs: 900 * MS }],
@@ -196,21 +196,21 @@ describe("fencing", () => {
   const endings = (options: object): Cluster =>
     runStore("primary-backup", { ...exact, options, workload: rivals, faults: apart });
 
-  it("who has promised refuses the old primary, which steps down and acknowledges nothing", () => {
+  it("a backup that has promised a later epoch rejects the old primary, which steps down without acknowledging", () => {
     const cluster = endings({});
     expect(notesOf(cluster, "step-down")).toHaveLength(1);
     expect(operationsOf(cluster).map(({ type }) => type)).toEqual(["ok", "info", "ok"]);
     expect(checkHistory(cluster).verdict).toBe("valid");
   });
 
-  it("without it both acknowledge, and on healing the earlier epoch's tail is cut off", () => {
+  it("when disabled, both primaries acknowledge writes, and the earlier epoch's tail is truncated after healing", () => {
     const cluster = endings({ fencing: false });
     expect(operationsOf(cluster).map(({ type }) => type)).toEqual(["ok", "ok", "ok"]);
     expect(checkHistory(cluster).verdict).toBe("invalid");
     expect(Array.from(contentsOf(cluster).values())).toEqual([{ x: 2 }, { x: 2 }, { x: 2 }]);
   });
 
-  it("an asynchronous primary is stopped only when it hears of the later epoch", () => {
+  it("an asynchronous primary stops only when it learns of the later epoch", () => {
     const cluster = runStore("primary-backup", {
       ...exact,
       options: { mode: "async" },
@@ -222,7 +222,7 @@ describe("fencing", () => {
     expect(notesOf(cluster, "truncate").some(({ text }) => /acknowledged/.test(text))).toBe(true);
   });
 
-  it("a client's token carries the epoch to an old primary that nobody else reaches", () => {
+  it("a client's session token carries the new epoch to an isolated old primary", () => {
     const cluster = runStore("primary-backup", {
       ...exact,
       options: { mode: "async" },
@@ -248,7 +248,7 @@ describe("fencing", () => {
   });
 });
 
-describe("modes that promise less", () => {
+describe("weaker modes", () => {
   const overrides = { c1: { target: "n1", retry: false }, c3: { readTarget: "n3" } };
   const busy = { clients: 3, thinkTime: "exponential(20ms)", keys: 1, timeout: "100ms", overrides };
   const cutOff: [number, Fault] = [500 * MS, { do: "isolate", nodes: ["leader"], forUs: 800 * MS }];
@@ -261,7 +261,7 @@ describe("modes that promise less", () => {
     return count;
   };
 
-  it("are not linearizable when the primary is cut off, and the others are", () => {
+  it("are not linearizable when the primary is isolated, unlike sync and semi-sync", () => {
     expect(invalid({ mode: "async" })).toBeGreaterThan(1);
     expect(invalid({ mode: "semi-sync", unreachable: "skip" })).toBeGreaterThan(0);
     expect(invalid({ mode: "semi-sync", fencing: false })).toBeGreaterThan(1);

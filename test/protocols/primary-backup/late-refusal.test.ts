@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
 import { openText } from "../../experiments/model-check/open-text.ts";
 
-// n1 leads epoch 1, crashes, and leads epoch 4. n2 refuses what n1 sent in epoch 1 only then, and in the name of epoch 4.
+// n1 leads epoch 1, crashes, and then leads epoch 4. Only then does n2 reject what n1 sent in epoch 1, so the rejection
+// carries epoch 4.
 const text = `lightcone: 2
 title: t
 cluster: { nodes: 3, program: primary-backup, options: { mode: semi-sync } }
@@ -19,13 +20,13 @@ faults:
   - { at: 10ms, deliver: [n1, n2], type: Append }
 run: { until: 20ms, scheduling: manual }`;
 
-it("does not take the refusal of an earlier epoch's entries for one of its own", () => {
+it("does not mistake the rejection of an earlier epoch's entries for a rejection in the current epoch", () => {
   const run = createRun(openText(text), {});
   run.advance({});
   const { checks, missedFaults } = run.result();
   expect(missedFaults).toEqual([]);
   expect(checks.filter(({ verdict }) => verdict === "invalid")).toEqual([]);
-  // The empty entry of epoch 4 has come to n2.
+  // The no-op entry of epoch 4 has reached n2.
   const { log } = run.cluster.nodes[1]!.state as { log: { entries: { length: number } } };
   expect(log.entries.length).toBe(1);
 });

@@ -10,7 +10,7 @@ import {
   type StoreSetup,
 } from "../store-cluster.ts";
 
-/** One write after all have settled; links take 5 ms, disks 2 ms, and n3's disk is stalled when the test says so. */
+/** One write after the cluster has settled. Network latency is 5 ms and fsync latency is 2 ms. */
 const oneWrite: StoreSetup = {
   latency: "5ms",
   sync: "2ms",
@@ -33,30 +33,30 @@ function latencyMs(options: object, faults: StoreSetup["faults"] = []): number |
 const stall: [number, Fault] = [500 * MS, { do: "disk-stall", nodes: ["n3"], forUs: 100 * MS }];
 const crash: [number, Fault] = [100 * MS, { do: "crash", nodes: ["n3"] }];
 
-describe("when a primary answers (Alsberg & Day 1976)", () => {
-  it("async: when its own disk has the write", () => {
+describe("write acknowledgment (Alsberg & Day 1976)", () => {
+  it("async: waits only for the primary's disk", () => {
     expect(latencyMs({ mode: "async" })).toBe(5 + 2 + 5);
     expect(latencyMs({ mode: "async" }, [stall])).toBe(12);
   });
 
-  it("semi-sync: when as many backups' disks have it as were asked for", () => {
+  it("semi-sync: waits until `acks` backups have the write on disk", () => {
     expect(latencyMs({ mode: "semi-sync", acks: 0 })).toBe(12);
     expect(latencyMs({ mode: "semi-sync", acks: 1 })).toBe(5 + 5 + 2 + 5 + 5);
     expect(latencyMs({ mode: "semi-sync", acks: 1 }, [stall])).toBe(22);
     expect(latencyMs({ mode: "semi-sync", acks: 2 }, [stall])).toBeGreaterThan(100);
   });
 
-  it("semi-sync: with the primary a majority unless told otherwise", () => {
+  it("semi-sync: waits for a majority, including the primary, by default", () => {
     expect(latencyMs({}, [stall])).toBe(22);
   });
 
-  it("sync: when all have it, so a backup that is down blocks every write", () => {
+  it("sync: waits for all backups, so a crashed backup blocks every write", () => {
     expect(latencyMs({ mode: "sync" })).toBe(22);
     expect(latencyMs({ mode: "sync" }, [stall])).toBeGreaterThan(100);
     expect(latencyMs({ mode: "sync" }, [crash])).toBeUndefined();
   });
 
-  it("a silent backup drops out where the options let it, and is waited for again when it is back", () => {
+  it("skips an unreachable backup if configured, and waits for it again after it recovers", () => {
     const options = { mode: "sync", unreachable: "skip" };
     expect(latencyMs(options, [crash])).toBe(22);
     const cluster = runStore("primary-backup", {
@@ -71,7 +71,7 @@ describe("when a primary answers (Alsberg & Day 1976)", () => {
     expect(contentsOf(cluster).get("n3")).toEqual({ x: 1 });
   });
 
-  it("a backup that missed entries catches up, from the place where the logs agree", () => {
+  it("a backup that missed entries catches up from the last matching index", () => {
     const cluster = runStore("primary-backup", {
       ...oneWrite,
       options: { mode: "async" },
@@ -97,7 +97,7 @@ describe("reads", () => {
     return operationsOf(runStore("primary-backup", setup))[1]!.output;
   };
 
-  it("at the primary wait until a majority has obeyed it once more; without fencing they do not", () => {
+  it("at the primary wait for a majority to confirm its epoch, unless fencing is disabled", () => {
     const times = [true, false].map((fencing) => {
       const setup = { ...oneWrite, options: { fencing }, workload: { ...oneWrite.workload, script } };
       const { invokeUs, completeUs } = operationsOf(runStore("primary-backup", setup))[1]!;
@@ -106,12 +106,12 @@ describe("reads", () => {
     expect(times).toEqual([20, 10]);
   });
 
-  it("at a backup are what it has: old, when it missed a write", () => {
+  it("at a backup are stale if it missed a write", () => {
     expect(read({ reads: "any" }, { readTarget: "n3" })).toBe(null);
     expect(read({ reads: "primary" }, { readTarget: "n3" })).toBe(1);
   });
 
-  it("at a backup that lacks what the session's token has seen are sent on to the primary", () => {
+  it("at a backup that is behind the session token are redirected to the primary", () => {
     expect(read({ reads: "any" }, { readTarget: "n3", session: "token" })).toBe(1);
   });
 });

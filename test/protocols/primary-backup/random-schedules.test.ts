@@ -18,19 +18,19 @@ const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "
 const quiet = { nodes: 5, untilUs: 6 * SECOND, workload };
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
 const seed = fc.nat(1_000_000);
-/** Plans ask Raft's leader to hand over; here an operator promotes somebody. */
+/** Fault plans in which Raft's leadership transfers are replaced by promotions. */
 const faults = plans.map((plan) => plan.map(([at, fault]): [number, Fault] => [at, promoting(fault)]));
 
 function promoting(fault: Fault): Fault {
   return fault.do === "admin" ? { ...fault, nodes: fault.target, request: "promote", target: [] } : fault;
 }
 
-/** The options that promise linearizability. */
+/** Options that guarantee linearizability. */
 const safe = fc.record({
   mode: fc.constantFrom("sync", "semi-sync"),
   failover: fc.constantFrom("automatic", "automatic", "manual"),
 });
-/** And all others. */
+/** Any options, including unsafe ones. */
 const any = fc.record({
   mode: fc.constantFrom("sync", "semi-sync", "async"),
   failover: fc.constantFrom("automatic", "manual"),
@@ -45,7 +45,7 @@ function expectConverged(cluster: Cluster): void {
 }
 
 describe("random schedules", () => {
-  it("leave histories linearizable where fencing and a majority's acknowledgements promise it", () => {
+  it("preserve linearizability with fencing and majority acknowledgment", () => {
     fc.assert(
       fc.property(faults, safe, sync, seed, (plan, options, disk, luck) => {
         const cluster = runStore("primary-backup", { ...quiet, faults: plan, options, sync: disk }, luck);
@@ -59,7 +59,7 @@ describe("random schedules", () => {
     );
   });
 
-  it("break no invariant in any mode, and copies agree when all is healed and somebody leads", () => {
+  it("violate no invariant in any mode, and replicas converge with automatic failover", () => {
     fc.assert(
       fc.property(faults, any, seed, (plan, options, luck) => {
         const cluster = runStore("primary-backup", { ...quiet, faults: plan, options }, luck);
@@ -70,7 +70,7 @@ describe("random schedules", () => {
     );
   });
 
-  it("give the same fingerprint again from any checkpoint", () => {
+  it("give the same fingerprint when resumed from any checkpoint", () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
     fc.assert(
       fc.property(faults, any, seed, where, (plan, options, luck, at) => {

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { createRun, parseScenario, type CheckResult } from "../../../src/scenario/index.ts";
 
-/** What the check says of twenty keys on five nodes, one of which was away for the second ten. */
+/**
+ * Returns the result of the convergence check for 20 keys on five nodes. One node is isolated while the last 10 keys
+ * are written.
+ */
 function convergence(options: object): CheckResult {
   const script = Array.from({ length: 20 }, (_, at) => ({
     at: `${100 + 50 * at}ms`,
@@ -24,8 +27,8 @@ function convergence(options: object): CheckResult {
   return run.result().checks[0]!;
 }
 
-describe("what a node holds", () => {
-  it("is compared among a key's homes only", () => {
+describe("the convergence check", () => {
+  it("compares only the home replicas of each key", () => {
     expect(convergence({ antiEntropyInterval: "100ms" })).toMatchObject({
       verdict: "valid",
       why: "n1, n2, n3, n4, n5 agree on 20 keys",
@@ -35,7 +38,7 @@ describe("what a node holds", () => {
     expect(found.why).toMatch(/^k1\d is 1\d at n\d and nothing at n3|^k1\d is nothing at n3 and 1\d at n\d/);
   });
 
-  it("leaves out nodes that only coordinate, unless they keep a hint", () => {
+  it("ignores nodes that only coordinate, unless they store a hint", () => {
     const first = { placement: "first", n: 2 };
     expect(convergence({ ...first, n: 2 }).why).toBe("n1, n2 agree on 20 keys");
     const hinted = convergence({ ...first, n: 3, sloppy: true, hintedHandoff: true });

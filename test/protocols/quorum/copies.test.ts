@@ -13,9 +13,11 @@ import { tries } from "../../thorough.ts";
 const REPLICAS = 3;
 
 /**
- * A random history of one key: replicas that write over what a client had read before, and that send their copies to
- * each other in any order. Beside each copy stands what theory says: the set of all writes that it has heard of, and for
- * each write those that its client had seen.
+ * The state after a random history of one key. Replicas write over what a client has read and exchange their copies in
+ * any order.
+ *
+ * `heard` and `past` are the reference model: the writes that each replica knows of and, for each write, the writes
+ * that its client had seen.
  */
 interface World {
   readonly copies: (Copy | undefined)[];
@@ -51,7 +53,7 @@ function play(moves: readonly Move[], keepSiblings: boolean): World {
   moves.forEach(({ write, at, other, blind, skew }, value) => {
     const { copies, heard, past } = world;
     if (write) {
-      // The client read at `other` before, and that answer may be all that it knows.
+      // The client first read from `other`, and that result is its only causal context.
       const read = blind ? undefined : copies[other];
       const held = copies[at];
       const times = [read, held].flatMap((copy) => copy?.versions.map(({ time }) => time) ?? []);
@@ -68,7 +70,7 @@ function play(moves: readonly Move[], keepSiblings: boolean): World {
   return world;
 }
 
-/** The writes heard of that no other one heard of had seen. */
+/** Returns the writes known at a replica that no other known write supersedes. */
 function maximal({ heard, past }: World, at: number): number[] {
   const all = Array.from(heard[at]!);
   return all.filter((value) => !all.some((other) => past.get(other)!.has(value))).sort((a, b) => a - b);
@@ -78,7 +80,7 @@ const valuesOf = (copy: Copy | undefined): number[] =>
   (copy?.versions ?? []).map(({ value }) => value as number).sort((a, b) => a - b);
 
 describe("dotted version vectors (Preguiça et al. 2010)", () => {
-  it("keep exactly the writes that no other had seen", () => {
+  it("keep exactly the writes that no other write supersedes", () => {
     fc.assert(
       fc.property(steps, (moves) => {
         const world = play(moves, true);
@@ -88,7 +90,7 @@ describe("dotted version vectors (Preguiça et al. 2010)", () => {
     );
   });
 
-  it("tell two writes through one coordinator apart, where a plain version vector takes the second for the newer", () => {
+  it("distinguish concurrent writes through one coordinator, unlike plain version vectors", () => {
     const first = dottedCopy(undefined, [], { value: 1, time: 1, coordinator: 0 }, true);
     const second = dottedCopy(first, [], { value: 2, time: 2, coordinator: 0 }, true);
     expect(valuesOf(second)).toEqual([1, 2]);
@@ -103,7 +105,7 @@ for (const [what, keepSiblings] of [
   ["the last write", false],
 ] as const) {
   describe(`copies that keep ${what}`, () => {
-    it("come out the same in whatever order copies meet", () => {
+    it("merge to the same result in any order", () => {
       fc.assert(
         fc.property(steps, (moves) => {
           const [a, b, c] = play(moves, keepSiblings).copies;
@@ -122,7 +124,7 @@ for (const [what, keepSiblings] of [
 }
 
 describe("timestamps", () => {
-  it("let the later write win, and the coordinator decide a tie", () => {
+  it("let the later write win, with ties broken by coordinator ID", () => {
     const early = stampedCopy({ value: "early" }, 1, 2);
     const late = stampedCopy({ value: "late" }, 2, 0);
     const tied = stampedCopy({ value: "tied" }, 2, 1);

@@ -13,7 +13,7 @@ import {
   type StoreSetup,
 } from "../store-cluster.ts";
 
-/** One latency, disks that take no time: all moments can be worked out by hand. */
+/** Runs with constant latency and instant fsync, so that all times can be computed by hand. */
 function runOf(setup: StoreSetup): Cluster {
   const { options, ...rest } = setup;
   return runStore("quorum", {
@@ -48,20 +48,20 @@ describe("read repair (§5)", () => {
   };
   const faults: StoreSetup["faults"] = [[50 * MS, { do: "crash", nodes: ["n3"], forUs: 200 * MS }]];
 
-  it("brings a replica that was down up to date when somebody reads", () => {
+  it("updates a replica that was down when a client reads the key", () => {
     const cluster = runOf({ workload, faults });
     expect(held(cluster)).toEqual({ n1: 1, n2: 1, n3: 1 });
     expect(notesOf(cluster, "read-repair").map(({ text }) => text)).toEqual(["x: n3 was stale"]);
   });
 
-  it("can be switched off", () => {
+  it("can be disabled", () => {
     const cluster = runOf({ workload, faults, options: { readRepair: false } });
     expect(held(cluster)).toEqual({ n1: 1, n2: 1, n3: undefined });
   });
 });
 
 describe("sloppy quorums and hinted handoff (§4.6)", () => {
-  /** n2 and n3 are cut off with nobody. */
+  /** Partitions n2 and n3 from the other nodes and the client. */
   const cutOff: Fault = {
     do: "partition",
     groups: [
@@ -81,7 +81,7 @@ describe("sloppy quorums and hinted handoff (§4.6)", () => {
     ],
   };
 
-  it("a strict quorum refuses what a sloppy one accepts", () => {
+  it("a sloppy quorum completes requests that a strict quorum cannot", () => {
     expect(outcomes(runOf({ workload, faults }))).toEqual(["write info timeout", "read fail unavailable"]);
     const sloppy = runOf({ workload, faults, options: { sloppy: true } });
     expect(outcomes(sloppy)).toEqual(["write ok 1", "read ok 1"]);
@@ -91,13 +91,13 @@ describe("sloppy quorums and hinted handoff (§4.6)", () => {
     ]);
   });
 
-  it("hints do not count in a strict quorum", () => {
+  it("hints do not count toward a strict quorum", () => {
     const cluster = runOf({ workload, faults, options: { hintedHandoff: true } });
     expect(outcomes(cluster)).toEqual(["write info timeout", "read fail unavailable"]);
     expect(notesOf(cluster, "hint")).toHaveLength(2);
   });
 
-  it("stand-ins hand over when the owner is back, and forget", () => {
+  it("fallback replicas hand off their hints when the home replica recovers, then delete them", () => {
     const options = { sloppy: true, hintedHandoff: true, readRepair: false };
     const cluster = runOf({ workload, faults, options });
     expect(held(cluster)).toEqual({ n1: 1, n2: 1, n3: 1 });
@@ -111,14 +111,14 @@ describe("sloppy quorums and hinted handoff (§4.6)", () => {
     expect(held(without)).toEqual({ n1: 1, n2: undefined, n3: undefined, n4: 1, n5: 1 });
   });
 
-  it("a stand-in keeps its hints through a crash", () => {
+  it("a fallback replica keeps its hints across a crash", () => {
     const options = { sloppy: true, hintedHandoff: true, readRepair: false };
     const crash: Fault = { do: "crash", nodes: ["n4", "n5"], forUs: 50 * MS };
     const cluster = runOf({ workload, faults: [...faults, [400 * MS, crash]], options });
     expect(held(cluster)).toEqual({ n1: 1, n2: 1, n3: 1 });
   });
 
-  it("asks the stand-in at once when the home is known to be silent, and the home again when it is heard", () => {
+  it("uses fallback replicas immediately while the home replicas are suspected, and switches back when they respond", () => {
     const script = [100, 300, 1_500, 1_700].map((at, value) => ({
       at: `${at}ms`,
       client: "c1",
@@ -130,7 +130,8 @@ describe("sloppy quorums and hinted handoff (§4.6)", () => {
       options: { sloppy: true, hintedHandoff: true },
     });
     const waits = operationsOf(cluster).map(({ invokeUs, completeUs }) => (completeUs! - invokeUs!) / MS);
-    // Timeout, then stand-ins; stand-ins at once; homes, whose answers end the suspicion.
+    // The first write times out and falls back. The second uses the fallback replicas immediately. The last two use the
+    // home replicas, whose responses have cleared the suspicion.
     expect(waits).toEqual([70, 20, 20, 20]);
     expect(notesOf(cluster, "hint").filter(({ timeUs }) => timeUs > 1_600 * MS)).toEqual([]);
   });
@@ -147,7 +148,7 @@ describe("siblings (§4.4)", () => {
   ];
   const workload = { clients: 2, overrides: { c1: { target: "n1" }, c2: { target: "n2" } }, script: both };
 
-  it("both of two concurrent writes are kept, and a write supersedes what its session had read", () => {
+  it("are created by concurrent writes, and superseded by a write whose session has read them", () => {
     const cluster = runOf({ nodes: 3, workload: { ...workload, session: "token" }, options });
     expect(outcomes(cluster)).toEqual([
       "write ok 1",
@@ -159,12 +160,12 @@ describe("siblings (§4.4)", () => {
     expect(notesOf(cluster, "conflict").length).toBeGreaterThan(0);
   });
 
-  it("without a token a write is blind and stands beside the others", () => {
+  it("are added by a blind write without a session token", () => {
     const cluster = runOf({ nodes: 3, workload, options });
     expect(outcomes(cluster).at(-1)).toBe('read ok {"siblings":[1,2,3]}');
   });
 
-  it("do not pile up without bound: blind writes are turned away, and one that supersedes them is not", () => {
+  it("are bounded: further blind writes are rejected, but a write that supersedes them is accepted", () => {
     const blind = Array.from({ length: 110 }, (_, at) => ({
       at: `${100 + 30 * at}ms`,
       client: "c1",
@@ -193,13 +194,13 @@ describe("siblings (§4.4)", () => {
     expect(ends.at(-1)).toBe("read ok 1000");
   });
 
-  it("the last write wins where that is chosen, and the conflict is known", () => {
+  it("are not kept under last-write-wins, but the conflict is annotated", () => {
     const cluster = runOf({ nodes: 3, workload, options: { ...options, conflicts: "lww" } });
     expect(outcomes(cluster).at(-3)).toBe("read ok 2");
     expect(notesOf(cluster, "conflict").length).toBeGreaterThan(0);
   });
 
-  it("after a crash a coordinator writes under another name: what it had in memory only does not come back to hide a write", () => {
+  it("a restarted coordinator uses a new actor ID, so a write lost from memory cannot mask a later one", () => {
     const crash: Fault = { do: "crash", nodes: ["n1"], forUs: 60 * MS };
     const cluster = runOf({
       nodes: 3,
@@ -214,13 +215,13 @@ describe("siblings (§4.4)", () => {
           { at: "300ms", client: "c2", write: ["x", 2] },
         ],
       },
-      // n1 has sent the first write and not yet synced it.
+      // n1 has sent the first write but has not yet synced it.
       faults: [[120 * MS, crash]],
     });
     expect(held(cluster)).toEqual({ n1: 2, n2: { siblings: [1, 2] }, n3: { siblings: [1, 2] } });
   });
 
-  it("does not coordinate writes before that name is on its disk, so that no crash can make it use one twice", () => {
+  it("a coordinator accepts no writes until its new actor ID is durable, so an ID is never reused", () => {
     const setup: StoreSetup = {
       nodes: 3,
       sync: "40ms",
@@ -236,8 +237,8 @@ describe("siblings (§4.4)", () => {
   });
 });
 
-describe("a session's token", () => {
-  /** c1 writes at n1; n3 has not heard of it when c1 reads there. */
+describe("a session token", () => {
+  /** c1 writes at n1, then reads at n3 before the write arrives there. */
   const workload = {
     ...patient,
     clients: 1,
@@ -254,7 +255,7 @@ describe("a session's token", () => {
   const options = { r: 1, w: 1, timeout: "300ms" };
 
   for (const versions of ["physical", "lamport", "vector"]) {
-    it(`makes a read wait for what the session wrote, with ${versions} versions`, () => {
+    it(`makes a read wait for the session's writes, with ${versions} versions`, () => {
       const setup = { nodes: 3, faults, options: { ...options, versions } };
       expect(outcomes(runOf({ ...setup, workload })).at(-1)).toBe("read ok null");
       expect(outcomes(runOf({ ...setup, workload: { ...workload, session: "token" } })).at(-1)).toBe(
@@ -263,7 +264,7 @@ describe("a session's token", () => {
     });
   }
 
-  it("orders a session's writes whatever the coordinators' clocks show", () => {
+  it("orders a session's writes regardless of the coordinators' clocks", () => {
     const swap = {
       ...workload,
       readTarget: "n1",
@@ -289,7 +290,7 @@ describe("anti-entropy with Merkle trees (§4.7)", () => {
   const cut: Fault = { do: "isolate", nodes: ["n3"], forUs: 200 * MS };
 
   for (const placement of ["first", "ring"]) {
-    it(`makes all homes equal, and sends keys of ranges that differ only (placement ${placement})`, () => {
+    it(`synchronizes all home replicas, sending only keys in ranges that differ (placement ${placement})`, () => {
       const cluster = runOf({
         options: { placement, readRepair: false, w: 1, antiEntropyInterval: "100ms" },
         workload,
@@ -303,12 +304,12 @@ describe("anti-entropy with Merkle trees (§4.7)", () => {
       );
       const sent = notesOf(cluster, "anti-entropy").filter(({ timeUs }) => timeUs > 600 * MS);
       expect(sent.length).toBeGreaterThan(0);
-      // 300 keys in 256 ranges: one range that differs holds a handful, out of 300.
+      // With 300 keys in 256 ranges, each range contains only a few keys.
       expect(sent.every(({ value }) => value <= 10)).toBe(true);
     });
   }
 
-  it("does nothing but compare roots when nothing differs", () => {
+  it("compares only the roots when the replicas are equal", () => {
     const cluster = runOf({ options: { antiEntropyInterval: "50ms" }, workload, untilUs: 3 * SECOND });
     const { trace } = cluster.kernel;
     const later = Array.from({ length: trace.length }, (_, event) => event).slice(trace.firstAfter(SECOND));
@@ -318,7 +319,7 @@ describe("anti-entropy with Merkle trees (§4.7)", () => {
     expect(new Set(levels)).toEqual(new Set([0]));
   });
 
-  it("is what makes replicas equal when nobody reads and nobody kept a hint", () => {
+  it("is required for convergence when there are no reads and no hints", () => {
     const faults: NonNullable<StoreSetup["faults"]> = [[590 * MS, cut]];
     const cluster = runOf({ workload, faults, untilUs: 4 * SECOND, options: { w: 1 } });
     expect(held(cluster, "k7")).toEqual({ n1: 1_000, n2: 1_000, n3: 7 });

@@ -4,8 +4,8 @@ import { valuesOf } from "../../../src/base/index.ts";
 import { createRun, parseScenario } from "../../../src/scenario/index.ts";
 
 /**
- * What reads return, as how many versions behind: [k] is the share at least k behind. Copies reach other replicas half
- * a second late, everything else almost at once: so that not delays count but which replicas took part.
+ * Returns an array whose element k is the fraction of reads that are at least k versions stale. Replication takes 500
+ * ms and all other messages are almost instant, so staleness depends only on which replicas take part.
  */
 function shares(r: number): number[] {
   const text = `lightcone: 2
@@ -27,7 +27,9 @@ checks: [quorum/*]
   return [0, 1, 2, 3, 4].map((k) => counts.filter((count) => count >= k).length / counts.length);
 }
 
-/** One client, one operation at a time: the n-th write is the n-th version. */
+/**
+ * Returns how many versions stale each read is. There is one sequential client, so the nth write is the nth version.
+ */
 function versionsBehind(operations: readonly Operation[]): number[] {
   const counts: number[] = [];
   const order = new Map<string, number>();
@@ -38,13 +40,13 @@ function versionsBehind(operations: readonly Operation[]): number[] {
   return counts;
 }
 
-describe("k-staleness where delays do not matter (Bailis et al., VLDB 2012, §3)", () => {
+describe("k-staleness without write propagation (Bailis et al., VLDB 2012, §3)", () => {
   for (const [r, missed] of [
     [1, 2 / 3],
     [2, 1 / 3],
     [3, 0],
   ] as const) {
-    it(`reads of ${r} of 3 after writes to 1 of 3 miss the last k writes with probability (C(2, ${r}) / C(3, ${r}))ᵏ`, () => {
+    it(`with n = 3, w = 1 and r = ${r}, a read misses the last k writes with probability (C(2, ${r}) / C(3, ${r}))ᵏ`, () => {
       shares(r).forEach((share, k) => expect(share, `k = ${k}`).toBeCloseTo(missed ** k, 1.5));
     });
   }

@@ -5,7 +5,7 @@ const exact = { latency: "5ms", untilUs: 2 * SECOND } as const;
 const options = { placement: "first", r: 2, w: 2 } as const;
 
 describe("known-bad variants", () => {
-  it("ack-before-write: the power fails everywhere, and what a client was told is on no disk", () => {
+  it("ack-before-write: a cluster-wide crash loses an acknowledged write", () => {
     const setup: StoreSetup = {
       ...exact,
       sync: "40ms",
@@ -27,7 +27,7 @@ describe("known-bad variants", () => {
     expect(checkHistory(good).verdict).toBe("valid");
   });
 
-  it("newest-by-arrival: an older write that arrives late takes the place of a newer one", () => {
+  it("newest-by-arrival: a delayed older write overwrites a newer one", () => {
     const setup: StoreSetup = {
       ...exact,
       sync: "0",
@@ -40,7 +40,7 @@ describe("known-bad variants", () => {
           { at: "400ms", client: "c3", read: "x" },
         ],
       },
-      // n1's write reaches n2, and is acknowledged; its copy for n3 comes after n2's own write.
+      // n1's write reaches n2 and is acknowledged, but arrives at n3 after n2's own write.
       faults: [[0, { do: "slow-link", from: ["n1"], to: ["n3"], factor: 1, addUs: 100 * MS }]],
     };
     const bad = runStore("quorum", {

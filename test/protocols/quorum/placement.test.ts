@@ -14,7 +14,7 @@ function ringOf(nodes: number, virtualNodes: number, prefix = "n"): Placement {
   return createPlacement({ n: 3, placement: "ring", virtualNodes }, ids, (id) => `${prefix}${id}`);
 }
 
-/** The standard deviation of the nodes' shares of the ring, in units of their mean. */
+/** Returns the coefficient of variation of the fractions of the ring that the nodes own. */
 function variation({ nodes, points, owners }: Placement): number {
   const shares = nodes.map(() => 0);
   points.forEach((point, at) => {
@@ -27,7 +27,7 @@ function variation({ nodes, points, owners }: Placement): number {
 }
 
 describe("the ring (§4.2, §4.3)", () => {
-  it("gives a key n distinct homes, and goes on to every other node once", () => {
+  it("gives a key n distinct home replicas, followed by every other node once", () => {
     const ring = ringOf(5, 16);
     for (const key of KEYS.slice(0, 200)) {
       const list = preferenceList(ring, key, 5);
@@ -36,7 +36,7 @@ describe("the ring (§4.2, §4.3)", () => {
     }
   });
 
-  it("shares keys as unevenly as theory has it: variation √((n − 1)/(nv + 1))", () => {
+  it("distributes keys with the theoretical coefficient of variation √((n − 1)/(nv + 1))", () => {
     for (const [nodes, points] of [
       [5, 1],
       [5, 16],
@@ -52,7 +52,7 @@ describe("the ring (§4.2, §4.3)", () => {
     }
   });
 
-  it("moves 1/(n + 1) of the keys to a node that is added, and none between the others", () => {
+  it("moves 1/(n + 1) of the keys to a new node, and none between existing nodes", () => {
     const before = ringOf(9, 128);
     const after = ringOf(10, 128);
     const moved = KEYS.filter((key) => homesOf(before, key)[0] !== homesOf(after, key)[0]);
@@ -61,7 +61,7 @@ describe("the ring (§4.2, §4.3)", () => {
     expect(moved.length / KEYS.length).toBeLessThan(0.13);
   });
 
-  it("can be left out: the first n nodes hold every key", () => {
+  it("is not used with `placement: first`, where the first n nodes store every key", () => {
     const plain = createPlacement({ n: 2, placement: "first", virtualNodes: 16 }, [0, 1, 2], String);
     for (const key of KEYS.slice(0, 20)) expect(homesOf(plain, key)).toEqual([0, 1]);
     expect(preferenceList(plain, "x", 3)).toEqual([0, 1, 2]);

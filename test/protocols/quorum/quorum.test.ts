@@ -11,7 +11,7 @@ function endings(setup: StoreSetup): string[] {
   );
 }
 
-/** What `problems` says of these options with three nodes. */
+/** Returns the validation errors for these options in a three-node cluster. */
 function problemsOf(options: object): string[] {
   const { options: schema, problems } = protocols["quorum"]!;
   return problems(schema.parse(options), ["n1", "n2", "n3"]).map(
@@ -20,7 +20,7 @@ function problemsOf(options: object): string[] {
 }
 
 describe("options", () => {
-  it("keep 1 ≤ r, w ≤ n ≤ nodes", () => {
+  it("require 1 ≤ r, w ≤ n ≤ nodes", () => {
     expect(problemsOf({ n: 3, r: 1, w: 3 })).toEqual([]);
     expect(problemsOf({ n: 4 })).toEqual(["n: 4 replicas per key require 4 nodes, but the cluster has 3"]);
     expect(problemsOf({ n: 2, r: 3, w: 3 })).toEqual([
@@ -30,7 +30,7 @@ describe("options", () => {
     expect(protocols["quorum"]!.options.safeParse({ r: 0 }).success).toBe(false);
   });
 
-  it("keep the ring within memory", () => {
+  it("limit the size of the ring", () => {
     const { options: schema, problems } = protocols["quorum"]!;
     const crowd = Array.from({ length: 500 }, (_, index) => `n${index + 1}`);
     const found = (options: object): string[] =>
@@ -40,7 +40,7 @@ describe("options", () => {
     expect(found({ placement: "first" })).toEqual([]);
   });
 
-  it("have siblings with vectors only", () => {
+  it("allow siblings only with version vectors", () => {
     expect(problemsOf({ versions: "vector", conflicts: "siblings" })).toEqual([]);
     expect(problemsOf({ versions: "lamport", conflicts: "siblings" })).toEqual([
       "conflicts: lamport timestamps order all versions, so siblings require `versions: vector`",
@@ -57,7 +57,7 @@ describe("get and put (§4.5)", () => {
   ];
 
   for (const versions of ["physical", "lamport", "vector"]) {
-    it(`answer, whoever coordinates, with ${versions} versions`, () => {
+    it(`work at any coordinator, with ${versions} versions`, () => {
       const overrides = { c1: { target: "n1" }, c2: { target: "n4" } };
       const workload = { clients: 2, script, overrides };
       for (const placement of ["first", "ring"]) {
@@ -71,7 +71,7 @@ describe("get and put (§4.5)", () => {
     });
   }
 
-  it("wait for as many as they need, and no longer", () => {
+  it("wait for only the first r or w responses", () => {
     const workload = {
       clients: 2,
       timeout: "1s",
@@ -95,13 +95,14 @@ describe("get and put (§4.5)", () => {
       });
       return operationsOf(cluster).map(({ invokeUs, completeUs }) => (completeUs! - invokeUs!) / MS);
     };
-    // Two hops between client and coordinator, two between coordinator and replica; a write waits for disks, too.
+    // Two hops are between client and coordinator, and two between coordinator and replica. A write also waits for
+    // fsync.
     expect(waits(1, 1)).toEqual([23, 20]);
     expect(waits(2, 2)).toEqual([43, 40]);
     expect(waits(3, 3)).toEqual([63, 60]);
   });
 
-  it("a write without w acknowledgements is not answered, a read without r answers fails", () => {
+  it("a write without w acknowledgments times out, and a read without r responses fails", () => {
     const workload = {
       clients: 1,
       target: "n1",
@@ -119,7 +120,7 @@ describe("get and put (§4.5)", () => {
 });
 
 describe("r + w > n", () => {
-  // Nothing times out: a request that is sent again may be carried out again, after a later write.
+  // Timeouts are long enough to avoid retries, because a retried write could execute again after a later write.
   const workload = {
     clients: 4,
     thinkTime: "exponential(5ms)",
@@ -154,7 +155,7 @@ describe("r + w > n", () => {
     [3, 1, 3],
     [5, 3, 3],
   ] as const) {
-    it(`never reads the past without failures: ${n}, ${r}, ${w}`, () => {
+    it(`prevents stale reads when there are no failures: n = ${n}, r = ${r}, w = ${w}`, () => {
       for (const versions of ["physical", "vector"]) {
         for (const seed of seeds) {
           expect(staleReadsOf({ n, r, w, versions }, seed), `${versions} ${seed}`).toBe(0);
@@ -163,7 +164,7 @@ describe("r + w > n", () => {
     });
   }
 
-  it("is what it takes: with less, reads are stale", () => {
+  it("is necessary: smaller quorums return stale reads", () => {
     const stale = (r: number, w: number): number =>
       seeds.reduce((sum, seed) => sum + staleReadsOf({ n: 3, r, w, readRepair: false }, seed), 0);
     expect(stale(1, 1)).toBeGreaterThan(seeds.length);
@@ -171,13 +172,14 @@ describe("r + w > n", () => {
     expect(stale(2, 1)).toBeGreaterThan(0);
   });
 
-  it("does not help against a coordinator's Lamport clock that has not heard of the write before", () => {
+  it("does not prevent stale reads if a coordinator's Lamport clock has missed the previous write", () => {
     const stale = seeds.map((seed) => staleReadsOf({ versions: "lamport" }, seed));
     expect(Math.max(...stale)).toBeGreaterThan(0);
   });
 
-  it("is not linearizable: a read sees a write under way, and a later read does not", () => {
-    // n4 coordinates a write that reaches n1 first; c2's read asks n1 in time, c3's has n2 and n3 answer first.
+  it("is not linearizable: a read can see an in-flight write that a later read misses", () => {
+    // n4 coordinates a write that reaches n1 first. n1 is in the quorum of c2's read, but n2 and n3 respond first to
+    // c3's read.
     const cluster = runStore("quorum", {
       nodes: 6,
       latency: "5ms",
@@ -203,7 +205,7 @@ describe("r + w > n", () => {
     expect(result.verdict).toBe("invalid");
   });
 
-  it("is not linearizable: a write that was given up may be read, then not, then again", () => {
+  it("is not linearizable: a timed-out write can appear, disappear and reappear", () => {
     const cluster = runStore("quorum", {
       nodes: 3,
       latency: "5ms",

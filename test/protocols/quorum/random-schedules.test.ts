@@ -48,7 +48,7 @@ const options = fc
 const seed = fc.nat(1_000_000);
 const base: StoreSetup = { nodes: 5, sync: "1ms..3ms", untilUs: 6 * SECOND };
 
-/** The different things that nodes hold of each key, and how many nodes hold one. */
+/** Returns, for each key, the distinct values stored and the number of nodes that store the key. */
 function holdings(cluster: Cluster): Map<string, { values: Set<string>; nodes: number }> {
   const found = new Map<string, { values: Set<string>; nodes: number }>();
   for (const contents of contentsOf(cluster).values()) {
@@ -63,7 +63,7 @@ function holdings(cluster: Cluster): Map<string, { values: Set<string>; nodes: n
 }
 
 describe("random schedules", () => {
-  it("leave all homes of a key with the same copy, once faults are over", () => {
+  it("leave all home replicas of a key identical after faults end", () => {
     fc.assert(
       fc.property(plans, options, seed, (faults, chosen, luck) => {
         const cluster = runStore("quorum", { ...base, ...chosen, faults }, luck);
@@ -77,7 +77,7 @@ describe("random schedules", () => {
     );
   });
 
-  it("never lose both of two concurrent writes: what was acknowledged is there or was superseded", () => {
+  it("keep every acknowledged blind write as a sibling", () => {
     fc.assert(
       fc.property(plans, seed, (faults, luck) => {
         const siblings = {
@@ -102,13 +102,16 @@ describe("random schedules", () => {
     );
   });
 
-  describe("with a token, whatever r and w are", () => {
+  describe("with a session token, for any r and w", () => {
     const guarantees = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"];
     const register = findModel("register");
     if (!register.ok) throw new Error(register.error.problem);
     const model = register.value;
 
-    /** Which guarantees each session had. Clients ask once: a repeated write could come back as a newer version. */
+    /**
+     * Returns the session guarantees that hold. Clients do not retry, because a retried write could reappear as a newer
+     * version.
+     */
     function kept(faults: StoreSetup["faults"] & object, session: string, luck: number): string[] {
       const quorum = {
         r: 1,
@@ -126,7 +129,7 @@ describe("random schedules", () => {
     const calm = fc.constant([] as const);
     const harm = plans.filter((plan) => !JSON.stringify(plan).includes("duplicate"));
 
-    it("a session sees what it wrote and read before", () => {
+    it("a session observes its earlier writes and reads", () => {
       fc.assert(
         fc.property(fc.oneof(calm, harm), seed, (faults, luck) => {
           expect(kept(faults, "token", luck)).toEqual(guarantees);
@@ -138,7 +141,7 @@ describe("random schedules", () => {
     });
   });
 
-  it("give the same fingerprint again from any checkpoint", () => {
+  it("give the same fingerprint when resumed from any checkpoint", () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
     fc.assert(
       fc.property(plans, options, seed, where, (faults, chosen, luck, at) => {

@@ -9,7 +9,7 @@ import { tries } from "../../thorough.ts";
 
 type Faults = readonly (readonly [atUs: number, fault: Fault])[];
 
-/** x is written at 100 ms and deleted at 1 s, by a client of n1. */
+/** Runs a script in which a client of n1 writes x at 100 ms and deletes it at 1 s. */
 function runOf(
   options: object,
   faults: Faults = [],
@@ -47,18 +47,18 @@ const forgetting = (cluster: Cluster): string[] =>
   notesOf(cluster, "forget").map(({ node, timeUs }) => `${cluster.nameOf(node)} ${timeUs / MS}`);
 const down = (atUs: number, forUs: number): Faults => [[atUs, { do: "crash", nodes: ["n3"], forUs }]];
 
-describe("a deletion", () => {
-  it("is kept for ever unless told otherwise", () => {
+describe("a tombstone", () => {
+  it("never expires by default", () => {
     expect(holdersOf(runOf({}))).toEqual(["n1 null", "n2 null", "n3 null"]);
   });
 
-  it("is forgotten by each replica when its own clock says so", () => {
+  it("expires at each replica according to its own clock", () => {
     const cluster = runOf({ tombstoneTtl: "2s" }, [[0, { do: "clock-step", nodes: ["n3"], byUs: 500 * MS }]]);
     expect(forgetting(cluster)).toEqual(["n3 2505", "n1 3005", "n2 3005"]);
     expect(holdersOf(cluster)).toEqual([]);
   });
 
-  it("that another write has replaced is not forgotten in its place", () => {
+  it("does not expire a later write that replaced it", () => {
     const rest = [
       { at: "1.5s", write: ["x", 2] },
       { at: "2.5s", delete: "x" },
@@ -66,35 +66,35 @@ describe("a deletion", () => {
     expect(forgetting(runOf({ tombstoneTtl: "2s" }, [], rest))).toEqual(["n1 4505", "n2 4505", "n3 4505"]);
   });
 
-  it("that came due while a replica was down is forgotten after its restart", () => {
+  it("that expires while a replica is down is purged after the restart", () => {
     expect(forgetting(runOf({ tombstoneTtl: "2s" }, down(2 * SECOND, 2 * SECOND)))).toContain("n3 4000");
     expect(forgetting(runOf({ tombstoneTtl: "2s" }, down(1.5 * SECOND, SECOND)))).toContain("n3 3005");
   });
 
-  it("stays forgotten through a restart", () => {
+  it("stays purged across a restart", () => {
     expect(holdersOf(runOf({ tombstoneTtl: "1s" }, down(3 * SECOND, SECOND)))).toEqual([]);
   });
 
-  it("can be read by the session that made it, though nobody remembers it", () => {
+  it("does not block reads by the deleting session after it is purged", () => {
     const cluster = runOf({ tombstoneTtl: "1s" }, [], [readAt("1.5s"), readAt("4s")], "token");
     expect(readsOf(cluster)).toEqual([null, null]);
   });
 });
 
-describe("a replica that was away", () => {
+describe("a replica that was down", () => {
   const away = down(500 * MS, 3 * SECOND);
 
   it.each([
     ["read repair", {}, [readAt("4s")]],
     ["anti-entropy", { readRepair: false, antiEntropyInterval: "100ms" }, []],
-  ])("brings a forgotten row back by %s", (_way, options, rest) => {
+  ])("resurrects a deleted key through %s after the tombstone is purged", (_way, options, rest) => {
     const everywhere = ["n1 1", "n2 1", "n3 1"];
     expect(holdersOf(runOf({ tombstoneTtl: "2s", ...options }, away, rest))).toEqual(everywhere);
     expect(holdersOf(runOf({ tombstoneTtl: "4s", ...options }, away, rest))).toEqual([]);
     expect(holdersOf(runOf(options, away, rest))).toEqual(["n1 null", "n2 null", "n3 null"]);
   });
 
-  it("brings it back by a hint that comes too late", () => {
+  it("resurrects a deleted key through a late hinted handoff", () => {
     const missed = down(50 * MS, 500 * MS);
     const standIn: Faults = [...missed, [300 * MS, { do: "crash", nodes: ["n4"], forUs: 4 * SECOND }]];
     const hinted = { hintedHandoff: true, readRepair: false };
@@ -103,7 +103,7 @@ describe("a replica that was away", () => {
   });
 });
 
-it("Merkle trees agree once a deletion is forgotten, whoever has heard of it", () => {
+it("Merkle trees converge after a tombstone is purged, despite clock skew", () => {
   const late: Faults = [[0, { do: "clock-step", nodes: ["n2"], byUs: -300 * MS }]];
   const cluster = runOf({ tombstoneTtl: "1s", antiEntropyInterval: "50ms" }, late);
   const forgotten = notesOf(cluster, "forget").at(-1)!.timeUs;
@@ -115,7 +115,7 @@ it("Merkle trees agree once a deletion is forgotten, whoever has heard of it", (
   }
 });
 
-it("only physical timestamps say when a deletion is old", () => {
+it("tombstoneTtl requires physical timestamps", () => {
   const problemsOf = (options: object): unknown[] =>
     quorumProblems(quorumOptions.parse(options), ["n1", "n2", "n3"]).map(({ option }) => option);
   expect(problemsOf({ tombstoneTtl: "1s" })).toEqual([]);
@@ -124,7 +124,7 @@ it("only physical timestamps say when a deletion is old", () => {
 });
 
 describe("under faults that a quorum tolerates", () => {
-  /** Clients ask once: a write that is sent again may come after the deletion. */
+  /** Clients do not retry, because a retried write could arrive after the deletion. */
   function resultOf(tombstones: string, seed: number): RunResult {
     const run = createRun(
       open(`lightcone: 2
@@ -146,7 +146,7 @@ metrics: [resurrected-keys]
   const returned = (tombstones: string): number =>
     seeds.reduce((sum, seed) => sum + resultOf(tombstones, seed).metrics["resurrected-keys"]!, 0);
 
-  it("no deleted value returns while deletions are remembered, and some do if they are soon forgotten", () => {
+  it("deleted keys are resurrected with a short tombstone TTL, but never with permanent tombstones", () => {
     expect(returned("")).toBe(0);
     expect(returned(", tombstoneTtl: 100ms")).toBeGreaterThan(0);
   });

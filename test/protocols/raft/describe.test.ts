@@ -4,8 +4,8 @@ import { appendEntries, entries, LoneNode, read, reply, requestVote, write } fro
 
 const names = (node: number): string => `n${node + 1}`;
 
-describe("what a person reads", () => {
-  it("of messages", () => {
+describe("Raft descriptions", () => {
+  it("format messages", () => {
     const messages = [
       appendEntries(3, [6, 2]),
       appendEntries(3, [6, 2], entries(3), { leaderCommit: 5 }),
@@ -32,7 +32,7 @@ describe("what a person reads", () => {
     ]);
   });
 
-  it("of a leader", () => {
+  it("format a leader's state", () => {
     const node = new LoneNode({ reads: "lease" }).lead().acknowledge(1, 1, 1).acknowledge(2, 1, 1);
     node
       .hear(9, write(9, 1, 7))

@@ -3,7 +3,7 @@ import { Cluster } from "../../../src/runtime/index.ts";
 import { isThorough } from "../../thorough.ts";
 import { MS, notesOf, runOf, SECOND, specOf, stateOf, type Setup } from "./raft-cluster.ts";
 
-/** Time of the first election, ms, or undefined. */
+/** Returns the time in milliseconds and the term of the first successful election, or undefined if there is none. */
 function firstElection(setup: Setup, seed: number): { timeMs: number; term: number } | undefined {
   const cluster = Cluster.create({ ...specOf(setup), invariants: [] }, `election ${seed}`, "off");
   for (let untilUs = 250 * MS; untilUs <= setup.untilUs!; untilUs += 250 * MS) {
@@ -17,11 +17,12 @@ function firstElection(setup: Setup, seed: number): { timeMs: number; term: numb
 const down = (...nodes: readonly string[]): NonNullable<Setup["faults"]> => [[1, { do: "crash", nodes }]];
 
 describe("elections", () => {
-  // `npm test` has this in small among the published numbers (test/validation).
+  // `npm test` runs a smaller version of this test in test/validation.
   it.runIf(isThorough)(
-    "split as often as the thesis computes for a fixed latency (§9.2, small count)",
+    "have the split-vote rate that the thesis computes for a fixed latency (§9.2, small sample)",
     () => {
-      // 5 nodes, 1 down; latency 0.2 of the range: 18.08%, and with 2 down 48.8%.
+      // With 5 nodes and a latency of 0.2 times the timeout range, the rate is 18.08% with 1 node down and 48.8% with 2
+      // down.
       const split = (faults: NonNullable<Setup["faults"]>): number => {
         const setup = {
           options: { electionTimeout: "1s..2s" },
@@ -39,8 +40,9 @@ describe("elections", () => {
     },
   );
 
-  it.runIf(isThorough)("take as long as AvailSim found (thesis ch. 9, small count)", () => {
-    // U(30, 40) ms one way, timeouts U(300, 600) ms, 5 nodes: mean 429.9, median 409.5.
+  it.runIf(isThorough)("take as long as in AvailSim (thesis ch. 9, small sample)", () => {
+    // With 5 nodes, one-way latency U(30, 40) ms and timeouts U(300, 600) ms, the mean is 429.9 ms and the median 409.5
+    // ms.
     const setup = {
       options: { electionTimeout: "300ms..600ms" },
       latency: "30ms..40ms",
@@ -55,7 +57,7 @@ describe("elections", () => {
     expect(times.reduce((sum, time) => sum + time) / 400).toBeCloseTo(430, -1.5);
   });
 
-  it("never end while timeouts are equal and heartbeats in step (Figure 16, 150–150)", () => {
+  it("rarely succeed with equal timeouts and synchronized heartbeats (Figure 16, 150–150)", () => {
     const setup: Setup = {
       options: {
         electionTimeout: "150ms",
@@ -77,7 +79,7 @@ describe("elections", () => {
     expect(none).toBeGreaterThanOrEqual(36);
   });
 
-  it("raise no term when a node that was cut off comes back, with PreVote; at least one without (thesis §9.6)", () => {
+  it("increase the term when an isolated node rejoins, unless PreVote is enabled (thesis §9.6)", () => {
     const rise = (preVote: boolean, seed: number): number => {
       const setup: Setup = {
         options: { preVote, initialLeader: "n1" },
@@ -92,7 +94,7 @@ describe("elections", () => {
     }
   });
 
-  it("go to the target of a transfer, without an election timeout", () => {
+  it("are won by the target of a leadership transfer, without an election timeout", () => {
     const cluster = runOf({
       options: { initialLeader: "n1", preVote: true, checkQuorum: true },
       faults: [[SECOND, { do: "admin", nodes: ["leader"], request: "transfer-leadership", target: ["n4"] }]],
@@ -102,7 +104,7 @@ describe("elections", () => {
     expect(elected!.timeUs).toBeLessThan(SECOND + 60 * MS);
   });
 
-  it("leave one role note a change, with its term, from the start on", () => {
+  it("annotate the initial role and each role change with the term", () => {
     const cluster = runOf({
       faults: [[900 * MS, { do: "crash", nodes: ["n1"], forUs: 200 * MS }]],
       untilUs: 1_200 * MS,
@@ -116,7 +118,7 @@ describe("elections", () => {
 });
 
 describe("crashes", () => {
-  it("of everyone, again and again, lose nothing that was acknowledged", () => {
+  it("of the whole cluster lose no acknowledged writes, even when repeated", () => {
     for (let seed = 1; seed <= 5; seed++) {
       const crashes = [1, 2, 3].map(
         (at) => [at * SECOND + seed * 7 * MS, { do: "crash", nodes: ["all"], forUs: 200 * MS }] as const,

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { MS, notesOf, runOf, SECOND, type Setup } from "./raft-cluster.ts";
 
-/** Measured with five processes of etcd 3.4.23 under default settings; see also scenarios/validation/etcd-failover.yaml. */
+/**
+ * The expected behavior was measured on five etcd 3.4.23 processes with default settings. See also
+ * scenarios/validation/etcd-failover.yaml.
+ */
 const etcd: Setup = {
   options: {
     electionTimeout: "1s..2s",
@@ -15,8 +18,8 @@ const etcd: Setup = {
 };
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 
-describe("as etcd does", () => {
-  it("a follower that stands still for 4 s forces no election: heartbeats wait for it", () => {
+describe("compatibility with etcd", () => {
+  it("a follower paused for 4 s triggers no election, because heartbeats are buffered for it", () => {
     for (const seed of seeds) {
       const pausedUs = (3_000 + 5 * seed) * MS;
       const faults: Setup["faults"] = [[pausedUs, { do: "pause", nodes: ["n5"], forUs: 4 * SECOND }]];
@@ -24,7 +27,7 @@ describe("as etcd does", () => {
     }
   });
 
-  it("a leader whose followers stand still steps down after 1 to 2 s", () => {
+  it("a leader steps down 1 to 2 s after a majority is paused", () => {
     const times = seeds.map((seed) => {
       const pausedUs = (3_000 + 50 * seed) * MS;
       const faults: Setup["faults"] = [[pausedUs, { do: "pause", nodes: ["n3", "n4", "n5"] }]];

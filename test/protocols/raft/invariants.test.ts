@@ -8,8 +8,8 @@ import { entries, LoneNode } from "./lone-node.ts";
 const names = (node: number): string => `n${node + 1}`;
 
 /**
- * Looks at states in turn, each at its node; what the invariant says at the last one, by itself as among all. Ghosts survive a
- * checkpoint.
+ * Checks an invariant against each node's state in turn and returns the violation reported for the last state. Asserts
+ * that `checkAll` agrees. Ghost state is cloned after each step, as it is in a checkpoint.
  */
 function watch(
   invariant: string,
@@ -34,8 +34,8 @@ function stateWith(log: readonly number[], changes: Partial<RaftState> = {}): Ra
   return Object.assign(state, changes);
 }
 
-describe("invariants catch", () => {
-  it("election-safety: two leaders in one term, also when a later term was won in between", () => {
+describe("invariants detect", () => {
+  it("election-safety: two leaders in one term, even if a later term was won in between", () => {
     const lead = (currentTerm: number): RaftState => stateWith([], { role: "leader", currentTerm });
     expect(watch("election-safety", [0, lead(2)], [1, lead(4)], [2, lead(3)], [0, lead(2)])).toBeUndefined();
     expect(watch("election-safety", [0, lead(2)], [1, lead(4)], [2, lead(3)], [3, lead(3)])).toContain(
@@ -43,7 +43,7 @@ describe("invariants catch", () => {
     );
   });
 
-  it("leader-append-only: a leader that takes entries out of its log, even if it appends others", () => {
+  it("leader-append-only: a leader that truncates its log, even if it appends other entries", () => {
     const leader = stateWith([1, 1, 3], { role: "leader" });
     const before = clone(leader);
     truncateFrom(leader.log, 3);
@@ -51,7 +51,7 @@ describe("invariants catch", () => {
     expect(watch("leader-append-only", [0, before], [0, leader])).toContain("truncated its log from entry 3");
   });
 
-  it("log-matching: another command at the same index and term", () => {
+  it("log-matching: a different command at the same index and term", () => {
     const one = stateWith([1, 2]);
     const other = stateWith([1]);
     const command = { kind: "Request", session: 1, id: 1, f: "write", key: "x", value: 1 } as const;
@@ -61,14 +61,14 @@ describe("invariants catch", () => {
     );
   });
 
-  it("log-matching: the same entry behind other entries", () => {
+  it("log-matching: the same entry after different prefixes", () => {
     const looks = [stateWith([1, 1, 3]), stateWith([1, 2]), stateWith([1, 2, 3])] as const;
     expect(watch("log-matching", [0, looks[0]], [1, looks[1]], [2, looks[2]])).toContain(
       "entry 3 of term 3",
     );
   });
 
-  it("log-matching: what replaced a cut, however long the log is now", () => {
+  it("log-matching: a conflict in entries appended after a truncation, even if the log length is unchanged", () => {
     const node = stateWith([1, 1, 1]);
     const before = clone(node);
     truncateFrom(node.log, 2);
@@ -78,7 +78,7 @@ describe("invariants catch", () => {
     );
   });
 
-  it("leader-completeness: a leader without what an earlier one committed, or commits later", () => {
+  it("leader-completeness: a leader missing an entry that an earlier leader committed before or after its election", () => {
     const first = stateWith([1, 3], { role: "leader", commitIndex: 2 });
     const second = stateWith([1, 2], { role: "leader", currentTerm: 4 });
     expect(watch("leader-completeness", [0, first], [1, second])).toContain("without entry 2 of term 3");
@@ -93,7 +93,7 @@ describe("invariants catch", () => {
     expect(watch("state-machine-safety", [0, applied(1, 2)], [1, applied(1, 3)])).toContain("at 2");
   });
 
-  it("vote-durability: a second vote, a forgotten vote, a forgotten term", () => {
+  it("vote-durability: a second vote, a forgotten vote or a forgotten term", () => {
     const voted = (candidate: number): RaftState =>
       stateWith([], { votedFor: candidate, sentVote: { term: 3, candidate } });
     expect(watch("vote-durability", [0, voted(1)], [0, voted(2)])).toContain("n2");

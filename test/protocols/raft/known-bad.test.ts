@@ -3,19 +3,19 @@ import type { RaftOptions } from "../../../src/protocols/raft/index.ts";
 import { checkHistory, MS, runOf, SECOND, type Setup } from "./raft-cluster.ts";
 
 /**
- * Each deliberate mistake with a schedule in which it does harm, and the invariants that catch it. The same schedule
- * does a correct Raft no harm: otherwise the schedule, not the mistake, would have been caught.
+ * A deliberate bug, a schedule that triggers it, and the invariants that detect it. Correct Raft must pass the same
+ * schedule, which shows that the bug causes the violation.
  */
 interface KnownBad {
   readonly bug: RaftOptions["bug"];
   readonly story: string;
   readonly setup: Setup;
   readonly caughtBy: readonly string[];
-  /** The history shows it, too. */
+  /** Whether the bug also makes the history non-linearizable. */
   readonly losesWrites: boolean;
 }
 
-/** Timeouts without chance, one latency, one sync time: all moments of a schedule can be worked out by hand. */
+/** Constant network and fsync latencies, so that every time in a schedule can be computed by hand. */
 const exact = { latency: "5ms", sync: "1ms", untilUs: 2 * SECOND } as const;
 const far = ["n3", "n4", "n5"];
 
@@ -53,15 +53,15 @@ const schedules: readonly KnownBad[] = [
       faults: [
         // (a) The entry of term 1 at index 2 reaches n2 only.
         [110 * MS, { do: "cut", from: ["n1"], to: far, forUs: 40 * MS }],
-        // (b) n5 alone can be elected, in term 2; its entry at index 2 reaches nobody.
+        // (b) Only n5 can be elected, in term 2. Its entry at index 2 reaches no other node.
         [140 * MS, { do: "crash", nodes: ["n1", "n2"], forUs: 290 * MS }],
         [140 * MS, { do: "crash", nodes: ["n3", "n4"], forUs: 60 * MS }],
         [414 * MS, { do: "cut", from: ["n5"], to: ["n3", "n4"], forUs: 40 * MS }],
         [420 * MS, { do: "crash", nodes: ["n5"], forUs: 360 * MS }],
-        // (c) n1 leads term 4 and brings index 2 to n3 and n4, but nothing of term 4.
+        // (c) n1 leads term 4 and replicates index 2 to n3 and n4, but no entry of term 4.
         [760 * MS, { do: "cut", from: ["n1"], to: ["n3", "n4"] }],
         [770 * MS, { do: "crash", nodes: ["n1", "n2"] }],
-        // (d) n5 is back, and its last entry is of the later term.
+        // (d) n5 restarts, and its last entry has the later term.
       ],
     },
   },

@@ -7,7 +7,7 @@ const link = { connections: { timeoutUs: 15 * SECOND, resendUs: 200 * MS } };
 const crash: Fault = { do: "crash", nodes: ["n1"] };
 const pause: Fault = { do: "pause", nodes: ["n1"] };
 
-/** Time from a fault to the election of another leader, ms; n1 leads before. */
+/** Returns the time in milliseconds from a fault on the leader n1 until another leader is elected. */
 function failoverMs(fault: Fault, options: Setup["options"], network: Setup["link"] = link): number {
   const cluster = runOf({
     options: { electionTimeout: "1s..2s", heartbeatInterval: "100ms", initialLeader: "n1", ...options },
@@ -20,24 +20,24 @@ function failoverMs(fault: Fault, options: Setup["options"], network: Setup["lin
   return (elected.timeUs - 550 * MS) / MS;
 }
 
-describe("with the option disconnectTimeout", () => {
+describe("with disconnectTimeout", () => {
   const disconnectTimeout = "20ms..80ms";
 
-  it("a killed leader is replaced at once, a stopped one after an election timeout", () => {
+  it("a crashed leader is replaced quickly, and a paused one only after an election timeout", () => {
     expect(failoverMs(crash, { disconnectTimeout })).toBeLessThan(150);
     expect(failoverMs(pause, { disconnectTimeout })).toBeGreaterThan(900);
   });
 
-  it("voters no longer count as hearing the leader that is gone", () => {
+  it("CheckQuorum and PreVote do not delay the replacement of a disconnected leader", () => {
     expect(failoverMs(crash, { disconnectTimeout, checkQuorum: true })).toBeLessThan(150);
     expect(failoverMs(crash, { disconnectTimeout, preVote: true })).toBeLessThan(150);
   });
 
-  it("under leases for reads followers wait as ever", () => {
+  it("followers still wait for the election timeout if reads use leases", () => {
     expect(failoverMs(crash, { disconnectTimeout, reads: "lease" })).toBeGreaterThan(800);
   });
 
-  it("nothing changes without connections, nor without the option", () => {
+  it("failover is unchanged without connections or without the option", () => {
     expect(failoverMs(crash, { disconnectTimeout }, {})).toBeGreaterThan(900);
     expect(failoverMs(crash, {})).toBeGreaterThan(900);
   });

@@ -3,8 +3,9 @@ import { checkHistory, MS, notesOf, runOf, SECOND, type Setup } from "./raft-clu
 import { isThorough } from "../../thorough.ts";
 
 /**
- * Thesis §3.10 and §6.4.1 together: the old leader n1 hands over to n2, but TimeoutNow takes 600 ms. By then n1 has given the
- * transfer up and leads on; then n2 is elected although voters hear n1, and n1 learns of it 110 ms late.
+ * Combines thesis §3.10 and §6.4.1. The leader n1 transfers leadership to n2, but TimeoutNow takes 600 ms to arrive. By
+ * then n1 has aborted the transfer and resumed leading. n2 is elected even though the voters still receive n1's
+ * heartbeats, and n1 learns of the election 110 ms late.
  */
 const setup: Setup = {
   options: {
@@ -44,8 +45,8 @@ const setup: Setup = {
   ],
 };
 
-describe("a lease and a transfer that is given up", () => {
-  it("never serve a read that another leader's write has overtaken", () => {
+describe("lease reads after an aborted leadership transfer", () => {
+  it("never miss a write by the new leader", () => {
     let late = 0;
     for (let seed = 1; seed <= (isThorough ? 16 : 6); seed++) {
       const cluster = runOf(setup, seed);

@@ -8,13 +8,16 @@ import { createAppendList, pushTo, truncate } from "../../../src/base/index.ts";
 
 type Sent<K extends RaftMessage["kind"]> = { to: NodeId } & Extract<RaftMessage, { kind: K }>;
 
-/** One replica, node 0 of 0 … n − 1, whose surroundings are the test's: messages, timers and syncs happen when it says so. */
+/**
+ * A test harness for one Raft replica, node 0 of 0 … n − 1. The test controls when messages arrive, timers fire and
+ * fsyncs complete.
+ */
 export class LoneNode {
   state: RaftState;
   readonly timers = new Map<string, number>();
   readonly responses: (ClientResponse & { to: NodeId })[] = [];
   readonly notes: string[] = [];
-  /** Syncs issued so far. */
+  /** Number of fsyncs issued so far. */
   syncs = 0;
   localUs = 0;
   /** The next value of `ctx.random()`. */
@@ -57,7 +60,7 @@ export class LoneNode {
     return raft.onAsk!(this.state, request, about, this.#ctx);
   }
 
-  /** The oldest sync under way completes; then the next ones, `count` in all. */
+  /** Completes up to `count` pending fsyncs, oldest first. */
   sync(count = Infinity): this {
     for (let done = 0; done < count && this.#pending.length > 0; done++) {
       const { token, writes } = this.#pending.shift()!;
@@ -67,7 +70,7 @@ export class LoneNode {
     return this;
   }
 
-  /** Crash and restart: only what was synced is left. */
+  /** Crashes and restarts the node. Only synced writes survive. */
   crash(): this {
     this.#pending = [];
     this.#writes = [];
@@ -76,14 +79,14 @@ export class LoneNode {
     return this;
   }
 
-  /** Messages of this kind that were sent since the previous call. */
+  /** Removes and returns the sent messages of this kind. */
   sent<K extends RaftMessage["kind"]>(kind: K): Sent<K>[] {
     const found = this.#sent.filter((message) => message.kind === kind);
     this.#sent = this.#sent.filter((message) => message.kind !== kind);
     return found as unknown as Sent<K>[];
   }
 
-  /** Elected leader of the next term, its own log synced; what it sent on the way is forgotten. */
+  /** Makes the node leader of the next term, syncs its log and discards the messages sent so far. */
   lead(): this {
     this.fire("election").sync();
     const term = this.state.currentTerm;
@@ -93,7 +96,7 @@ export class LoneNode {
     return this;
   }
 
-  /** A follower acknowledges everything up to `matchIndex`. */
+  /** Delivers a follower's acknowledgment of all entries up to `matchIndex`. */
   acknowledge(from: NodeId, matchIndex: number, round = 0): this {
     return this.hear(from, reply(this.state.currentTerm, true, matchIndex, matchIndex, { round }));
   }
@@ -152,7 +155,7 @@ export class LoneNode {
   }
 }
 
-/** Entries of these terms, empty. */
+/** Returns no-op entries with these terms. */
 export function entries(...terms: readonly number[]): Entry[] {
   return terms.map((term) => ({ term, command: null, client: -1 }));
 }

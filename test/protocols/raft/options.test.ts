@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { protocols } from "../../../src/protocols/index.ts";
 
-it("initial logs are bounded together, not only one by one", () => {
+it("limits the total size of the initial logs", () => {
   const { options: schema, problems } = protocols["raft"]!;
   const problemsOf = (nodes: number): string[] => {
     const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);

@@ -16,7 +16,7 @@ import { raft, raftOptions } from "../../../src/protocols/raft/index.ts";
 import type { RaftState } from "../../../src/protocols/raft/state.ts";
 import { workloads } from "../../../src/workloads/index.ts";
 
-/** A cluster as a scenario would describe it: options and workload are scenario text. */
+/** Configuration of a test cluster. Options and workload use scenario syntax. */
 export interface Setup {
   readonly nodes?: number;
   readonly options?: z.input<typeof raftOptions>;
@@ -92,7 +92,7 @@ export function stateOf(cluster: Cluster, name: string): RaftState {
   return cluster.nodes.find((node) => node.name === name)!.state as RaftState;
 }
 
-/** The replicas that are up. */
+/** Returns the states of the replicas that are up. */
 export function statesOf(cluster: Cluster): RaftState[] {
   return cluster.nodes
     .filter((node) => node.isReplica && node.status === "up")

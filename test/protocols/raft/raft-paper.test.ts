@@ -1,26 +1,26 @@
 import { describe, expect, it } from "vitest";
 import { appendEntries, entries, LoneNode, read, reply, requestVote, write } from "./lone-node.ts";
 
-// One test a claim of Ongaro & Ousterhout 2014. The node under test is n1, node 0 of five.
+// One test for each claim in Ongaro & Ousterhout 2014. The node under test is n1, node 0 of five.
 
 const none = [0, 0] as const;
 
 describe("§5.1 Raft basics", () => {
-  it("a node that learns of a later term takes it and is a follower", () => {
+  it("a node that sees a higher term adopts it and becomes a follower", () => {
     const node = new LoneNode().lead().hear(1, reply(7, false, 0, 0));
     expect(node.state).toMatchObject({ role: "follower", currentTerm: 7, votedFor: -1 });
     expect(node.timers.has("election")).toBe(true);
     expect(node.timers.has("heartbeat")).toBe(false);
   });
 
-  it("a request with an earlier term is refused, and the reply carries the later one", () => {
+  it("a request with a stale term is rejected, and the reply carries the current term", () => {
     const node = new LoneNode({}, 5, { term: 4, vote: -1, log: [] }).hear(1, appendEntries(3, none));
     expect(node.sent("AppendEntriesReply")).toMatchObject([{ to: 1, term: 4, success: false }]);
     node.hear(2, requestVote(3, [9, 3]));
     expect(node.sent("RequestVoteReply")).toMatchObject([{ to: 2, term: 4, granted: false }]);
   });
 
-  it("a reply of an earlier term is ignored", () => {
+  it("a reply with a stale term is ignored", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [1] }).lead();
     node.hear(1, reply(1, true, 2, 2)).hear(2, reply(1, true, 2, 2));
     expect(node.state.commitIndex).toBe(0);
@@ -28,7 +28,7 @@ describe("§5.1 Raft basics", () => {
 });
 
 describe("§5.2 Leader election", () => {
-  it("a follower that hears nothing starts an election: a new term, a vote for itself, a request to everyone", () => {
+  it("a follower that times out increments its term, votes for itself and requests votes from all peers", () => {
     const node = new LoneNode({}, 5, { term: 3, vote: 2, log: [1, 3] }).fire("election").sync();
     expect(node.state).toMatchObject({ role: "candidate", currentTerm: 4, votedFor: 0 });
     const requests = node.sent("RequestVote");
@@ -36,7 +36,7 @@ describe("§5.2 Leader election", () => {
     expect(requests[0]).toMatchObject({ term: 4, lastLogIndex: 2, lastLogTerm: 3 });
   });
 
-  it("a majority of votes in its term makes it leader, and heartbeats leave at once", () => {
+  it("a candidate with a majority of votes becomes leader and sends heartbeats immediately", () => {
     const node = new LoneNode().fire("election").sync();
     node.hear(1, { kind: "RequestVoteReply", term: 1, granted: true });
     expect(node.state.role).toBe("candidate");
@@ -47,7 +47,7 @@ describe("§5.2 Leader election", () => {
     expect(node.sent("AppendEntries").map(({ to }) => to)).toEqual([1, 2, 3, 4]);
   });
 
-  it("a node votes for one candidate a term, the first to ask", () => {
+  it("a node votes for at most one candidate per term, first come, first served", () => {
     const node = new LoneNode().hear(1, requestVote(1, none)).hear(2, requestVote(1, none));
     node.hear(1, requestVote(1, none)).sync();
     expect(node.sent("RequestVoteReply").map(({ to, granted }) => [to, granted])).toEqual([
@@ -57,18 +57,18 @@ describe("§5.2 Leader election", () => {
     ]);
   });
 
-  it("a candidate that hears the leader of its own term is a follower again", () => {
+  it("a candidate becomes a follower on AppendEntries from the leader of its term", () => {
     const node = new LoneNode().fire("election").sync().hear(3, appendEntries(1, none));
     expect(node.state).toMatchObject({ role: "follower", leaderId: 3, currentTerm: 1, votedFor: 0 });
   });
 
-  it("a candidate does not give way to a leader of an earlier term", () => {
+  it("a candidate does not step down for a leader with a stale term", () => {
     const node = new LoneNode({}, 5, { term: 3, vote: -1, log: [] }).fire("election").sync();
     node.hear(3, appendEntries(3, none));
     expect(node.state).toMatchObject({ role: "candidate", currentTerm: 4 });
   });
 
-  it("timeouts are drawn afresh from the range for each election", () => {
+  it("the election timeout is randomized again for each election", () => {
     const node = new LoneNode({ electionTimeout: "150ms..300ms" });
     node.random = 0;
     node.fire("election");
@@ -78,7 +78,7 @@ describe("§5.2 Leader election", () => {
     expect(node.timers.get("election")).toBeCloseTo(299_850, -1);
   });
 
-  it("the timer starts anew when the leader is heard and when a vote is given, not when one is refused", () => {
+  it("the election timer resets on AppendEntries and on granting a vote, but not on denying one", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [1, 1] });
     node.timers.clear();
     node.hear(1, requestVote(2, [1, 1]));
@@ -92,7 +92,7 @@ describe("§5.2 Leader election", () => {
 });
 
 describe("§5.3 Log replication", () => {
-  it("a request is appended and sent to everyone, and committed when a majority has it", () => {
+  it("a request is appended, sent to all followers and committed once a majority has it", () => {
     const node = new LoneNode().lead();
     for (const peer of [1, 2, 3, 4]) node.acknowledge(peer, 1);
     node.sent("AppendEntries");
@@ -107,7 +107,7 @@ describe("§5.3 Log replication", () => {
     expect(node.responses).toEqual([{ to: 9, session: 9, id: 1, outcome: "ok", value: 7 }]);
   });
 
-  it("a follower refuses entries that do not follow on its log", () => {
+  it("a follower rejects entries that fail the consistency check", () => {
     const node = new LoneNode({}, 5, { term: 2, vote: -1, log: [1, 1, 2] });
     node.hear(1, appendEntries(3, [3, 1], entries(3))).sync();
     node.hear(1, appendEntries(3, [5, 3], entries(3))).sync();
@@ -118,7 +118,7 @@ describe("§5.3 Log replication", () => {
     expect(node.terms()).toEqual([1, 1, 2]);
   });
 
-  it("entries that conflict are deleted with all that follow them; entries it has are kept", () => {
+  it("a follower deletes a conflicting entry and all that follow it, but keeps matching entries", () => {
     const node = new LoneNode({}, 5, { term: 2, vote: -1, log: [1, 2, 2, 2] });
     node.hear(1, appendEntries(3, [1, 1], entries(2, 3))).sync();
     expect(node.terms()).toEqual([1, 2, 3]);
@@ -126,13 +126,13 @@ describe("§5.3 Log replication", () => {
     expect(node.terms(), "an old message deletes nothing").toEqual([1, 2, 3]);
   });
 
-  it("a follower commits what the leader has committed, but not beyond what it knows to match", () => {
+  it("a follower advances its commit index to the leader's, up to the last entry known to match", () => {
     const node = new LoneNode({}, 5, { term: 2, vote: -1, log: [1, 1, 2, 2] });
     node.hear(1, appendEntries(3, [2, 1], [], { leaderCommit: 4 })).sync();
     expect(node.state.commitIndex).toBe(2);
   });
 
-  it("the leader goes back a whole term at each refusal, until the logs agree", () => {
+  it("the leader backs up one term per rejection until the logs match", () => {
     // Figure 7 (f): the follower has entries of terms 2 and 3 that the leader of term 8 never saw.
     const leader = new LoneNode({}, 5, { term: 7, vote: -1, log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6] }).lead();
     const follower = new LoneNode({}, 5, { term: 7, vote: -1, log: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3] });
@@ -147,7 +147,7 @@ describe("§5.3 Log replication", () => {
     expect(trips, "one for each term of its own, and one that succeeds").toBe(3);
   });
 
-  it("a leader never goes back behind what is known to match", () => {
+  it("a leader never moves nextIndex back past matchIndex", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [1, 1, 1] }).lead().acknowledge(1, 4);
     node
       .hear(1, reply(2, false, 4, 0, { conflictIndex: 1 }))
@@ -155,7 +155,7 @@ describe("§5.3 Log replication", () => {
     expect(node.state.progress[1]).toMatchObject({ matchIndex: 4, nextIndex: 5 });
   });
 
-  it("no more than maxBatch entries go into one message, and the next follow when they are acknowledged", () => {
+  it("a message carries at most maxBatch entries, and the next batch follows its acknowledgment", () => {
     const node = new LoneNode({ maxBatch: 2 }, 3, { term: 1, vote: -1, log: [1, 1, 1, 1, 1] }).lead();
     node.hear(1, reply(2, false, 5, 0, { conflictIndex: 1 }));
     expect(node.sent("AppendEntries")).toMatchObject([{ prevLogIndex: 0, entries: entries(1, 1) }]);
@@ -175,7 +175,7 @@ describe("§5.4 Safety", () => {
     expect(answer([1, 3]), "later term, shorter").toBe(true);
   });
 
-  it("§5.4.2: an entry of an earlier term is not committed by counting, but by one of the current term behind it", () => {
+  it("§5.4.2: an entry from an earlier term is committed only through a later entry of the current term", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [1, 1] }).lead();
     node.acknowledge(1, 2).acknowledge(2, 2);
     expect(node.state.commitIndex).toBe(0);
@@ -184,8 +184,8 @@ describe("§5.4 Safety", () => {
   });
 });
 
-describe("§5.5, §5.6 Crashes and the disk (Figure 2)", () => {
-  it("a vote leaves only when term and vote are durable", () => {
+describe("§5.5, §5.6 Crashes and persistent state (Figure 2)", () => {
+  it("a vote is sent only after the term and vote are durable", () => {
     const node = new LoneNode().hear(1, requestVote(1, none));
     expect(node.sent("RequestVoteReply")).toEqual([]);
     node.sync();
@@ -193,20 +193,20 @@ describe("§5.5, §5.6 Crashes and the disk (Figure 2)", () => {
     expect(node.crash().state).toMatchObject({ currentTerm: 1, votedFor: 1 });
   });
 
-  it("a vote that a crash caught before its sync was never cast", () => {
+  it("a vote lost in a crash before its fsync is never sent", () => {
     const node = new LoneNode().hear(1, requestVote(1, none)).crash();
     expect(node.sent("RequestVoteReply")).toEqual([]);
     node.hear(2, requestVote(1, none)).sync();
     expect(node.sent("RequestVoteReply")).toMatchObject([{ to: 2, granted: true }]);
   });
 
-  it("a candidate asks for votes only when its own is durable", () => {
+  it("a candidate requests votes only after its own vote is durable", () => {
     const node = new LoneNode().fire("election");
     expect(node.sent("RequestVote")).toEqual([]);
     expect(node.sync().sent("RequestVote")).toHaveLength(4);
   });
 
-  it("a follower acknowledges entries only when they are durable", () => {
+  it("a follower acknowledges entries only after they are durable", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [] });
     node.hear(1, appendEntries(1, none, entries(1)));
     expect(node.sent("AppendEntriesReply")).toEqual([]);
@@ -218,7 +218,7 @@ describe("§5.5, §5.6 Crashes and the disk (Figure 2)", () => {
     expect(node.sent("AppendEntriesReply")).toMatchObject([{ success: true, matchIndex: 1 }]);
   });
 
-  it("what is written while a sync is under way is acknowledged after the next", () => {
+  it("entries written during an fsync are acknowledged after the next fsync", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [] });
     node.hear(1, appendEntries(1, none, entries(1))).hear(1, appendEntries(1, [1, 1], entries(1)));
     expect(node.syncs).toBe(1);
@@ -226,7 +226,7 @@ describe("§5.5, §5.6 Crashes and the disk (Figure 2)", () => {
     expect(node.sync(1).sent("AppendEntriesReply")).toMatchObject([{ matchIndex: 2 }]);
   });
 
-  it("an acknowledgement does not leave when the term has moved on and the entry is gone", () => {
+  it("an acknowledgment is not sent if a later term has truncated the entry", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [] });
     node.hear(1, appendEntries(1, none, entries(1, 1))).hear(2, appendEntries(2, none, entries(2)));
     expect(node.state.storage.durableIndex).toBe(0);
@@ -238,14 +238,14 @@ describe("§5.5, §5.6 Crashes and the disk (Figure 2)", () => {
     expect(node.crash().terms()).toEqual([2]);
   });
 
-  it("a heartbeat costs no sync", () => {
+  it("a heartbeat causes no fsync", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [1] });
     node.hear(1, appendEntries(1, [1, 1])).hear(1, appendEntries(1, [1, 1]));
     expect(node.sent("AppendEntriesReply")).toMatchObject([{ matchIndex: 1 }, { matchIndex: 1 }]);
     expect(node.syncs).toBe(0);
   });
 
-  it("a restart finds what was durable, is a follower, and has applied nothing", () => {
+  it("a restarted node is a follower with its durable state and no applied entries", () => {
     const node = new LoneNode()
       .lead()
       .hear(9, write(9, 1, 7))
@@ -260,7 +260,7 @@ describe("§5.5, §5.6 Crashes and the disk (Figure 2)", () => {
     expect(node.terms(), "the write was not synced").toEqual([1]);
   });
 
-  it("§5.5: a message that comes twice does nothing twice", () => {
+  it("§5.5: a duplicate message has no effect", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [] });
     const message = appendEntries(1, none, entries(1, 1));
     node.hear(1, message).sync().hear(1, message).sync();
@@ -270,14 +270,14 @@ describe("§5.5, §5.6 Crashes and the disk (Figure 2)", () => {
 });
 
 describe("§8 Client interaction", () => {
-  it("a new leader appends an empty entry of its term at once", () => {
+  it("a new leader immediately appends a no-op entry", () => {
     const node = new LoneNode({}, 5, { term: 1, vote: -1, log: [1] }).fire("election").sync();
     for (const voter of [1, 2]) node.hear(voter, { kind: "RequestVoteReply", term: 2, granted: true });
     expect(node.terms()).toEqual([1, 2]);
     expect(node.sent("AppendEntries")[0]).toMatchObject({ prevLogIndex: 1, entries: entries(2) });
   });
 
-  it("whoever is not leader names the leader if it knows it", () => {
+  it("a follower redirects clients, with a leader hint if it has one", () => {
     const node = new LoneNode()
       .hear(9, write(9, 1, 7))
       .hear(3, appendEntries(1, none))
@@ -288,7 +288,7 @@ describe("§8 Client interaction", () => {
     ]);
   });
 
-  it("a leader that is deposed answers nothing about what it appended, and sends reads on", () => {
+  it("a deposed leader redirects pending reads and does not respond to pending writes", () => {
     const node = new LoneNode()
       .lead()
       .hear(9, write(9, 1, 7))
@@ -297,7 +297,7 @@ describe("§8 Client interaction", () => {
     expect(node.responses).toEqual([{ to: 8, session: 8, id: 1, outcome: "redirect", leader: 2 }]);
   });
 
-  it("what no store can do fails at once, and certainly", () => {
+  it("an unknown operation fails immediately with a definite error", () => {
     const node = new LoneNode().hear(9, {
       kind: "Request",
       session: 9,
@@ -312,7 +312,7 @@ describe("§8 Client interaction", () => {
   });
 });
 
-/** The next AppendEntries to one node. */
+/** Returns the next AppendEntries sent to the node `to`. */
 function next(node: LoneNode, to: number): ReturnType<typeof appendEntries> | undefined {
   return node.sent("AppendEntries").find((message) => message.to === to);
 }

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { appendEntries, entries, LoneNode, read, reply, requestVote, write } from "./lone-node.ts";
 
-// One test a claim of Ongaro's thesis that goes beyond the paper. The node under test is n1, node 0 of five.
+// One test for each claim in Ongaro's thesis that goes beyond the paper. The node under test is n1, node 0 of five.
 
 const none = [0, 0] as const;
 const MS = 1_000;
 
-/** A leader of term 1 that has committed its empty entry: it may answer reads. */
+/** Returns a leader of term 1 that has committed its no-op entry and can therefore serve reads. */
 function leader(options: ConstructorParameters<typeof LoneNode>[0] = {}): LoneNode {
   const node = new LoneNode(options).lead().acknowledge(1, 1).acknowledge(2, 1);
   node.sent("AppendEntries");
@@ -14,7 +14,7 @@ function leader(options: ConstructorParameters<typeof LoneNode>[0] = {}): LoneNo
 }
 
 describe("thesis §3.10 Leadership transfer", () => {
-  it("the target is brought up to date, then told to start an election at once", () => {
+  it("the leader brings the target up to date, then sends TimeoutNow", () => {
     const node = leader()
       .hear(9, write(9, 1, 7))
       .sync();
@@ -24,7 +24,7 @@ describe("thesis §3.10 Leadership transfer", () => {
     expect(node.sent("TimeoutNow")).toMatchObject([{ to: 3, term: 1 }]);
   });
 
-  it("without a target it is the follower with the longest matching log", () => {
+  it("the default target is the follower with the longest matching log", () => {
     const node = leader().acknowledge(4, 1);
     node
       .hear(9, write(9, 1, 7))
@@ -34,7 +34,7 @@ describe("thesis §3.10 Leadership transfer", () => {
     expect(node.sent("TimeoutNow")).toMatchObject([{ to: 4 }]);
   });
 
-  it("meanwhile the leader takes no requests, and after an election timeout it goes on", () => {
+  it("the leader redirects requests during the transfer and resumes after an election timeout", () => {
     const node = leader();
     node.ask("transfer-leadership", 3);
     node.hear(9, write(9, 1, 7));
@@ -48,7 +48,7 @@ describe("thesis §3.10 Leadership transfer", () => {
     expect(node.responses[1]).toMatchObject({ outcome: "ok" });
   });
 
-  it("the target's election is not held up: not by PreVote, nor by nodes that hear the leader", () => {
+  it("the target's election bypasses PreVote and leader stickiness", () => {
     const target = new LoneNode({ preVote: true }).hear(1, appendEntries(1, none)).sync();
     target.hear(1, { kind: "TimeoutNow", term: 1 }).sync();
     expect(target.state).toMatchObject({ role: "candidate", currentTerm: 2 });
@@ -58,7 +58,7 @@ describe("thesis §3.10 Leadership transfer", () => {
     expect(voter.sent("RequestVoteReply")).toMatchObject([{ granted: true, term: 2 }]);
   });
 
-  it("one that comes late, for an earlier term, does nothing", () => {
+  it("a TimeoutNow with a stale term is ignored", () => {
     const node = new LoneNode().hear(1, appendEntries(2, none)).hear(3, { kind: "TimeoutNow", term: 1 });
     expect(node.state).toMatchObject({ role: "follower", currentTerm: 2 });
   });
@@ -69,7 +69,7 @@ describe("thesis §3.10 Leadership transfer", () => {
 });
 
 describe("thesis §4.2.3 Disruptive nodes", () => {
-  it("with checkQuorum a node that hears a leader gives no vote and does not take the term", () => {
+  it("with checkQuorum, a node with a live leader neither grants a vote nor adopts the higher term", () => {
     const node = new LoneNode({ checkQuorum: true }).hear(1, appendEntries(1, none)).sync();
     node.localUs += 149 * MS;
     node.hear(2, requestVote(9, none)).sync();
@@ -79,14 +79,14 @@ describe("thesis §4.2.3 Disruptive nodes", () => {
     expect(node.sent("RequestVoteReply")).toMatchObject([{ granted: true, term: 9 }]);
   });
 
-  it("without it, the later term is taken", () => {
+  it("without checkQuorum, a node adopts the higher term", () => {
     const node = new LoneNode().hear(1, appendEntries(1, none)).hear(2, requestVote(9, none));
     expect(node.state.currentTerm).toBe(9);
   });
 });
 
 describe("thesis §6.2 Routing requests to the leader", () => {
-  it("with checkQuorum a leader that hears no majority for an election timeout steps down, in its term", () => {
+  it("with checkQuorum, a leader that loses contact with a majority for an election timeout steps down in the same term", () => {
     const node = leader({ checkQuorum: true });
     node.fire("check-quorum");
     expect(node.state.role, "two answered").toBe("leader");
@@ -94,13 +94,13 @@ describe("thesis §6.2 Routing requests to the leader", () => {
     expect(node.state).toMatchObject({ role: "follower", currentTerm: 1, leaderId: -1 });
   });
 
-  it("without it, the leader goes on", () => {
+  it("without checkQuorum, the leader never checks for a majority", () => {
     expect(leader().timers.has("check-quorum")).toBe(false);
   });
 });
 
 describe("thesis §6.3 Linearizable semantics", () => {
-  it("a request that comes again is carried out once, and gets the same answer", () => {
+  it("a retried request executes once and gets the same response", () => {
     const node = leader()
       .hear(9, write(9, 1, 7))
       .hear(9, write(9, 1, 7))
@@ -114,7 +114,7 @@ describe("thesis §6.3 Linearizable semantics", () => {
     expect(node.responses).toHaveLength(3);
   });
 
-  it("a cas that comes again does not compare with what it set itself", () => {
+  it("a retried cas is not compared against its own write", () => {
     const cas = { kind: "Request", session: 9, id: 1, f: "cas", key: "x", value: [null, 1] } as const;
     const node = leader().hear(9, cas).hear(9, cas).sync().acknowledge(1, 3).acknowledge(2, 3);
     expect(node.responses.map(({ outcome }) => outcome)).toEqual(["ok", "ok"]);
@@ -130,7 +130,7 @@ describe("thesis §6.3 Linearizable semantics", () => {
     ]);
   });
 
-  it("a request older than the session's newest is dropped", () => {
+  it("a request older than the session's latest is dropped", () => {
     const node = leader()
       .hear(9, write(9, 2, 7))
       .sync()
@@ -143,7 +143,7 @@ describe("thesis §6.3 Linearizable semantics", () => {
 });
 
 describe("thesis §6.4 Processing read-only queries more efficiently", () => {
-  it("a read is answered when a majority has answered heartbeats that were sent after it came", () => {
+  it("a read completes when a majority acknowledges heartbeats sent after it arrived", () => {
     const node = leader().hear(9, read(9, 1));
     const round = roundOf(node);
     node.acknowledge(1, 1, round - 1).acknowledge(2, 1, round - 1);
@@ -155,7 +155,7 @@ describe("thesis §6.4 Processing read-only queries more efficiently", () => {
     expect(node.terms(), "no entry").toHaveLength(1);
   });
 
-  it("a leader that has committed nothing in its term lets reads wait", () => {
+  it("a leader delays reads until it has committed an entry in its term", () => {
     const node = new LoneNode().lead().hear(9, read(9, 1));
     expect(node.sent("AppendEntries")).toEqual([]);
     node.acknowledge(1, 1, 1).acknowledge(2, 1, 1);
@@ -165,7 +165,7 @@ describe("thesis §6.4 Processing read-only queries more efficiently", () => {
     expect(node.responses).toHaveLength(1);
   });
 
-  it("reads that come while a round is under way share the next one", () => {
+  it("reads that arrive during a heartbeat round are batched into the next round", () => {
     const node = leader().hear(9, read(9, 1));
     const round = roundOf(node);
     node.hear(8, read(8, 1)).hear(7, read(7, 1));
@@ -177,34 +177,34 @@ describe("thesis §6.4 Processing read-only queries more efficiently", () => {
     expect(node.responses.map(({ to }) => to)).toEqual([9, 8, 7]);
   });
 
-  it("a round that was lost is made up for by the next heartbeat", () => {
+  it("the next heartbeat replaces a lost round", () => {
     const node = leader().hear(9, read(9, 1)).fire("heartbeat");
     const rounds = node.sent("AppendEntries").map(({ round }) => round);
     node.acknowledge(1, 1, rounds.at(-1)).acknowledge(2, 1, rounds.at(-1));
     expect(node.responses).toHaveLength(1);
   });
 
-  it("reads: log puts reads through the log", () => {
+  it("`reads: log` appends reads to the log", () => {
     const node = leader({ reads: "log" }).hear(9, read(9, 1)).sync();
     expect(node.terms()).toHaveLength(2);
     node.acknowledge(1, 2).acknowledge(2, 2);
     expect(node.responses).toMatchObject([{ outcome: "ok", value: null }]);
   });
 
-  it("reads: local answers from any node's own state", () => {
+  it("`reads: local` serves reads from any node's local state", () => {
     const node = new LoneNode({ reads: "local" }).hear(1, appendEntries(1, none)).hear(9, read(9, 1));
     expect(node.responses).toMatchObject([{ outcome: "ok", value: null }]);
   });
 });
 
 describe("thesis §6.4.1 Using clocks to reduce messaging for read-only queries", () => {
-  /** A leader whose last confirmed round began at local time 0. */
+  /** Returns a leader whose last confirmed heartbeat round began at local time 0. */
   function leaseholder(options: ConstructorParameters<typeof LoneNode>[0] = {}): LoneNode {
     const node = new LoneNode({ reads: "lease", ...options }).lead();
     return node.acknowledge(1, 1, 1).acknowledge(2, 1, 1);
   }
 
-  it("within the shortest election timeout after the start of a confirmed round, reads are answered at once", () => {
+  it("reads complete immediately for the minimum election timeout after a confirmed round begins", () => {
     const node = leaseholder();
     node.localUs = 149 * MS;
     expect(node.hear(9, read(9, 1)).responses).toHaveLength(1);
@@ -212,26 +212,26 @@ describe("thesis §6.4.1 Using clocks to reduce messaging for read-only queries"
     expect(node.hear(9, read(9, 2)).responses, "falls back to a round").toHaveLength(1);
   });
 
-  it("the bound of clock drift shortens the lease", () => {
+  it("the clock drift bound shortens the lease", () => {
     const node = leaseholder({ clockDriftBound: 1.5 });
     node.localUs = 101 * MS;
     expect(node.hear(9, read(9, 1)).responses).toEqual([]);
   });
 
-  it("a leader that hands over has no lease", () => {
+  it("a leader gives up its lease during a leadership transfer", () => {
     const node = leaseholder();
     node.ask("transfer-leadership", 3);
     expect(node.hear(9, read(9, 1)).responses).toEqual([]);
   });
 
-  it("a node that restarts may have promised silence, and keeps it", () => {
+  it("a restarted node denies votes, because a lease that it confirmed may still be valid", () => {
     const node = new LoneNode({ reads: "lease" }).crash().hear(1, requestVote(5, none)).sync();
     expect(node.sent("RequestVoteReply")).toMatchObject([{ granted: false, term: 0 }]);
   });
 });
 
 describe("thesis §9.6 Preventing disruptions when a server rejoins the cluster", () => {
-  it("before an election a node asks whether it could win, and raises no term", () => {
+  it("a node collects pre-votes before it increments its term", () => {
     const node = new LoneNode({ preVote: true }).fire("election");
     expect(node.state).toMatchObject({ role: "pre-candidate", currentTerm: 0, votedFor: -1 });
     expect(node.sent("RequestPreVote")).toMatchObject([{ to: 1, term: 1 }, { to: 2 }, { to: 3 }, { to: 4 }]);
@@ -243,7 +243,7 @@ describe("thesis §9.6 Preventing disruptions when a server rejoins the cluster"
     expect(node.state).toMatchObject({ role: "candidate", currentTerm: 1, votedFor: 0 });
   });
 
-  it("the answer is yes when the log is up-to-date and no leader is heard, and it promises nothing", () => {
+  it("a pre-vote is granted if the log is up-to-date and there is no live leader, without changing any state", () => {
     const node = new LoneNode({ preVote: true }, 5, { term: 1, vote: -1, log: [1] });
     const ask = (term: number, lastLogIndex: number): boolean => {
       node.hear(2, { kind: "RequestPreVote", term, lastLogIndex, lastLogTerm: 1 });
@@ -257,7 +257,7 @@ describe("thesis §9.6 Preventing disruptions when a server rejoins the cluster"
     expect(ask(2, 1), "hears a leader").toBe(false);
   });
 
-  it("an answer with a later term is learnt from", () => {
+  it("a pre-candidate adopts a higher term from a reply", () => {
     const node = new LoneNode({ preVote: true }).fire("election");
     node.hear(1, { kind: "RequestPreVoteReply", term: 6, forTerm: 1, granted: false });
     expect(node.state).toMatchObject({ role: "follower", currentTerm: 6 });
@@ -265,7 +265,7 @@ describe("thesis §9.6 Preventing disruptions when a server rejoins the cluster"
 });
 
 describe("thesis §10.2.1 Writing to the leader's disk in parallel; pipelining", () => {
-  it("followers are sent an entry while the leader writes it, and the leader counts itself when it is durable", () => {
+  it("the leader replicates an entry while writing it, and counts itself only once the entry is durable", () => {
     const node = leader().hear(9, write(9, 1, 7));
     expect(node.sent("AppendEntries")).toHaveLength(2);
     node.acknowledge(1, 2).acknowledge(2, 2);
@@ -274,7 +274,7 @@ describe("thesis §10.2.1 Writing to the leader's disk in parallel; pipelining",
     expect(node.state.commitIndex).toBe(2);
   });
 
-  it("followers may commit an entry that the leader has not written yet", () => {
+  it("a majority of followers can commit an entry before the leader has written it", () => {
     const node = leader()
       .acknowledge(3, 1)
       .acknowledge(4, 1)
@@ -283,7 +283,7 @@ describe("thesis §10.2.1 Writing to the leader's disk in parallel; pipelining",
     expect(node.state.commitIndex).toBe(2);
   });
 
-  it("entries follow one another without waiting; a lost one is noticed by the next", () => {
+  it("entries are pipelined, and a lost message is detected when the next one is rejected", () => {
     const node = leader()
       .hear(9, write(9, 1, 7))
       .hear(8, write(8, 1, 8));
@@ -295,7 +295,7 @@ describe("thesis §10.2.1 Writing to the leader's disk in parallel; pipelining",
     ]);
   });
 
-  it("a follower whose log is not known to agree gets one message at a time", () => {
+  it("a follower that is being probed gets one message at a time", () => {
     const node = new LoneNode().lead();
     node.hear(9, write(9, 1, 7)).hear(8, write(8, 1, 8));
     expect(node.sent("AppendEntries")).toEqual([]);
@@ -305,7 +305,7 @@ describe("thesis §10.2.1 Writing to the leader's disk in parallel; pipelining",
   });
 });
 
-/** The round of the heartbeats that it sent since it was last asked. */
+/** Returns the round of the first AppendEntries sent since the previous call. */
 function roundOf(node: LoneNode): number {
   return node.sent("AppendEntries")[0]!.round;
 }

@@ -2,7 +2,10 @@ import fc from "fast-check";
 import type { Fault } from "../../../src/runtime/index.ts";
 import { MS, SECOND } from "./raft-cluster.ts";
 
-/** Faults that Raft must bear: everything but a disk that lies and clocks under leases. */
+/**
+ * Generators for the faults that Raft must tolerate: all except disks that lose synced writes, and clock faults when
+ * reads use leases.
+ */
 
 const node = fc.constantFrom("n1", "n2", "n3", "n4", "n5", "leader", "leader", "follower", "random");
 const nodes = node.map((name) => [name]);
@@ -64,11 +67,11 @@ const still = [
   transfer,
 ];
 
-/** A fault plan that ends in time for a quiet tail. */
+/** Returns an arbitrary for fault plans that end early enough to leave a fault-free period. */
 function planOf(kinds: readonly fc.Arbitrary<Fault>[], untilUs: number): fc.Arbitrary<[number, Fault][]> {
   return fc.array(fc.tuple(fc.integer({ min: 0, max: untilUs }), fc.oneof(...kinds)), { maxLength: 14 });
 }
 
-/** Nothing that touches a clock: leases hold under these. */
+/** Fault plans without clock faults, under which leases are safe. */
 export const plansWithTrueClocks = planOf(still, 3 * SECOND);
 export const plans = planOf([...still, drift, stepped], 3 * SECOND);

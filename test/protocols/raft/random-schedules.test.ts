@@ -18,7 +18,10 @@ const options = fc.record({
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
 const seed = fc.nat(1_000_000);
 
-/** Every invariant held, clients saw one register a key, and at the end there is one leader whom all follow. */
+/**
+ * Asserts that all invariants held, that the history is linearizable, and that all nodes end up following a single
+ * leader.
+ */
 function expectTrusted(cluster: Cluster): void {
   expect(cluster.violations).toEqual([]);
   expect(checkHistory(cluster).verdict).toBe("valid");
@@ -31,7 +34,7 @@ function expectTrusted(cluster: Cluster): void {
 }
 
 describe("random schedules", () => {
-  it("never break an invariant, and histories are linearizable", () => {
+  it("preserve all invariants and linearizability", () => {
     fc.assert(
       fc.property(plans, options, sync, seed, (faults, chosen, disk, luck) => {
         const setup: Setup = { ...quiet, faults, options: chosen, sync: disk };
@@ -41,7 +44,7 @@ describe("random schedules", () => {
     );
   });
 
-  it("leave reads under a lease linearizable while clocks run true", () => {
+  it("preserve the linearizability of lease reads if there are no clock faults", () => {
     fc.assert(
       fc.property(plansWithTrueClocks, options, seed, (faults, chosen, luck) => {
         const setup: Setup = { ...quiet, faults, options: { ...chosen, reads: "lease" } };
@@ -51,7 +54,7 @@ describe("random schedules", () => {
     );
   });
 
-  it("give the same fingerprint again from any checkpoint", () => {
+  it("give the same fingerprint when resumed from any checkpoint", () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
     fc.assert(
       fc.property(plans, options, seed, where, (faults, chosen, luck, at) => {

@@ -2,7 +2,10 @@ import { describe, expect, it } from "vitest";
 import { appendEntries, LoneNode } from "./lone-node.ts";
 import { checkHistory, MS, runOf, SECOND, type Setup } from "./raft-cluster.ts";
 
-/** n1 leads; its clock is slow, and at 1 s it is cut off. c1 goes on reading from it while c2 writes elsewhere. */
+/**
+ * Returns a setup in which the leader n1 has a drifting clock and is isolated at 1 s. c1 continues to read from n1
+ * while c2 writes to other nodes.
+ */
 function slowLeader(reads: "lease" | "read-index", ppm: number): Setup {
   return {
     options: { initialLeader: "n1", reads, heartbeatInterval: "10ms" },
@@ -21,7 +24,7 @@ function slowLeader(reads: "lease" | "read-index", ppm: number): Setup {
 }
 
 describe("reads", () => {
-  it("under a lease are stale when the leaseholder's clock is slow, and only then", () => {
+  it("under a lease are stale only if the leaseholder's clock is slow", () => {
     let stale = 0;
     for (let seed = 1; seed <= 10; seed++) {
       if (checkHistory(runOf(slowLeader("lease", -800_000), seed)).verdict === "invalid") stale++;
@@ -31,13 +34,13 @@ describe("reads", () => {
     expect(stale).toBeGreaterThan(5);
   });
 
-  it("are not confirmed by the answer to a heartbeat of an earlier term, however late: its sender may lead again", () => {
+  it("are not confirmed by a reply to a heartbeat from an earlier term, whose sender may be leader again", () => {
     const voter = new LoneNode().hear(1, appendEntries(4, [0, 0])).sync();
     voter.hear(2, appendEntries(2, [0, 0], [], { round: 442 })).sync();
     expect(voter.sent("AppendEntriesReply").at(-1)).toMatchObject({ term: 4, success: false, round: 0 });
   });
 
-  it("from any node's own state are stale, and the checker says so", () => {
+  it("from any node's local state are stale, and the checker detects it", () => {
     for (let seed = 1; seed <= 5; seed++) {
       const setup: Setup = {
         options: { reads: "local" },

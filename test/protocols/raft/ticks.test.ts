@@ -11,13 +11,13 @@ const etcd = {
   checkQuorum: true,
 } as const;
 
-/** Its ticks are at 50 ms, 150 ms, 250 ms … */
+/** Returns a node that ticks at 50 ms, 150 ms, 250 ms and so on. */
 function node(options: ConstructorParameters<typeof LoneNode>[0] = {}): LoneNode {
   return new LoneNode({ ...etcd, ...options });
 }
 
-describe("with the option tick, as etcd's Raft counts", () => {
-  it("an election timeout ends on the k-th tick from now, k between the shortest and the longest", () => {
+describe("with etcd-style ticks", () => {
+  it("an election timeout expires on the kth tick from now, with k between the minimum and the maximum", () => {
     const follower = node();
     const due = (random: number): number => {
       follower.random = random;
@@ -30,7 +30,7 @@ describe("with the option tick, as etcd's Raft counts", () => {
     expect(due(0), "a tick that is now was counted before").toBe(1150 * MS);
   });
 
-  it("a heard leader's lease is over when a voter has counted the shortest timeout, so one votes that another ignores", () => {
+  it("leader stickiness ends after the minimum timeout in ticks, which can be less than that duration", () => {
     const voter = node().hear(1, appendEntries(1, none)).sync();
     voter.localUs = 949 * MS;
     voter.hear(2, requestVote(2, none)).sync();
@@ -40,7 +40,7 @@ describe("with the option tick, as etcd's Raft counts", () => {
     expect(voter.sent("RequestVoteReply"), "10 ticks, in less than 1 s").toMatchObject([{ granted: true }]);
   });
 
-  it("a leader sends heartbeats on its ticks, and counts a quorum check and a transfer in them", () => {
+  it("a leader aligns heartbeats, quorum checks and transfer timeouts to its ticks", () => {
     const leader = node();
     leader.localUs = 1_420 * MS;
     leader.lead();
@@ -54,7 +54,7 @@ describe("with the option tick, as etcd's Raft counts", () => {
     expect(leader.timers.get("transfer")).toBe(1_000 * MS);
   });
 
-  it("a lease for reads is a tick shorter than the timeout, since a follower's first tick may come at once", () => {
+  it("a read lease is one tick shorter than the timeout, because a follower's first tick may be immediate", () => {
     const leader = node({ reads: "lease" }).lead().acknowledge(1, 1, 1).acknowledge(2, 1, 1);
     leader.localUs = 899 * MS;
     expect(leader.hear(9, read(9, 1)).responses).toHaveLength(1);
@@ -62,31 +62,31 @@ describe("with the option tick, as etcd's Raft counts", () => {
     expect(leader.hear(9, read(9, 2)).responses, "falls back to a round").toHaveLength(1);
   });
 
-  it("a process that starts again ticks at another phase", () => {
+  it("a restarted process has a new tick phase", () => {
     const follower = node();
     expect(follower.state.tickPhaseUs).toBe(50 * MS);
     follower.random = 0.25;
     expect(follower.crash().state.tickPhaseUs).toBe(25 * MS);
   });
 
-  it("a clock that drifts does not count a tick twice", () => {
+  it("a drifting clock does not count a tick twice", () => {
     const leader = node().lead();
-    // The timer was due at 50 ms; a fast clock, read rounded down, shows a little less.
+    // The timer was due at 50 ms, but rounding makes a drifting clock read slightly less.
     leader.localUs = 50 * MS - 2;
     expect(leader.fire("heartbeat").timers.get("heartbeat")).toBe(100 * MS + 2);
   });
 });
 
-it("without the option there is nothing to count: state and options stay as they were", () => {
+it("state and options have no tick fields by default", () => {
   expect(new LoneNode().state).not.toHaveProperty("tickPhaseUs");
   expect(raftOptions.parse({})).not.toHaveProperty("tickUs");
 });
 
-describe("a tick", () => {
+describe("the tick interval", () => {
   const problems = (options: Parameters<typeof raftOptions.parse>[0]): readonly unknown[] =>
     raftProblems(raftOptions.parse({ ...etcd, ...(options as object) }), ["n1", "n2", "n3"]);
 
-  it("divides the heartbeat and both timeouts", () => {
+  it("must divide the heartbeat interval and both election timeout bounds", () => {
     expect(problems({})).toEqual([]);
     expect(problems({ tick: "50ms" })).toEqual([]);
     expect(problems({ heartbeatInterval: "150ms" })).toEqual([
@@ -102,7 +102,7 @@ describe("a tick", () => {
     ]);
   });
 
-  it("is no longer than any of them, and takes time", () => {
+  it("must be positive and no longer than the intervals that it divides", () => {
     expect(problems({ tick: "3s" })).toHaveLength(1);
     expect(raftOptions.safeParse({ tick: "0s" }).success).toBe(false);
   });

@@ -23,7 +23,7 @@ const dataOf = ({ cluster }: Run): readonly unknown[] =>
     .map(({ state }) => (state as { readonly data: unknown }).data);
 
 describe("redis", () => {
-  it("copies every write, also over links that lose, repeat and reorder", () => {
+  it("replicates every write over links that lose, duplicate and reorder messages", () => {
     const trouble = "network: { loss: 0.05, duplicate: 0.1, reorder: 0.1 }\n";
     const run = runOf(`${trouble}faults: [{ at: 2s, isolate: n3, for: 1s }]\nchecks: [convergence]`);
     expect(run.result().checks[0]).toMatchObject({ verdict: "valid" });
@@ -31,7 +31,7 @@ describe("redis", () => {
     expect(sizes).toEqual([20, 20, 20]);
   });
 
-  it("refuses writes while too few replicas acknowledge", () => {
+  it("rejects writes while too few replicas acknowledge", () => {
     const rest = "faults: [{ at: 1s, isolate: n1, for: 5s }]\n";
     const free = runOf(rest).result().operations.ok;
     const bound = runOf(rest, "{ minReplicas: 1, maxLag: 1s }").result().operations;

@@ -4,7 +4,7 @@ import type { Run } from "../../../src/scenario/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 
-/** A Redis pair with three Sentinels, and what happens to it. */
+/** Runs a Redis primary and replica with three Sentinels under the given faults. */
 function runOf(faults: string, { until = "20s", sentinel = "", store = "nodes: 2", clients = "" } = {}): Run {
   const run = createRun(
     open(`
@@ -32,7 +32,7 @@ const rolesOf = ({ cluster }: Run): readonly string[] =>
     .map(({ program, state, status }) => (status === "up" ? program.roleOf!(state).role : status));
 
 describe("Sentinels", () => {
-  it("promote a replica when the primary is killed, and name it to each other", () => {
+  it("promote a replica when the primary crashes, and agree on the new primary", () => {
     const run = runOf("[{ at: 5s, crash: store1 }]");
     expect(rolesOf(run)).toEqual(["down", "primary"]);
     const named = run.cluster.nodes
@@ -41,7 +41,7 @@ describe("Sentinels", () => {
     expect(named).toEqual([1, 1, 1]);
   });
 
-  it("say in a word whom they name, and that they take it for down", () => {
+  it("show their current primary, and whether it is down, in their brief description", () => {
     const briefsAt = (until: string): (string | undefined)[] => {
       const { cluster } = runOf("[{ at: 5s, crash: store1 }]", { until });
       return cluster.nodes
@@ -56,13 +56,13 @@ describe("Sentinels", () => {
     expect(briefsAt("20s")).toEqual(Array(3).fill("→ store2"));
   });
 
-  it("leave a primary alone that is silent for less than down-after", () => {
+  it("do not fail over a primary that is paused for less than downAfter", () => {
     const run = runOf("[{ at: 5s, pause: store1, for: 900ms }]");
     expect(rolesOf(run)).toEqual(["primary", "replica"]);
     expect(run.result().metrics["leaders"]).toBe(1);
   });
 
-  it("make a primary that wakes up a replica after ten seconds, and it discards what it took meanwhile", () => {
+  it("demote a resumed old primary after ten seconds, which discards the writes it accepted meanwhile", () => {
     const run = runOf("[{ at: 5s, pause: store1, for: 4s }]", { until: "25s" });
     expect(rolesOf(run)).toEqual(["replica", "primary"]);
     expect(run.result().metrics["split-brain"]).toBeCloseTo(10_000, -3);
@@ -70,7 +70,7 @@ describe("Sentinels", () => {
     expect(one!.data).toEqual(other!.data);
   });
 
-  it("name the new primary to clients that ask them; until then these go on asking the old one", () => {
+  it("report the new primary to clients, which use the old one until their next discovery query", () => {
     const run = runOf("[{ at: 5s, pause: store1, for: 4s }]", { clients: "discovery: sentinel" });
     const { cluster } = run;
     const asked = (fromUs: number, toUs: number): ReadonlySet<string> =>
@@ -89,7 +89,7 @@ describe("Sentinels", () => {
     expect([...asked(leaderUs + 3e6, 20e6)]).toEqual(["store2"]);
   });
 
-  it("do nothing without a quorum, nor without a majority to elect one of them", () => {
+  it("do not fail over without a quorum, or without a majority to elect a leader", () => {
     for (const sentinel of [", quorum: 3", ", quorum: 1"]) {
       const cut = sentinel.includes("3") ? "sentinel3" : "[sentinel2, sentinel3]";
       const run = runOf(`[{ at: 4s, crash: ${cut} }, { at: 5s, crash: store1 }]`, { sentinel });
@@ -119,7 +119,7 @@ describe("Sentinels", () => {
     expect(() => runOf("[]", { sentinel: ", failoverTimeout: 0s" })).toThrow(/test\.yaml:6/);
   });
 
-  it("choose the replica with most data", () => {
+  it("promote the most up-to-date replica", () => {
     const faults = "[{ at: 1s, isolate: store2, for: 3500ms }, { at: 4s, crash: store1 }]";
     expect(rolesOf(runOf(faults, { store: "nodes: 3" }))).toEqual(["down", "replica", "primary"]);
   });
@@ -160,7 +160,7 @@ run: { until: 50s }
     });
   });
 
-  it("has that replica pointed at the new primary after the failover timeout", () => {
+  it("repoints that replica to the new primary after the failover timeout", () => {
     expect(resultOf(partition, "", "failoverTimeout: 10s").primaries).toEqual(["store3", "store3", "store3"]);
   });
 

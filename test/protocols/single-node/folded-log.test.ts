@@ -23,7 +23,7 @@ function logOf({ cluster }: Run): SingleNodeState["log"] {
 }
 
 it.each(["{ fsyncLatency: 1ms }", "{ fsyncLatency: 1ms, flushInterval: 700ms }"])(
-  "a run that only counts folds its log, and comes back from a crash with the same state: %s",
+  "a metrics-only run compacts its log and recovers the same state after a crash: %s",
   (disk) => {
     const full = run(disk, "full");
     const counted = run(disk, "metrics");

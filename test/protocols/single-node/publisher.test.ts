@@ -5,7 +5,7 @@ import type { Run } from "../../../src/scenario/index.ts";
 import { answersOf, runOf } from "../../services/answers-of.ts";
 import { problemsOf } from "../../services/problems-of.ts";
 
-/** A write every 10 ms from 1 s on, with the values 1, 2, 3, … */
+/** Returns a client group that writes 1, 2, 3 and so on, every 10 ms starting at 1 s. */
 function writes(count: number): string {
   const steps = Array.from(
     { length: count },
@@ -24,15 +24,15 @@ function carriedOut(run: Run, system: string): string {
 const db = (options: string): string => `db: { nodes: 1, program: single-node, options: { ${options} } }`;
 const view = (options = ""): string => `view: { nodes: 1, program: single-node, options: { ${options} } }`;
 
-describe("a store that hands its changes on", () => {
-  it("tells another system of each, in order, at once or at intervals", () => {
+describe("change data capture", () => {
+  it("publishes each change in order, immediately or at the poll interval", () => {
     expect(carriedOut(runOf(`${db("cdc: view")}\n${view()}`, writes(5)), "view")).toBe("12345");
     const later = `${db("cdc: { to: view, pollInterval: 2s }")}\n${view()}`;
     expect(carriedOut(runOf(later, writes(5), "", "1900ms"), "view")).toBe("");
     expect(carriedOut(runOf(later, writes(5)), "view")).toBe("12345");
   });
 
-  it("loses none when either of the two dies, and may repeat one", () => {
+  it("delivers each change at least once if the source or the destination crashes", () => {
     for (const node of ["db", "view"]) {
       const run = runOf(
         `${db("cdc: view")}\n${view()}`,
@@ -56,11 +56,11 @@ describe("idempotency keys", () => {
     ["", "111"],
     ["idempotency: 5s", "11"],
     ["idempotency: 1min", "1"],
-  ])("drop the retries of a write within their lifetime: { %s }", (options, expected) => {
+  ])("deduplicate the retries of a write until they expire: { %s }", (options, expected) => {
     expect(carriedOut(runOf(services(options), client, `faults: [${cut}]`), "db")).toBe(expected);
   });
 
-  it("are still known after a restart, and the duplicate is acknowledged", () => {
+  it("survive a restart, and the duplicate is acknowledged", () => {
     const faults = `faults: [${cut}, { at: 3s, crash: db, for: 1s }]`;
     const run = runOf(services("idempotency: 1min"), client, faults);
     expect(carriedOut(run, "db")).toBe("1");
@@ -68,7 +68,7 @@ describe("idempotency keys", () => {
   });
 });
 
-it("a restart takes as long as the log is to carry out, from the newest snapshot on", () => {
+it("a restart takes as long as replaying the log from the latest snapshot", () => {
   const read =
     "late: { calls: db, count: [r], timeout: 100ms, deadline: 50s, script: [{ at: 10s, client: r, read: k }] }";
   const answeredAt = (options: string, more = ""): number => {
@@ -82,7 +82,7 @@ it("a restart takes as long as the log is to carry out, from the newest snapshot
   expect(paused).toBe(answeredAt("replayTime: 100ms") + 2_000);
 });
 
-it("snapshots that no restart needs are refused", () => {
+it("rejects snapshotEvery without replayTime", () => {
   expect(problemsOf("s: { program: single-node, nodes: 1, options: { snapshotEvery: 9 } }")[0]).toContain(
     "no effect without `replayTime`",
   );

@@ -17,7 +17,7 @@ function endings(cluster: ReturnType<typeof runStore>): string[] {
 }
 
 describe("single node", () => {
-  it("carries out reads, writes and cas, whichever replica is asked first", () => {
+  it("executes reads, writes and cas, regardless of which replica receives the request", () => {
     for (const target of ["n1", "n2", "n3"]) {
       const cluster = runStore("single-node", { workload: { clients: 1, target, script } });
       expect(endings(cluster)).toEqual([
@@ -31,7 +31,7 @@ describe("single node", () => {
     }
   });
 
-  it("answers a write when its disk has it, so a crash takes nothing back that was promised", () => {
+  it("acknowledges a write only after fsync, so a crash loses no acknowledged write", () => {
     const workload = {
       clients: 1,
       target: "n1",
@@ -54,7 +54,7 @@ describe("single node", () => {
     expect(contentsOf(cluster).get("n1")).toEqual({ x: 1 });
   });
 
-  it("is linearizable under any faults, and answers again when they are over", () => {
+  it("is linearizable under random faults", () => {
     const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
     fc.assert(
       fc.property(plansWithTrueClocks, fc.nat(1_000_000), (faults, seed) => {

@@ -4,7 +4,7 @@ import type { Run } from "../../../src/scenario/index.ts";
 import { scriptOf } from "../transaction-scripts.ts";
 import { runOf } from "./spanner-run.ts";
 
-/** What is left under way in the whole cluster at the end of a run. */
+/** Counts the transactions, locks and reads that are still pending in the cluster at the end of a run. */
 function unfinished(run: Run): Record<string, number> {
   const states = run.cluster.nodes
     .filter(({ isReplica }) => isReplica)
@@ -22,10 +22,10 @@ function unfinished(run: Run): Record<string, number> {
 
 const nothing = { coordinated: 0, parts: 0, locks: 0, readers: 0, reads: 0 };
 
-describe("two-phase commit over a bad network", () => {
+describe("two-phase commit over an unreliable network", () => {
   const workload = { clients: 4, rate: "100/s", until: "1s" };
 
-  it("ends every transaction, whichever messages are lost", () => {
+  it("finishes every transaction despite message loss", () => {
     const run = runOf({
       workload,
       more: { network: { latency: "1ms", loss: 0.1, duplicate: 0.05 }, run: { until: "6s" } },
@@ -34,7 +34,7 @@ describe("two-phase commit over a bad network", () => {
     expect(unfinished(run)).toEqual(nothing);
   });
 
-  it("ends every transaction, also when its coordinator or a shard restarts on the way", () => {
+  it("finishes every transaction even if its coordinator or a shard restarts", () => {
     const faults = [
       { at: "300ms", crash: "n1", for: "200ms" },
       { at: "600ms", crash: "n2", for: "200ms" },
@@ -47,7 +47,7 @@ describe("two-phase commit over a bad network", () => {
     expect(unfinished(run)).toEqual(nothing);
   });
 
-  it("acknowledges a commit only when it is durable, however often it is repeated", () => {
+  it("acknowledges a commit only after it is durable, even if it is retransmitted", () => {
     const script = scriptOf([[100, "c1", ["append", "x", 1], ["append", "y", 1]]]);
     for (let crashMs = 120; crashMs < 220; crashMs += 4) {
       const run = runOf({

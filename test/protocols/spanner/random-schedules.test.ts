@@ -29,13 +29,13 @@ const nemesis = fc.record({
   quietPeriod: fc.constant("300ms"),
 });
 
-/** Clocks as far off as the uncertainty of 10 ms allows. */
+/** Clock offsets within the uncertainty bound of 10 ms. */
 const offset = fc.integer({ min: -10, max: 10 }).map((ms) => ({ offset: `${ms}ms` }));
 const clocks = fc.record({ n1: offset, n2: offset, n3: offset });
 
 const options = { clockUncertainty: "10ms", timeout: "300ms", retransmitInterval: "50ms" };
 
-/** The verdict without a violation: a history without answers is not judged. */
+/** Returns the verdict expected if there is no violation. The check is not applicable if no operation succeeded. */
 function unbroken(run: Run): string {
   return run.result().operations.ok === 0 ? "inapplicable" : "valid";
 }
@@ -44,8 +44,8 @@ function verdictOf(run: Run, level: string): string {
   return run.result().checks.find(({ name }) => name === level)!.verdict;
 }
 
-describe("under any faults", () => {
-  it("histories are strictly serializable while clocks keep their bound", () => {
+describe("under random faults", () => {
+  it("histories are strictly serializable if clocks stay within their bound", () => {
     fc.assert(
       fc.property(workload, network, nemesis, clocks, fc.nat(1000), (clients, links, trouble, off, seed) => {
         const more = { network: links, nemesis: trouble, checks: ["strict-serializable", "spanner/*"] };
@@ -57,7 +57,7 @@ describe("under any faults", () => {
     );
   });
 
-  it("without commit wait the order of timestamps still explains them, which need not be a client's own", () => {
+  it("histories without commit wait still follow timestamp order, which can differ from session order", () => {
     fc.assert(
       fc.property(workload, network, nemesis, clocks, fc.nat(1000), (clients, links, trouble, off, seed) => {
         const more = { network: links, nemesis: trouble, checks: ["repeatable-read", "spanner/*"] };
@@ -72,7 +72,7 @@ describe("under any faults", () => {
   });
 });
 
-describe("strict serializability, and with it the order of a client's own transactions, is broken", () => {
+describe("strict serializability and session order are violated", () => {
   const clients = { clients: 6, thinkTime: "exponential(3ms)", keys: 3, length: [1, 3], target: "random" };
   const far = { n1: { offset: "10ms" }, n2: { offset: "-10ms" } };
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { operationsOf, type Scripted, scriptOf } from "../transaction-scripts.ts";
 import { outcomesOf, runOf, type Setup } from "./spanner-run.ts";
 
-/** Corbett et al., OSDI 2012, one test a claim. */
+/** One test for each claim in Corbett et al., OSDI 2012. */
 
-/** How long c1's write of x took, ms. */
+/** Returns the latency of c1's write to x, in milliseconds. */
 function writeTook(setup: Setup): number {
   const workload = { script: scriptOf([[100, "c1", ["append", "x", 1]]]) };
   const [write] = operationsOf(runOf({ ...setup, workload }));
@@ -13,20 +13,20 @@ function writeTook(setup: Setup): number {
 }
 
 describe("§4.1.2 commit wait", () => {
-  it("lasts at least twice the uncertainty from the commit's request to its answer", () => {
+  it("delays the response by at least twice the clock uncertainty", () => {
     expect(writeTook({ options: { clockUncertainty: "20ms" } })).toBeGreaterThanOrEqual(40);
     expect(writeTook({ options: { clockUncertainty: "1ms" } })).toBeLessThan(10);
   });
 
-  it("is what the answer waits for: without it only messages and disks take time", () => {
+  it("causes the delay: without it, latency is only network and disk time", () => {
     expect(writeTook({ options: { clockUncertainty: "20ms", commitWait: false } })).toBeLessThan(10);
   });
 
-  // n1's clock is ahead and n2's behind by all that the uncertainty allows; c2 reads once c1 was answered.
+  // n1's clock is ahead and n2's is behind, each by the full uncertainty. c2 reads after c1's write completes.
   const clocks = { n1: { offset: "20ms" }, n2: { offset: "-20ms" } };
   const write: Scripted = [100, "c1", ["append", "x", 1]];
 
-  it("lets whoever begins after an answer see the commit (external consistency)", () => {
+  it("makes a commit visible to every transaction that starts after its response (external consistency)", () => {
     const options = { clockUncertainty: "20ms" };
     for (let wait = 0; wait <= 60; wait += 5) {
       const [, read] = outcomesOf([write, [145 + wait, "c2", ["r", "x"]]], { clocks, options });
@@ -34,12 +34,12 @@ describe("§4.1.2 commit wait", () => {
     }
   });
 
-  it("left out, lets a read that begins after the answer miss it", () => {
+  it("is required, or a read that starts after the response can miss the commit", () => {
     const options = { clockUncertainty: "20ms", commitWait: false };
     expect(outcomesOf([write, [110, "c2", ["r", "x"]]], { clocks, options })).toEqual([[], [null]]);
   });
 
-  it("does not help when a clock is further off than the uncertainty says", () => {
+  it("does not help if a clock's error exceeds the uncertainty", () => {
     const options = { clockUncertainty: "2ms" };
     expect(outcomesOf([write, [120, "c2", ["r", "x"]]], { clocks, options })).toEqual([[], [null]]);
   });
@@ -56,15 +56,15 @@ describe("§4.1.3 reads at a timestamp", () => {
     return Array.from(seen).sort();
   };
 
-  it("wait for prepared transactions: they see all of another's writes or none", () => {
+  it("wait for prepared transactions, so they see all of a transaction's writes or none", () => {
     expect(halves({})).toEqual(["[[1],[1]]", "[null,null]"]);
   });
 
-  it("are what the known-bad variant gets wrong", () => {
+  it("see partial transactions with the read-past-prepared bug", () => {
     expect(halves({ bug: "read-past-prepared" }).length).toBeGreaterThan(2);
   });
 
-  it("do not wait for locks, nor hold any", () => {
+  it("neither wait for nor hold locks", () => {
     const [first, second] = outcomesOf(
       [
         [100, "c1", ["append", "x", 1]],
@@ -77,12 +77,12 @@ describe("§4.1.3 reads at a timestamp", () => {
 });
 
 describe("§4.2.1 read-write transactions", () => {
-  it("see their own writes, which nobody else does before they commit", () => {
+  it("read their own uncommitted writes", () => {
     const own: Scripted = [100, "c1", ["append", "x", 1], ["append", "y", 2], ["r", "y"], ["r", "x"]];
     expect(outcomesOf([own])).toEqual([[[2], [1]]]);
   });
 
-  it("lock what they read: of two that read and write crosswise one commits after the other, or is aborted", () => {
+  it("take read locks, which prevent write skew", () => {
     const outcomes = outcomesOf([
       [100, "c1", ["r", "y"], ["append", "x", 1]],
       [100, "c2", ["r", "x"], ["append", "y", 1]],
@@ -92,7 +92,7 @@ describe("§4.2.1 read-write transactions", () => {
     expect(outcomes.slice(0, 2)).toContainEqual([null]);
   });
 
-  it("end with one who commits when many want the same two keys in opposite order (wound-wait)", () => {
+  it("do not deadlock when they lock two keys in opposite orders (wound-wait)", () => {
     const crossed = Array.from({ length: 6 }, (_, at): Scripted => {
       const keys = at % 2 === 0 ? ["x", "y"] : ["y", "x"];
       return [100 + at, `c${(at % 3) + 1}`, ["append", keys[0]!, at], ["append", keys[1]!, at]];
@@ -105,12 +105,15 @@ describe("§4.2.1 read-write transactions", () => {
   });
 });
 
-describe("two-phase commit over crashes", () => {
+describe("two-phase commit with crashes", () => {
   const both: Scripted = [100, "c1", ["append", "x", 1], ["append", "y", 1]];
   const later: Scripted = [2000, "c3", ["r", "x"], ["r", "y"]];
   const workload = { timeout: "5s", deadline: "5s" };
 
-  /** The other shard, or the coordinator, is down for 300 ms from each moment of the commit on. */
+  /**
+   * Crashes `node` for 300 ms at each point of the commit, and maps each distinct outcome to a crash time that produces
+   * it.
+   */
   function outcomesOfCrash(node: string, options: object = {}): Map<string, string> {
     const outcomes = new Map<string, string>();
     for (let at = 100; at <= 130; at += 0.5) {
@@ -121,22 +124,22 @@ describe("two-phase commit over crashes", () => {
     return outcomes;
   }
 
-  it("commits everywhere or nowhere when another shard is down meanwhile, and does what its client was told", () => {
+  it("is atomic and consistent with the client's response if a participant crashes", () => {
     const outcomes = Array.from(outcomesOfCrash("n2").keys()).sort();
     expect(outcomes).toEqual(['["aborted",[null,null]]', "[[],[[1],[1]]]"]);
   });
 
-  it("loses half of a transaction when a shard forgets what it had prepared", () => {
+  it("loses half of a transaction with the forget-prepared bug", () => {
     const outcomes = Array.from(outcomesOfCrash("n2", { bug: "forget-prepared" }).keys());
     expect(outcomes).toContain("[[],[[1],null]]");
   });
 
-  it("commits everywhere or nowhere when the coordinator is down meanwhile", () => {
+  it("is atomic if the coordinator crashes", () => {
     const outcomes = Array.from(outcomesOfCrash("n1").keys()).sort();
     expect(outcomes).toEqual(['["info",[null,null]]', "[[],[[1],[1]]]"]);
   });
 
-  it("waits out the timestamp anew when the coordinator comes back at once", () => {
+  it("repeats the commit wait if the coordinator restarts quickly", () => {
     const told = [];
     for (let at = 100; at <= 160; at += 2) {
       const [first, read] = outcomesOf(
@@ -159,7 +162,7 @@ describe("two-phase commit over crashes", () => {
 });
 
 describe("a shard", () => {
-  it("keeps its own keys only, by letter or by hash", () => {
+  it("stores only the keys that it owns, by letter or by hash", () => {
     const keys = ["x", "y", "z", "k1", "k2", "k3"];
     for (const placement of ["letter", "hash"]) {
       const script = scriptOf(keys.map((key, at): Scripted => [100 + at, "c1", ["append", key, at]]));

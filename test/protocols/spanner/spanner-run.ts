@@ -11,7 +11,7 @@ export interface Setup {
   readonly more?: object;
 }
 
-/** Three shards, x at n1, y at n2, z at n3; each message under way for 1 ms, each sync 1 ms. */
+/** Runs three shards, with x on n1, y on n2 and z on n3. Network and fsync latencies are 1 ms. */
 export function runOf(setup: Setup, seed = "1"): Run {
   const { options = {}, clocks = {}, workload = {}, faults = [], more = {} } = setup;
   const document = {
@@ -30,7 +30,7 @@ export function runOf(setup: Setup, seed = "1"): Run {
   return run;
 }
 
-/** What each transaction of a script read, or how it ended. c1 asks n1 first, c2 n2, c3 n3. */
+/** Returns the reads of each scripted transaction, or its error. c1 targets n1, c2 targets n2 and c3 targets n3. */
 export function outcomesOf(
   transactions: readonly Scripted[],
   setup: Setup = {},

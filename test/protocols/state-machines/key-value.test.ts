@@ -13,7 +13,7 @@ function request(f: string, value: Value = null, id = 1, session = 1): ClientReq
   return { kind: "Request", session, id, f, key: "x", value };
 }
 
-/** What each request is answered, one after another. */
+/** Executes the requests in order. Returns the value of each read and the outcome of each other request. */
 function answers(...requests: readonly ClientRequest[]): unknown[] {
   const store = createKeyValue();
   return requests.map((one) => {
@@ -24,11 +24,11 @@ function answers(...requests: readonly ClientRequest[]): unknown[] {
 }
 
 describe("key-value", () => {
-  it("holds null until written, then the last value", () => {
+  it("reads null before the first write, then the last value written", () => {
     expect(answers(request("read"), request("write", 1), request("read"))).toEqual([null, "ok", 1]);
   });
 
-  it("sets only where it finds what was expected, compared by value", () => {
+  it("applies a cas only if the expected value is deeply equal", () => {
     expect(
       answers(
         request("cas", [null, 1]),
@@ -40,7 +40,7 @@ describe("key-value", () => {
     ).toEqual(["ok", "fail", "ok", "ok", 5]);
   });
 
-  it("says what it can never carry out", () => {
+  it("rejects malformed and unknown operations", () => {
     expect(["read", "write", "cas", "pop"].map((f) => requestErrorOf(request(f)))).toEqual([
       undefined,
       undefined,
@@ -49,14 +49,14 @@ describe("key-value", () => {
     ]);
   });
 
-  it("describes requests in a few characters", () => {
+  it("formats requests compactly", () => {
     const requests = [request("read"), request("write", 7), request("cas", [3, 4])];
     expect(requests.map(describeRequest)).toEqual(["x ?", "x 7", "x 3 to 4"]);
   });
 });
 
 describe("sessions", () => {
-  it("carry out the newest request once and remember its answer; older ones not at all", () => {
+  it("execute the latest request once, cache its response and ignore older requests", () => {
     const machine = createSessionStore();
     expect(executeOnce(machine, request("cas", [null, 1], 1))).toMatchObject({ outcome: "ok" });
     expect(executeOnce(machine, request("cas", [null, 1], 1))).toMatchObject({ outcome: "ok" });

@@ -15,11 +15,14 @@ import {
   type Execution,
 } from "./random-execution.ts";
 
-/** True time advances by a drawn step before each event; each node's clock is off by up to half of epsilon. */
+/**
+ * An execution with physical clocks. True time advances by a random step before each event, and each node's clock is
+ * off by up to epsilon / 2.
+ */
 interface Timed {
   readonly execution: Execution;
   readonly epsilonUs: number;
-  /** What the node's physical clock shows at each event. */
+  /** The node's physical clock reading at each event. */
   readonly physicalUs: readonly number[];
 }
 
@@ -50,7 +53,7 @@ function hybridStamps({ execution, physicalUs }: Timed): HybridStamp[] {
 }
 
 describe("hybrid logical clocks", () => {
-  it("order what happened before (Theorem 1)", () => {
+  it("respect happens-before (Theorem 1)", () => {
     fc.assert(
       fc.property(timedExecutions(0), (timed) => {
         const stamps = hybridStamps(timed);
@@ -61,7 +64,7 @@ describe("hybrid logical clocks", () => {
     );
   });
 
-  it("are never behind the physical clock, and at most epsilon before it (Theorem 2, Corollary 1)", () => {
+  it("are never behind the physical clock, and at most epsilon ahead of it (Theorem 2, Corollary 1)", () => {
     fc.assert(
       fc.property(timedExecutions(0), (timed) => {
         hybridStamps(timed).forEach(({ l }, event) => {
@@ -73,7 +76,7 @@ describe("hybrid logical clocks", () => {
     );
   });
 
-  it("have in l the greatest physical time of the causal past (Theorem 3)", () => {
+  it("set l to the greatest physical time in the causal past (Theorem 3)", () => {
     fc.assert(
       fc.property(timedExecutions(0), (timed) => {
         const before = happensBefore(timed.execution);
@@ -85,7 +88,7 @@ describe("hybrid logical clocks", () => {
     );
   });
 
-  it("count no more than the events of the causal past with the same l (Corollary 2)", () => {
+  it("bound c by the number of events in the causal past with the same l (Corollary 2)", () => {
     fc.assert(
       fc.property(timedExecutions(0), (timed) => {
         const before = happensBefore(timed.execution);
@@ -98,7 +101,7 @@ describe("hybrid logical clocks", () => {
     );
   });
 
-  it("count to N · (epsilon + 1) at most while clocks advance between events (Corollary 3)", () => {
+  it("bound c by N · (epsilon + 1) if clocks advance between events (Corollary 3)", () => {
     fc.assert(
       fc.property(timedExecutions(1), (timed) => {
         const most = timed.execution.nodes * (timed.epsilonUs + 1);
@@ -107,7 +110,7 @@ describe("hybrid logical clocks", () => {
     );
   });
 
-  it("go on counting when the physical clock is stepped back", () => {
+  it("remain monotonic when the physical clock steps backward", () => {
     const ahead = tickHybrid(HYBRID_START, 500);
     expect(tickHybrid(ahead, 100)).toEqual({ l: 500, c: 1 });
     expect(receiveHybrid(ahead, { l: 500, c: 7 }, 100)).toEqual({ l: 500, c: 8 });

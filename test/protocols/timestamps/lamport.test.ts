@@ -16,7 +16,7 @@ function lamportStamps(execution: Execution): LamportStamp[] {
 }
 
 describe("Lamport's logical clocks", () => {
-  it("keep the clock condition: what happened before has the lesser stamp", () => {
+  it("satisfy the clock condition: an event that happens before another has a smaller timestamp", () => {
     fc.assert(
       fc.property(executions, (execution) => {
         const stamps = lamportStamps(execution);
@@ -27,7 +27,7 @@ describe("Lamport's logical clocks", () => {
     );
   });
 
-  it("order all events totally: no two share counter and node", () => {
+  it("totally order events by counter and node", () => {
     fc.assert(
       fc.property(executions, (execution) => {
         const stamps = lamportStamps(execution);
@@ -38,7 +38,7 @@ describe("Lamport's logical clocks", () => {
     );
   });
 
-  it("order events of which neither happened before the other", () => {
+  it("order concurrent events", () => {
     const execution = { nodes: 2, events: [{ node: 0 }, { node: 1 }, { node: 1 }] };
     const [first, , third] = lamportStamps(execution);
     expect(compareLamport(first!, third!)).toBeLessThan(0);

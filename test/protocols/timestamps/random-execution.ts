@@ -1,9 +1,9 @@
 import fc from "fast-check";
 
-/** One event of an execution; a receipt names the place of its send. Events stand in an order that could have happened. */
+/** An event of an execution. Events are listed in an order consistent with causality. */
 export interface ExecutionEvent {
   readonly node: number;
-  /** Place of the send that this event receives; undefined for a local event or a send. */
+  /** Index of the send event that this event receives. Undefined for a local event or a send. */
   readonly receives?: number;
 }
 
@@ -12,7 +12,10 @@ export interface Execution {
   readonly events: readonly ExecutionEvent[];
 }
 
-/** Any execution: each event may be a local one (whose stamp may be sent) or receive the stamp of any earlier event. */
+/**
+ * Arbitrary executions. Each event is either local, and its timestamp may be sent, or receives the timestamp of any
+ * earlier event.
+ */
 export const executions: fc.Arbitrary<Execution> = fc
   .record({
     nodes: fc.integer({ min: 1, max: 5 }),
@@ -28,7 +31,10 @@ export const executions: fc.Arbitrary<Execution> = fc
     }),
   }));
 
-/** Happens-before by its definition (Lamport 1978): [a][b] is true when event a happened before event b. */
+/**
+ * Computes happens-before from its definition (Lamport 1978). Element [a][b] is true if event a happened before event
+ * b.
+ */
 export function happensBefore({ events }: Execution): boolean[][] {
   const before = events.map(() => events.map(() => false));
   events.forEach(({ node, receives }, later) => {
@@ -42,7 +48,7 @@ export function happensBefore({ events }: Execution): boolean[][] {
   return before;
 }
 
-/** The stamp of each event, given what a node's clock does at a local event and at a receipt. */
+/** Returns the timestamp of each event, given the clock's rules for a local event and a receive event. */
 export function stampsOf<C>(
   { nodes, events }: Execution,
   start: C,
@@ -59,7 +65,7 @@ export function stampsOf<C>(
   return stamps;
 }
 
-/** Calls back for every pair of events of which the first happened before the second. */
+/** Calls `visit` for every pair of events in which `a` happened before `b`. */
 export function forEachOrderedPair(execution: Execution, visit: (a: number, b: number) => void): void {
   happensBefore(execution).forEach((row, a) => {
     row.forEach((isBefore, b) => {

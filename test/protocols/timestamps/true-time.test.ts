@@ -9,7 +9,7 @@ const times = fc.record({
   askedUs: fc.integer({ min: 0, max: 10_000 }),
 });
 
-it("says that a time has passed, or has not arrived, only when that is so (§3)", () => {
+it("reports that a time has passed or has not arrived only if that is true (§3)", () => {
   fc.assert(
     fc.property(times, ({ trueUs, uncertaintyUs, share, askedUs }) => {
       const now = trueTimeNow(trueUs + share * uncertaintyUs, uncertaintyUs);
@@ -21,7 +21,7 @@ it("says that a time has passed, or has not arrived, only when that is so (§3)"
   );
 });
 
-it("is sure only once the uncertainty is over: twice the bound after a commit timestamp was drawn (§4.1.2)", () => {
+it("confirms that a commit timestamp has passed only after twice the uncertainty (§4.1.2)", () => {
   const { latest: commitUs } = trueTimeNow(1_000, 7);
   expect(hasPassed(commitUs, trueTimeNow(1_014, 7))).toBe(false);
   expect(hasPassed(commitUs, trueTimeNow(1_015, 7))).toBe(true);

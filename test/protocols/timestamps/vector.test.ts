@@ -24,7 +24,7 @@ function vectorStamps(execution: Execution): VectorClock[] {
 }
 
 describe("vector clocks", () => {
-  it("tell exactly what happened before what, and what is concurrent", () => {
+  it("capture happens-before and concurrency exactly", () => {
     fc.assert(
       fc.property(executions, (execution) => {
         const stamps = vectorStamps(execution);
@@ -56,7 +56,7 @@ describe("vector clocks", () => {
     );
   });
 
-  it("merge to the least clock that includes both", () => {
+  it("merge to the least upper bound", () => {
     fc.assert(
       fc.property(clocks, clocks, clocks, (a, b, c) => {
         const both = merge(a, b);
@@ -66,7 +66,7 @@ describe("vector clocks", () => {
     );
   });
 
-  it("take an entry past the end for 0, and change no clock that they are given", () => {
+  it("treat missing entries as 0 and do not mutate their inputs", () => {
     const clock: VectorClock = Object.freeze([1]);
     expect(increment(clock, 2)).toEqual([1, 0, 1]);
     expect(merge(clock, [0, 2])).toEqual([1, 2]);

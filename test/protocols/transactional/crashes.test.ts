@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { operationsOf, readsOf, scriptOf, type Scripted } from "../transaction-scripts.ts";
 import { runOf } from "./transactional-run.ts";
 
-/** The database is down from 112.5 ms to 200 ms: the sync of a commit at 112 ms is then on its way. */
+/** The database is down from 112.5 ms to 200 ms, which interrupts the fsync of a commit at 112 ms. */
 const crash = { faults: [{ at: "112.5ms", crash: "n1", for: "87.5ms" }] };
 
 function outcomes(transactions: readonly Scripted[], options: object = {}, more: object = crash) {
@@ -11,7 +11,7 @@ function outcomes(transactions: readonly Scripted[], options: object = {}, more:
 }
 
 describe("a crash", () => {
-  it("takes back a commit that was not durable, and nobody was told of it", () => {
+  it("rolls back a commit that was neither durable nor acknowledged", () => {
     const transactions: readonly Scripted[] = [
       [101, "c1", ["w", "x", 1]],
       [500, "c2", ["r", "x"]],
@@ -20,7 +20,7 @@ describe("a crash", () => {
     expect(outcomes(transactions, { bug: "ack-before-sync" })).toEqual([[], [null]]);
   });
 
-  it("leaves what was committed, and its versions go on counting", () => {
+  it("preserves committed data and its version numbers", () => {
     const transactions: readonly Scripted[] = [
       [50, "c1", ["w", "x", 1]],
       [500, "c1", ["r", "x"], ["w", "x", 2]],
@@ -29,7 +29,7 @@ describe("a crash", () => {
     expect(outcomes(transactions)).toEqual([[], [1], [2]]);
   });
 
-  it("is survived by an abort's answer: a copy that comes later is not carried out", () => {
+  it("preserves an abort, so a late duplicate of the request is not executed", () => {
     const transactions: readonly Scripted[] = [
       [50, "c1", ["r", "x"], ["w", "x", 1]],
       [52, "c2", ["r", "x"], ["w", "x", 2]],

@@ -3,13 +3,14 @@ import type { Scripted } from "../transaction-scripts.ts";
 import { outcomesOf } from "./transactional-run.ts";
 
 /**
- * Berenson et al., SIGMOD 1995, Table 4: which phenomena each level allows. Two transactions whose steps alternate,
- * T1's at 110 ms, 120 ms, … and T2's at 115 ms, 125 ms, …; a third one looks afterwards.
+ * An anomaly from Berenson et al., SIGMOD 1995, Table 4, with the isolation levels that allow it. The steps of two
+ * transactions alternate: T1 at 110 ms, 120 ms, … and T2 at 115 ms, 125 ms, …. A third transaction reads the final
+ * state.
  */
 interface Phenomenon {
   readonly name: string;
   readonly transactions: readonly Scripted[];
-  /** True of the outcomes when it happened. */
+  /** Returns whether the outcomes show the anomaly. */
   readonly happened: (outcomes: ReturnType<typeof outcomesOf>) => boolean;
   readonly allowedBy: readonly string[];
 }
@@ -90,16 +91,16 @@ describe("lists", () => {
   ];
   const workload = { style: "list-append" };
 
-  it("keep both of two concurrent appends where writers lock each other out", () => {
+  it("keep both of two concurrent appends at levels that use write locks", () => {
     for (const isolation of ["read-uncommitted", "read-committed", "serializable"])
       expect(outcomesOf({ isolation }, append, workload), isolation).toEqual([[null], [], [[1, 2]]]);
   });
 
-  it("have the first committer of two under snapshot isolation (Berenson et al. 1995, §4.2)", () => {
+  it("follow first-committer-wins under snapshot isolation (Berenson et al. 1995, §4.2)", () => {
     expect(outcomesOf({ isolation: "snapshot-isolation" }, append, workload)).toEqual(["aborted", [], [[2]]]);
   });
 
-  it("show a transaction its own appends", () => {
+  it("include a transaction's own appends in its reads", () => {
     const own: readonly Scripted[] = [
       [0, "c1", ["append", "x", 1], ["r", "x"], ["append", "x", 2], ["r", "x"]],
     ];
@@ -108,8 +109,8 @@ describe("lists", () => {
   });
 });
 
-describe("serializable, by strict two-phase locking", () => {
-  it("aborts the younger of two that are in each other's way, not the older (wound-wait)", () => {
+describe("serializable isolation with strict two-phase locking", () => {
+  it("aborts the younger of two conflicting transactions (wound-wait)", () => {
     const crossed: readonly Scripted[] = [
       [99, "c1", ["w", "x", 2], ["r", "y"], ["w", "y", 2]],
       [104, "c2", ["w", "y", 3], ["w", "x", 3]],
@@ -118,7 +119,7 @@ describe("serializable, by strict two-phase locking", () => {
     expect(outcomes).toEqual([[], [1], "aborted", [2, 2]]);
   });
 
-  it("lets a younger one wait for an older one's end", () => {
+  it("makes a younger transaction wait for an older one to finish", () => {
     const outcomes = outcomesOf({ isolation: "serializable" }, [
       [0, "c1", ["w", "x", 2], ["r", "z"], ["r", "z"], ["r", "z"]],
       [15, "c2", ["r", "x"]],
@@ -133,7 +134,7 @@ describe("known-bad variants", () => {
     ["dirty-read", "read-committed", 1],
     ["moving-snapshot", "snapshot-isolation", 2],
     ["no-read-locks", "serializable", 5],
-  ])("%s lets happen what %s forbids", (bug, isolation, at) => {
+  ])("%s allows an anomaly that %s forbids", (bug, isolation, at) => {
     const { transactions, happened } = phenomena[at]!;
     const outcomes = outcomesOf({ isolation, bug }, [initially, ...transactions, afterwards]);
     expect(happened(outcomes), JSON.stringify(outcomes)).toBe(true);
@@ -141,7 +142,7 @@ describe("known-bad variants", () => {
 });
 
 describe("a replica that is not the primary", () => {
-  it("passes requests on, so that an abort is the answer to a single attempt", () => {
+  it("forwards requests, so the client gets a definite abort from a single attempt", () => {
     const overrides = { c1: { target: "n2" }, c2: { target: "n2" } };
     const transactions: readonly Scripted[] = [
       [99, "c1", ["r", "x"], ["w", "x", 2]],

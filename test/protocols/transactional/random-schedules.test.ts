@@ -6,10 +6,16 @@ import { tries } from "../../thorough.ts";
 
 const levels = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable"];
 
-/** What the checker must find under each isolation level, whatever happens: two-phase locking also keeps real time. */
+/**
+ * The consistency model that an isolation level must satisfy, if the names differ. Two-phase locking also respects
+ * real-time order.
+ */
 const promised: Readonly<Record<string, string>> = { serializable: "strict-serializable" };
 
-/** Registers do not show the order of writes, and looking for one that snapshot isolation wants takes for ever. */
+/**
+ * Registers do not reveal the order of writes, and searching for an order that satisfies snapshot isolation is too
+ * slow.
+ */
 const stylesUnder = (isolation: string): readonly string[] =>
   isolation === "snapshot-isolation" ? ["list-append"] : ["list-append", "rw-register"];
 
@@ -37,7 +43,7 @@ const more = fc.record({
   }),
 });
 
-/** The verdict without a violation: a history without answers is not judged. */
+/** Returns the verdict expected if there is no violation. The check is not applicable if no operation succeeded. */
 function unbroken(run: Run): string {
   return run.result().operations.ok === 0 ? "inapplicable" : "valid";
 }
@@ -49,7 +55,7 @@ function verdictOf(run: Run, level: string): string {
 describe.each(levels)("%s", (isolation) => {
   const level = promised[isolation] ?? isolation;
 
-  it("is what clients see, over crashes, lost and repeated messages", () => {
+  it("holds despite crashes and lost or duplicated messages", () => {
     const style = fc.constantFrom(...stylesUnder(isolation));
     fc.assert(
       fc.property(fc.record({ ...workload, style }), more, fc.nat(1000), (clients, trouble, seed) => {
@@ -64,14 +70,14 @@ describe.each(levels)("%s", (isolation) => {
   });
 });
 
-describe("a stronger level than the chosen one", () => {
+describe("a level stronger than the configured one", () => {
   it.each([
     ["read-uncommitted", "read-committed"],
     ["read-committed", "read-atomic"],
     ["read-committed", "snapshot-isolation"],
     ["snapshot-isolation", "serializable"],
     ["snapshot-isolation", "repeatable-read"],
-  ])("is broken somewhere: %s does not give %s", (isolation, stronger) => {
+  ])("is violated: %s does not provide %s", (isolation, stronger) => {
     const clients = {
       style: "list-append",
       clients: 5,

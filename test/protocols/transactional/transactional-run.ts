@@ -9,7 +9,7 @@ interface Setup {
   readonly more?: object;
 }
 
-/** One database, each message under way for 1 ms, each micro-operation 10 ms, each sync 1 ms. */
+/** Runs one database with 1 ms network latency, 10 ms per micro-operation and 1 ms per fsync. */
 export function runOf({ options = {}, workload = {}, more = {} }: Setup, seed = "1"): Run {
   const document = {
     lightcone: 2,
@@ -31,7 +31,7 @@ export function runOf({ options = {}, workload = {}, more = {} }: Setup, seed = 
   return run;
 }
 
-/** What each of these transactions read or how it ended. */
+/** Returns the reads of each transaction, or its error. */
 export function outcomesOf(
   options: object,
   transactions: readonly Scripted[],

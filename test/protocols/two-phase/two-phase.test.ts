@@ -11,7 +11,7 @@ it("commits at every node when all resource managers are prepared", () => {
   expect(phasesOf({})).toEqual(["committed", "committed", "committed", "committed"]);
 });
 
-it("aborts at every node when one resource manager gives up before it is prepared", () => {
+it("aborts at every node if a resource manager times out before it is prepared", () => {
   expect(phasesOf({ prepareTime: "uniform(10ms, 2s)", participantTimeout: "50ms" })).toEqual([
     "aborted",
     "aborted",
@@ -20,12 +20,12 @@ it("aborts at every node when one resource manager gives up before it is prepare
   ]);
 });
 
-it("aborts when the transaction manager has waited too long for a vote", () => {
+it("aborts if the transaction manager times out waiting for a vote", () => {
   expect(phasesOf({ prepareTime: "1s", participantTimeout: "3s", coordinatorTimeout: "100ms" })).toContain("aborted");
   expect(phasesOf({ prepareTime: "1s", participantTimeout: "3s", coordinatorTimeout: "100ms" })).not.toContain("committed");
 });
 
-it("does not postpone the decision when a restarted resource manager repeats its vote", () => {
+it("does not postpone the decision when a restarted resource manager resends its vote", () => {
   const { claims } = resultOf(
     open(`lightcone: 2
 title: T

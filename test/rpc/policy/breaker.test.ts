@@ -45,7 +45,7 @@ const libraries: Readonly<Record<string, Library>> = {
   },
 };
 
-/** A call under way at both: `end` has the library's one answer. */
+/** A call in flight in both the library and the model. `end` completes it in the library. */
 interface Running {
   readonly atMs: number;
   readonly isGood: boolean;
@@ -53,7 +53,10 @@ interface Running {
   readonly end: () => void;
 }
 
-/** Runs one scenario at both, call by call; gives the number of the first call that only one of them let through. */
+/**
+ * Runs the same random calls through the library and the model. Returns the index of the first call that only one of
+ * them admits, or -1.
+ */
 async function firstDifference({ policy, create }: Library, seed: string, overlap: boolean): Promise<number> {
   const drawn = new Drawn(seed);
   const { circuitBreaker: knobs } = callPolicy.parse(policy);
@@ -97,18 +100,18 @@ async function firstDifference({ policy, create }: Library, seed: string, overla
   return -1;
 }
 
-describe("a breaker lets the same calls through as", () => {
+describe("the circuit breaker admits the same calls as", () => {
   useLibraryClock();
   const names = Object.keys(libraries);
 
-  it.each(names)("%s, one call after the other", async (name) => {
+  it.each(names)("%s, with sequential calls", async (name) => {
     for (let run = 0; run < 5; run++) {
       const seed = `${name} ${run}`;
       expect([seed, await firstDifference(libraries[name]!, seed, false)]).toEqual([seed, -1]);
     }
   });
 
-  it.each(names)("%s, with calls that overlap", async (name) => {
+  it.each(names)("%s, with concurrent calls", async (name) => {
     for (let run = 0; run < 5; run++) {
       const seed = `${name} ${run}`;
       expect([seed, await firstDifference(libraries[name]!, seed, true)]).toEqual([seed, -1]);

@@ -2,8 +2,8 @@ import seedrandom from "seedrandom";
 import { afterEach, beforeEach, vi } from "vitest";
 
 /**
- * Libraries run on fake timers. Their clock does not begin at 0, which some take for "unset"; and a timer takes 1 ms at least, as
- * in Node.
+ * Runs the libraries under test on fake timers. The clock does not start at 0, which some libraries treat as unset. As
+ * in Node, a timer takes at least 1 ms.
  */
 export function useLibraryClock(): void {
   const real = globalThis.setTimeout;
@@ -18,16 +18,17 @@ export function useLibraryClock(): void {
   });
   afterEach(() => {
     vi.useRealTimers();
-    // Other files of this worker need it, and the clock gives back only what it put there itself.
+    // Other test files in this worker need the real `setTimeout`, and the fake clock restores only functions that it
+    // installed itself.
     globalThis.setTimeout = real;
     vi.restoreAllMocks();
   });
 }
 
-/** The model's clock beside it, µs. */
+/** Returns the fake clock's time in microseconds, for use by the model. */
 export const nowUs = (): number => Date.now() * 1000;
 
-/** Draws of a scenario: a seed in a failure's message gives the same again. */
+/** A seeded random source. The seed in a failure message reproduces the test case. */
 export class Drawn {
   readonly next: () => number;
 

@@ -42,7 +42,8 @@ const libraries: Readonly<Record<string, Library>> = {
   },
   "limiter's TokenBucket": {
     policy: { rateLimit: "8/s" },
-    // Its tokens are fractions: of 1024 ms they are exact, and of a second a token may come a moment late.
+    // The library's tokens are floating-point fractions. They are exact with an interval of 1024 ms, but with 1 s a
+    // token can arrive slightly late.
     perUs: 1_024_000,
     create: () => {
       const bucket = new TokenBucket({ bucketSize: 8, tokensPerInterval: 8, interval: 1024 });
@@ -52,7 +53,7 @@ const libraries: Readonly<Record<string, Library>> = {
   },
 };
 
-describe("a limit lets the same requests through as", () => {
+describe("the rate limiter admits the same requests as", () => {
   useLibraryClock();
 
   it.each(Object.entries(libraries))("%s", async (name, { policy, perUs, create }) => {
@@ -81,7 +82,7 @@ describe("a limit lets the same requests through as", () => {
   });
 });
 
-describe.each(RATE_LIMIT_ALGORITHMS)("under overload, by: %s", (by) => {
+describe.each(RATE_LIMIT_ALGORITHMS)("%s under overload", (by) => {
   const admitted = (limit: { rate: string; blockDuration?: string }): number => {
     const policy = callPolicy.parse({ rateLimit: { ...limit, algorithm: by } }).rateLimit!;
     const model = createRateLimitState(policy, 0);
@@ -98,17 +99,17 @@ describe.each(RATE_LIMIT_ALGORITHMS)("under overload, by: %s", (by) => {
   ])("%s admits %i requests in 100 s", (rate, expected) => expect(admitted({ rate })).toBe(expected));
 
   if (by === "fixed-window") return;
-  it("a short block does not raise the rate", () => {
+  it("a short block duration does not raise the rate", () => {
     expect(admitted({ rate: "10/10s", blockDuration: "10ms" })).toBe(100);
   });
 });
 
-it.each(["Infinity/s", "1/0s", "1/1.5us", "1/e3s", "1/"])("%s is not a rate", (limit) => {
+it.each(["Infinity/s", "1/0s", "1/1.5us", "1/e3s", "1/"])("rejects the rate %s", (limit) => {
   expect(callPolicy.safeParse({ rateLimit: limit }).success).toBe(false);
 });
 
-describe("a log", () => {
-  it("lets no span of its length have more", () => {
+describe("a sliding log", () => {
+  it("enforces the limit in every interval of the window's length", () => {
     const { rateLimit: knobs } = callPolicy.parse({ rateLimit: { rate: "3/s", algorithm: "sliding-log" } });
     const model = createRateLimitState(knobs!, 0);
     const passed = [0, 0.5, 0.9, 0.95, 1, 1.4, 1.5, 1.9].filter((s) =>
@@ -118,8 +119,8 @@ describe("a log", () => {
   });
 });
 
-describe("a bucket", () => {
-  it("lets pass at most its size and what is filled up, in any span", () => {
+describe("a token bucket", () => {
+  it("admits at most the burst size plus the refill in any interval", () => {
     const { rateLimit: knobs } = callPolicy.parse({ rateLimit: { rate: "10/s", burst: 4 } });
     const drawn = new Drawn("bucket");
     const model = createRateLimitState(knobs!, 0);
@@ -134,7 +135,7 @@ describe("a bucket", () => {
 });
 
 describe("a sliding window", () => {
-  it("counts the last window for as much of it as still lies within one length", () => {
+  it("weights the previous window by its overlap with the sliding window", () => {
     const { rateLimit: knobs } = callPolicy.parse({
       rateLimit: { rate: "10/s", algorithm: "sliding-window" },
     });
@@ -152,7 +153,7 @@ describe("a sliding window", () => {
   });
 });
 
-describe("the time after which to ask again", () => {
+describe("the retry-after delay", () => {
   const knobs = RATE_LIMIT_ALGORITHMS.flatMap((by) =>
     ["1/s", "7/s", "100/min"].flatMap((rate) =>
       ["0", "50ms"].map((block) => callPolicy.parse({ rateLimit: { rate, algorithm: by, blockDuration: block } }).rateLimit!),

@@ -1,5 +1,5 @@
 declare module "opossum" {
-  /** A function behind a circuit breaker: as much of its interface as the comparison needs. */
+  /** The part of opossum's interface that the comparison tests use. */
   export default class CircuitBreaker {
     constructor(action: (work: () => Promise<unknown>) => Promise<unknown>, options: { timeout: false });
     fire(work: () => Promise<unknown>): Promise<unknown>;

@@ -5,7 +5,7 @@ import { PRESETS } from "../../../src/rpc/policy/presets.ts";
 
 describe("presets", () => {
   it.each(Object.entries(PRESETS))(
-    "%s is a policy, by its name and by each version",
+    "%s parses to the same policy with or without a version",
     (name, { versions }) => {
       const own = name === "rate-limiter-flexible" ? { rateLimit: "1/s" } : {};
       const plain = callPolicy.parse({ preset: name, ...own });
@@ -14,7 +14,7 @@ describe("presets", () => {
     },
   );
 
-  it("stand in docs/policies.md with their versions", () => {
+  it("are listed in docs/policies.md with their versions", () => {
     const rows = readFileSync("docs/policies.md", "utf8").matchAll(
       /^\| `([a-z-]+)` +\| .* \| (\d[\d., ]+)\|$/gm,
     );
@@ -23,7 +23,7 @@ describe("presets", () => {
     expect(documented).toEqual(Object.fromEntries(known));
   });
 
-  it("are joined, and overridden knob by knob", () => {
+  it("can be combined and overridden option by option", () => {
     const { retry, circuitBreaker, timeoutUs } = callPolicy.parse({
       preset: ["aws-sdk", "opossum"],
       retry: { maxAttempts: 5 },

@@ -12,7 +12,7 @@ type Written = Parameters<typeof callPolicy.parse>[0];
 interface Library {
   readonly policy: Written;
   readonly wasThrottled?: boolean;
-  /** Fails again and again, and says when it was asked. */
+  /** Runs an operation that always fails, calling `asked` on each attempt. */
   run(asked: () => void): Promise<unknown>;
 }
 
@@ -77,7 +77,7 @@ describe("retries", () => {
   useLibraryClock();
 
   it.each(Object.entries(libraries))(
-    "wait as long as those of %s",
+    "use the same backoff as %s",
     async (name, { policy, wasThrottled, run }) => {
       const { retry } = callPolicy.parse(policy);
       for (let seed = 0; seed < 5; seed++) {
@@ -93,14 +93,14 @@ describe("retries", () => {
         waits.forEach((ms, index) => {
           const spread = isDrawn ? drawn.next() : 0;
           const mine = retryBackoffUs(retry!, index + 1, wasThrottled === true, 0, spread, 0) / 1000;
-          // Libraries round to whole milliseconds, some down and some up, and a timer takes one at least.
+          // Libraries round up or down to whole milliseconds, and a timer takes at least 1 ms.
           expect(Math.abs(ms - Math.max(1, mine)), `seed ${seed}, retry ${index + 1}`).toBeLessThanOrEqual(1);
         });
       }
     },
   );
 
-  it("are paid for as in the AWS SDK", async () => {
+  it("consume the retry budget as in the AWS SDK", async () => {
     const { retryBudget: knobs } = callPolicy.parse({ preset: "aws-sdk" });
     let refused = 0;
     for (let seed = 0; seed < 5; seed++) {

@@ -6,7 +6,7 @@ import { Drawn } from "./library-clock.ts";
 
 const { adaptiveThrottling } = callPolicy.parse({ adaptiveThrottling: { multiplier: 2, window: "2min" } });
 
-/** Requests a second that are sent, of 100, when the server takes `capacity` of them. */
+/** Returns how many of 100 requests per second are sent when the server accepts `capacity` per second. */
 function sentPerSecond(capacity: number): number {
   const { next } = new Drawn("throttle");
   const counts = createRollingCounts(adaptiveThrottling!, 0);
@@ -22,13 +22,13 @@ function sentPerSecond(capacity: number): number {
   return sent / 300;
 }
 
-test("a client sends K requests for each one that the server takes", () => {
-  // Site Reliability Engineering, chapter 21: with K = 2 the server turns away as many as it takes.
+test("a client sends K requests for each one that the server accepts", () => {
+  // With K = 2, the server rejects as many requests as it accepts (Site Reliability Engineering, chapter 21).
   expect(Math.abs(sentPerSecond(20) - 40)).toBeLessThan(2);
   expect(sentPerSecond(60)).toBe(100);
 });
 
-test("the window forgets: after two minutes without an accepted request a lone one is sent again", () => {
+test("a client sends requests again after rejections age out of the two-minute window", () => {
   const counts = createRollingCounts(adaptiveThrottling!, 0);
   for (let request = 0; request < 50; request++) recordThrottleResult(counts, adaptiveThrottling!, false, 0);
   expect(throttleAllows(counts, adaptiveThrottling!, 0.5, 60e6)).toBe(false);

@@ -36,13 +36,13 @@ describe("writes that a service need not forward", () => {
 services: { s: { calls: ${calls} }, db: { program: ${program}, nodes: 1 }${calls.includes("copy") ? ", copy: { program: single-node, nodes: 1 }" : ""} }
 clients: { p: { calls: s, rate: 50/s, until: 400ms, keys: 20, mix: { read: 1, write: 1 } }, ${clients} }`;
 
-  it.each(["{ to: db, only: reads }", "{ to: db, probability: 30% }"])("are not judged with %s", (calls) => {
+  it.each(["{ to: db, only: reads }", "{ to: db, probability: 30% }"])("are not checked with %s", (calls) => {
     const { metrics, checks } = run(behind(calls), LOSSES, "at-least-once");
     expect(metrics).toEqual(all(null));
     expect(checks.map(({ verdict }) => verdict)).toEqual(["unknown"]);
   });
 
-  it("are not missed in a store that receives only reads", () => {
+  it("are not counted as lost in a store that receives only reads", () => {
     const scenario = behind("[db, { to: copy, only: reads }]");
     const { metrics, checks } = run(scenario, LOSSES, "at-least-once");
     expect(metrics).toEqual(all(0));

@@ -9,7 +9,7 @@ it.each([
   ["an outbox", OUTBOX, 2],
   ["a write-behind cache", WRITE_BEHIND, 1],
   ["a write-behind cache", WRITE_BEHIND, 2],
-])("%s retries with every request but the first of each write (%#)", (_, system, writes) => {
+])("%s counts every request after the first for each write as a retry (%#)", (_, system, writes) => {
   // The pause outlasts the 2 s deadline of several calls. The second write is sent at 10 s, to the same key.
   const { metrics } = resultOf(
     open(`lightcone: 2

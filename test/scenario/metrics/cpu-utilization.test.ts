@@ -16,7 +16,8 @@ function measure(service: string, faults = "", span = "", others = "") {
   return resultOf(service, `metrics: [${name}]\nfaults: [${faults}]`, others).metrics[name];
 }
 
-// The expected values are rate × work / cores. At most two requests at the ends of a span are counted in part.
+// The expected values are rate × service time / cores. At most two requests, at the ends of the interval, are counted
+// partially.
 it.each([
   ["shared cores", SERVICE, "", "", 0.5],
   ["one core per slot", "concurrency: 4, serviceTime: 10ms", "", "", 0.25],
@@ -74,7 +75,7 @@ it.each([
   [SERVICE, true],
   ["concurrency: 2, cores: 2, serviceTime: 10ms", false],
   ["concurrency: 100, serviceTime: 10ms", false],
-])("tells users of `utilization` whether the cores of { %s } are the tighter limit", (service, isTold) => {
+])("suggests `cpu-utilization` instead of `utilization` only if the cores of { %s } are the tighter limit", (service, isTold) => {
   const { claims } = resultOf(service, 'claims: [{ description: S, expect: "metric(utilization) < 0.6" }]');
   expect(JSON.stringify(claims).includes("cpu-utilization")).toBe(isTold);
   const scenario = open(`lightcone: 2
@@ -92,7 +93,7 @@ it.each([
   ["concurrency", "utilization", false],
   ["concurrency", "cpu-utilization", false],
   ["concurrency", "availability", true],
-])("says whether unused `%s` have no effect on a claim about %s", (option, metric, isWarned) => {
+])("decides whether an unused `%s` has no effect on a claim about %s", (option, metric, isWarned) => {
   const scenario = open(`lightcone: 2
 title: T
 services: { s: { ${option}: 16, serviceTime: 10ms } }

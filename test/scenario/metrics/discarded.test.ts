@@ -9,7 +9,7 @@ function acknowledged(run: Run): Operation[] {
   return toOperations(valuesOf(run.cluster.history)).filter(({ f, type }) => f === "write" && type === "ok");
 }
 
-/** With these seeds no key is written twice, so a value that is missing in the latest primary's store was thrown away. */
+/** With these seeds no key is written twice, so any value missing from the latest primary's store was discarded. */
 const FAILOVER = `lightcone: 2
 title: T
 cluster: { nodes: 3, program: primary-backup, options: { mode: async, fencing: false } }
@@ -21,7 +21,7 @@ metrics: [discarded-writes, lost-updates]
 `;
 
 describe("updates that a later leader discards", () => {
-  it.each(isThorough ? ["1", "2", "3"] : ["1"])("are those that its store lacks, seed %s", (seed) => {
+  it.each(isThorough ? ["1", "2", "3"] : ["1"])("are exactly those missing from its store, seed %s", (seed) => {
     const run = createRun(open(FAILOVER), { seed });
     run.advance();
     const leaders = run.cluster.nodes.filter(
@@ -35,7 +35,7 @@ describe("updates that a later leader discards", () => {
     expect(run.result().metrics["discarded-writes"]).toBe(missing.length);
   });
 
-  it("are counted though they were overwritten since", () => {
+  it("are counted even if they have since been overwritten", () => {
     const run = createRun(
       open(`lightcone: 2
 title: T
@@ -54,7 +54,7 @@ metrics: [discarded-writes, discarded-writes to 1s, lost-updates]
     expect(metrics).toMatchObject({ "discarded-writes to 1s": 0, "lost-updates": 0 });
   });
 
-  it("are none where a majority acknowledges, and all where no disk kept them", () => {
+  it("are none with durable majority acknowledgment, and all with ack-before-sync", () => {
     const raft = (bug: string): string => `lightcone: 2
 title: T
 cluster: { nodes: 3, program: raft, disk: { fsyncLatency: 10s }, options: { initialLeader: n1, voteSync: 1ms, candidateSync: 1ms, bug: ${bug} } }
@@ -73,7 +73,7 @@ metrics: [discarded-writes, writes-ok]
   });
 });
 
-/** All orders wait behind one that cannot be carried out, or for a store that is away. */
+/** Orders that pass through a volatile queue and a worker to a store. */
 const QUEUE = `lightcone: 2
 title: T
 services:
@@ -86,7 +86,7 @@ checks: [at-least-once]
 `;
 
 describe("updates that a queue has acknowledged", () => {
-  it("are not discarded while they wait in it", () => {
+  it("are not discarded while they are still queued", () => {
     const lost = (faults: string): number | undefined => {
       const run = createRun(open(`${QUEUE}faults: [${faults}]\n`));
       run.advance();
@@ -98,8 +98,8 @@ describe("updates that a queue has acknowledged", () => {
   });
 });
 
-describe("a run that nobody asked for them", () => {
-  it("tells them to a reader, but not where a metric does", () => {
+describe("a run that counts discarded writes implicitly", () => {
+  it("reports the count only if no metric already does", () => {
     const source = `lightcone: 2
 title: T
 cluster: { nodes: [a, b], program: primary-backup, options: { mode: async, failover: manual, fencing: false } }
@@ -119,7 +119,7 @@ run: { until: 4s }
   });
 });
 
-/** One write at a time, at any replica, by clocks that disagree. */
+/** Sequential writes to random replicas with skewed clocks. */
 const CLOCKS = `lightcone: 2
 title: T
 cluster: { nodes: 3, program: PROGRAM, clocks: { n2: { offset: 150ms }, n3: { offset: -200ms } } }
@@ -129,7 +129,10 @@ run: { until: 5s }
 metrics: [discarded-writes]
 `;
 
-/** The timestamp of every version that any replica ever held, by key and value; a write that none held lost at once. */
+/**
+ * The timestamp of every version that any replica ever stored, by key and value. A write that is absent lost
+ * immediately.
+ */
 type Stamps = Map<string, number>;
 
 function isNewer(stamps: Stamps, one: Operation, other: Operation): boolean {
@@ -138,14 +141,14 @@ function isNewer(stamps: Stamps, one: Operation, other: Operation): boolean {
   return one.key === other.key && stampOf(one) > stampOf(other);
 }
 
-describe("writes that lose by their timestamps", () => {
+describe("writes that lose on timestamp", () => {
   it.each([
     ["quorum", "{ n: 3, r: 2, w: 2 }"],
     ["multi-leader", "{ clock: physical, replication: operation }"],
     ["multi-leader", "{ clock: physical, replication: state }"],
     ["causal", "{ conflicts: lww }", "latency: 2ms, links: [{ within: replicas, latency: 200ms }]"],
   ])(
-    "are those with an earlier one than a write before them: %s %s",
+    "are those with an earlier timestamp than a preceding write: %s %s",
     (program, options, network = "latency: 2ms") => {
       const source = CLOCKS.replace("PROGRAM", `${program}, options: ${options}`).replace("NETWORK", network);
       const run = createRun(open(source));
@@ -177,13 +180,14 @@ describe("writes that lose by their timestamps", () => {
       expect(losers.length).toBeGreaterThan(5);
       const found = run.result().metrics["discarded-writes"]!;
       expect(found).toBeLessThanOrEqual(losers.length);
-      // Where news of a write travels longer than the next one takes, a few are dropped for one that is newer still.
+      // If replication takes longer than the next write, a few writes are superseded by an even newer one and are not
+      // counted.
       expect(found).toBeGreaterThanOrEqual(program === "causal" ? losers.length * 0.9 : losers.length);
     },
   );
 });
 
-it("a deletion that lost to an earlier write is one of them, whatever deletions come after it", () => {
+it("counts a deletion that lost to an earlier write as discarded, regardless of later deletions", () => {
   const run = createRun(
     open(`lightcone: 2
 title: T

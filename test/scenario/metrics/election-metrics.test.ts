@@ -14,20 +14,20 @@ run: { until: 6s }`);
 
 const PRIMARY_BACKUP = "program: primary-backup, nodes: [a, b, c]";
 
-it("counts a takeover in the epoch that the backup asks for", () => {
+it("counts a takeover in the epoch that the backup requests", () => {
   const names = "elections, first-election-split, max-term";
   expect(metricsOf(PRIMARY_BACKUP, "{ at: 1s, crash: a }", names)).toEqual([1, 0, 2]);
 });
 
-it("finds no split vote where each epoch has one owner", () => {
+it("finds no split vote if each epoch has one owner", () => {
   const faults = "{ at: 1s, crash: a }, { at: 1s, isolate: b, for: 3s }";
   expect(metricsOf(PRIMARY_BACKUP, faults, "split-votes, leaders")).toEqual([0, 2]);
 });
 
-it("does not count the time before a planned handover as a wait for a leader", () => {
+it("does not count the time before a planned handover as waiting for a leader", () => {
   const names = "leaders, time-to-leader, time-to-leader from 2s";
   const promoted = metricsOf(PRIMARY_BACKUP, "{ at: 4s, admin: b, command: promote }", names);
-  // The old primary steps down when it promises, one message before the new one leads.
+  // The old primary steps down when it promises, one message delay before the new one takes over.
   expect(promoted).toEqual([2, 1, 1]);
 });
 
@@ -43,7 +43,7 @@ describe.each(["raft", "multi-paxos"])("time-to-leader of %s", (program) => {
   });
 
   it.each(["partition: [[n1], [n2], [n3]]", "packet-loss: all, probability: 100%"])(
-    "includes the whole of %s",
+    "includes the entire duration of %s",
     (fault) => {
       const ms = timeOf(`{ at: 1s, ${fault}, for: 3s }`);
       expect(ms).toBeGreaterThan(3000);
@@ -51,17 +51,17 @@ describe.each(["raft", "multi-paxos"])("time-to-leader of %s", (program) => {
     },
   );
 
-  it("leaves out the time in which the leader had a majority", () => {
+  it("excludes the time in which the leader had a majority", () => {
     const ms = timeOf("{ at: 1s, pause: leader, for: 20ms }, { at: 2s, isolate: follower, for: 3s }");
     expect(ms).toBeLessThan(600);
     expect(ms).not.toBe(timeOf(""));
   });
 });
 
-it("does not count a handover from an earlier pause that caused no election", () => {
+it("does not measure a handover from an earlier pause that caused no election", () => {
   const faults =
     "{ at: 1s, pause: leader, for: 20ms }, { at: 5s, admin: leader, command: transfer-leadership, target: follower }";
-  // The old leader steps down when it votes, one message before the new one wins.
+  // The old leader steps down when it votes, one message delay before the new one wins.
   expect(metricsOf("program: raft, nodes: 3", faults, "time-to-leader")).toEqual([1]);
 });
 
@@ -70,7 +70,7 @@ describe.each(["raft", "multi-paxos"])("an impaired leader of %s", (program) => 
     "slow-node: leader, add: 500ms",
     "packet-loss: [leader, followers], probability: 99%",
     "slow-link: [leader, followers], add: 3s",
-  ])("is replaced within an election timeout of %s, which only bounds the wait", (fault) => {
+  ])("is replaced within an election timeout of %s, and the metric is an upper bound", (fault) => {
     const { metrics, metricBounds } = resultOf(
       open(`lightcone: 2
 title: T
@@ -140,7 +140,7 @@ run: { until: 6s }`),
   expect(claims[0]!.verdict).toBe("valid");
 });
 
-it("counts from the fault that impairs the leader, unless the leader crashes later", () => {
+it("measures from the fault that impairs the leader, unless the leader crashes later", () => {
   const timeOf = (faults: string) => metricsOf("program: raft, nodes: 5", faults, "time-to-leader")[0];
   const slow = "{ at: 2s, slow-link: [leader, followers], add: 3s }";
   expect(timeOf(slow)).toBeGreaterThan(100);
@@ -178,7 +178,7 @@ run: { until: 8s }`),
     "{ at: 2100ms, slow-link: all, add: 1us }",
     "{ at: 2050ms, pause: db, for: 1ms }",
     "{ at: 2050ms, isolate: db1, for: 1us }",
-  ])("is counted from its slowdown despite %s", (fault) => {
+  ])("is measured from its slowdown despite %s", (fault) => {
     const [alone, { ms, bounds }] = [resultWith(""), resultWith(fault)];
     expect(Math.abs(ms - alone.ms)).toBeLessThan(2);
     expect(bounds).toEqual([expect.any(Number), ms]);
@@ -186,14 +186,14 @@ run: { until: 8s }`),
 });
 
 it.each(["crash: leader", "pause: leader", "admin: leader, command: transfer-leadership, target: follower"])(
-  "does not count from a harmless slowdown that precedes %s",
+  "does not measure from a harmless slowdown that precedes %s",
   (fault) => {
     const faults = `{ at: 1s, slow-link: all, add: 1ms }, { at: 4s, ${fault} }`;
     expect(metricsOf("program: raft, nodes: 5", faults, "time-to-leader")[0]).toBeLessThan(400);
   },
 );
 
-it("counts from the isolation of a leader despite a later pause", () => {
+it("measures from the isolation of a leader despite a later pause", () => {
   const faults = "{ at: 2s, isolate: a }";
   const [alone] = metricsOf(PRIMARY_BACKUP, faults, "time-to-leader");
   expect(alone).toBeGreaterThan(200);
@@ -213,7 +213,7 @@ run: { until: 6s }`),
   expect(summary.detail).toMatch(/^b had not taken over/);
 });
 
-it("does not fail over by itself after a completed manual promotion", () => {
+it("does not fail over automatically after a completed manual promotion", () => {
   const cluster = `${PRIMARY_BACKUP}, options: { failover: manual }`;
   expect(
     metricsOf(cluster, "{ at: 1s, admin: b, command: promote }, { at: 3s, crash: b }", "leaders"),
@@ -236,7 +236,7 @@ it("counts an election after the end of a fault, however that end is written", (
   expect(new Set(timed).size).toBe(1);
 });
 
-it("states the origin of the time, and ignores faults that do not touch the system", () => {
+it("reports the time that it measures from, and ignores faults that do not affect the system", () => {
   const resultWith = (faults: string, loss: string) =>
     resultOf(
       open(`lightcone: 2
@@ -277,7 +277,7 @@ run: { until: 20s }`),
   expect(metricNotes?.["time-to-leader"]).toMatch(/^counted from the loss of a leader/);
 });
 
-it("counts from a disk stall that may have caused an election", () => {
+it("measures from a disk stall that may have caused an election", () => {
   const { metricNotes } = resultOf(
     open(`lightcone: 2
 title: T
@@ -291,7 +291,7 @@ run: { until: 4s }`),
   expect(metricNotes?.["time-to-leader"]).toMatch(/^an upper bound: counted from 1 s/);
 });
 
-it("says that a model does not record elections", () => {
+it("explains that a program does not record elections", () => {
   const { whyUnknown } = resultOf(
     open(`lightcone: 2
 title: T

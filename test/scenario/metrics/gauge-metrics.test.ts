@@ -31,14 +31,14 @@ claims: [{ description: The queue is short., expect: "metric(queue-length max) <
     expect(claims.map(({ verdict }) => verdict)).toEqual(["invalid"]);
   });
 
-  it("explains why a level that is never reached has no time", () => {
+  it("explains why there is no time for a threshold that is never reached", () => {
     const name = "time-until queue-length >= 71 from 100ms";
     const { metrics, whyUnknown } = resultOf(scenarioOf(paused("200ms"), [name]));
     expect(metrics[name]).toBeNull();
     expect(whyUnknown?.[name]).toBe("did not happen within 900 ms");
   });
 
-  it("is computed again in a branch that asks for another level", () => {
+  it("is recomputed in a branch that requests a different threshold", () => {
     const [one, other] = [20, 30].map((level) => ({
       scenario: scenarioOf(paused("200ms"), [`time-until queue-length >= ${level}`]),
       seed: "1",
@@ -46,7 +46,7 @@ claims: [{ description: The queue is short., expect: "metric(queue-length max) <
     expect(divergeUs(one!, other!)).toBe(0);
   });
 
-  it("does not empty the queue when the node resumes", () => {
+  it("does not empty the queue instantly when the node resumes", () => {
     // From 350 ms, 70 requests take 0.1 ms each, and one more arrives every millisecond.
     const name = "time-until queue-length <= 5 from 300ms";
     const timeMs = resultOf(scenarioOf(paused("280ms"), [name])).metrics[name]!;
@@ -54,14 +54,17 @@ claims: [{ description: The queue is short., expect: "metric(queue-length max) <
   });
 });
 
-/** The oracle advances a run that tracks nothing in steps of one event or one tick, and measures the node after each. */
+/**
+ * Step size of the oracle, which advances a run without gauge tracking by one event or one tick and measures the node
+ * after each step.
+ */
 const TICK_US = 500;
 const UNTIL_US = 1_000_000;
 
 interface Observation {
   readonly timeUs: number;
   readonly levels: Readonly<Record<string, number>>;
-  /** `before` or `after` all events of its time, or after one `event`. */
+  /** When the observation was taken: `before` or `after` all events at its time, or after one `event`. */
   readonly when: "before" | "event" | "after";
   readonly isDown: boolean;
 }
@@ -120,7 +123,7 @@ const SYSTEMS = {
   stream: `s: { program: stream, partitions: 2, consumerGroups: { g: { consumer: w } } }, ${WORKER}`,
 };
 
-describe.each(Object.entries(SYSTEMS))("the levels of a %s", (_, services) => {
+describe.each(Object.entries(SYSTEMS))("the gauges of a %s", (_, services) => {
   const body = `
 services: { ${services} }
 clients: { p: { calls: s, rate: 300/s, mix: { write: 100 }, policy: { timeout: 10s } } }
@@ -131,7 +134,7 @@ faults:
   - { at: 560ms, crash: s1, for: 170ms }
   - { at: 960ms, pause: s1, for: 1s }`;
 
-  it("match a brute-force measurement, also after a checkpoint", () => {
+  it("match a brute-force measurement, even after a checkpoint", () => {
     const seen = observe(body);
     const expected: Record<string, number | null> = {};
     for (const [span, [fromUs, toUs]] of Object.entries(SPANS)) {
@@ -166,13 +169,13 @@ faults:
   });
 });
 
-it("follows the messages of a stream that expire between events", () => {
+it("tracks stream messages that expire between events", () => {
   const body = `
 network: { latency: 1ms }
 services: { s: { program: stream, retention: { duration: 130ms }, consumerGroups: { g: { consumer: w } } }, w: { serviceTime: 10s } }
 clients: { p: { calls: s, count: [c], maxOperations: 0, script: [{ at: 90ms, client: c, write: [x, 1] }] } }`;
   const names = ["message-age max", "time-until consumer-lag", "time-until consumer-lag <= 0 from 100ms"];
   const { metrics } = resultOf(scenarioOf(body, names));
-  // The message is stored at 91 ms, and is retained through 221 ms.
+  // The message is stored at 91 ms and retained through 221 ms.
   expect(names.map((name) => metrics[name])).toEqual([130, 91, 121.001]);
 });

@@ -5,7 +5,10 @@ import { open } from "../open.ts";
 
 const PARTS = Object.keys(LATENCY_COMPONENT);
 
-/** Parts of the mean latency in ms, those of nothing left out. They add up, whether the run keeps its history or only counts. */
+/**
+ * Returns the nonzero components of the mean latency, in milliseconds. Asserts that they sum to the mean and are the
+ * same with `record: full` and `record: metrics`.
+ */
 function partsOf(services: string, clients: string, more = "", f = "read"): Record<string, number> {
   const metricsOf = (record: string): Readonly<Record<string, number | null>> => {
     const run = createRun(
@@ -34,8 +37,8 @@ ${more}`),
 const SELDOM = "rate: 2/s, arrivals: constant";
 const BUSY = "count: 3, rate: 60/s";
 
-describe("the parts of the mean latency are exact where every time is given:", () => {
-  it("calls one after the other all count", () => {
+describe("the latency breakdown is exact for constant times:", () => {
+  it("sequential calls all count", () => {
     const services =
       "front: { serviceTime: 10ms, calls: [a, b] }, a: { serviceTime: 20ms }, b: { serviceTime: 30ms }";
     expect(partsOf(services, SELDOM)).toEqual({ service: 60, network: 30 });
@@ -45,26 +48,26 @@ describe("the parts of the mean latency are exact where every time is given:", (
     ["a miss", "read", "ttl: 1ms", { service: 30, network: 20 }],
     ["a write", "write", "writePolicy: write-through", { service: 30, network: 20 }],
     ["a write-behind", "write", "writePolicy: write-behind", { service: 20, network: 10 }],
-  ])("a cache's own work counts as work on %s", (_, f, options, parts) => {
+  ])("a cache's own processing counts as service time on %s", (_, f, options, parts) => {
     const services = `front: { program: cache, serviceTime: 20ms, ${options}, calls: a }, a: { serviceTime: 10ms }`;
     expect(partsOf(services, SELDOM, "", f)).toEqual(parts);
   });
 
-  it("a miss that joins a refresh waits for the rest of it", () => {
-    // Reads come every 500 ms and a fetch takes 760 ms; a refresh is still running when the entry expires.
+  it("a miss that joins a refresh waits for its remaining time", () => {
+    // Reads arrive every 500 ms and a fetch takes 760 ms, so a refresh is still running when the entry expires.
     const cache = "program: cache, ttl: 600ms, refreshAhead: 10%, singleFlight: true, calls: a, policy: {}";
     const { network } = partsOf(`front: { ${cache} }, a: { serviceTime: 750ms }`, SELDOM);
-    // Only the first read makes a call of its own; 19 reads complete.
+    // Of the 19 reads that complete, only the first makes its own call.
     expect(network).toBeCloseTo(10 + 10 / 19, 6);
   });
 
-  it("of calls side by side the last one counts", () => {
+  it("only the slowest of parallel calls counts", () => {
     const services =
       "front: { serviceTime: 10ms, calls: [[a, b]] }, a: { serviceTime: 20ms }, b: { serviceTime: 30ms }";
     expect(partsOf(services, SELDOM)).toEqual({ service: 40, network: 20 });
   });
 
-  it("a time-out and the pause after it come before the attempt that is answered", () => {
+  it("a timeout and its backoff count as retry time and backoff time", () => {
     const policy = "policy: { timeout: 100ms, retry: { initialBackoff: 50ms, jitter: 100% } }";
     const crash = "faults: [{ at: 900ms, crash: front, for: 150ms }]";
     expect(
@@ -81,7 +84,7 @@ describe("the parts of the mean latency are exact where every time is given:", (
     });
   });
 
-  it("an answer to an attempt that was repeated has the times of that attempt", () => {
+  it("a late response to a retried attempt has that attempt's breakdown", () => {
     const clients = `${SELDOM}, timeout: 100ms`;
     expect(partsOf("front: { serviceTime: 250ms, concurrency: 9 }", clients)).toEqual({
       service: 250,
@@ -89,7 +92,7 @@ describe("the parts of the mean latency are exact where every time is given:", (
     });
   });
 
-  it("a hedge that overtakes comes after the wait for it", () => {
+  it("a winning hedge counts its delay as retry time", () => {
     const services =
       "front: { replicas: 2, concurrency: 9, serviceTime: 10ms, nodeOptions: { front1: { serviceTime: 300ms } } }";
     const {
@@ -103,8 +106,8 @@ describe("the parts of the mean latency are exact where every time is given:", (
   });
 });
 
-describe("the parts of the mean latency add up", () => {
-  it("where requests wait in queues and for room at their callers", () => {
+describe("the latency breakdown sums to the mean", () => {
+  it("when requests wait in service queues and bulkheads", () => {
     const services = `front: { concurrency: 4, serviceTime: exponential(15ms), policy: { bulkhead: { maxConcurrent: 1, queueSize: 99 } }, calls: back },
       back: { serviceTime: exponential(10ms) }`;
     const found = partsOf(services, BUSY);
@@ -112,7 +115,7 @@ describe("the parts of the mean latency add up", () => {
     expect(found["network"]).toBeCloseTo(20, 6);
   });
 
-  it("where a balancer waits for connections and asks a second node", () => {
+  it("when a load balancer waits for connections and retries at another node", () => {
     const services = `front: { program: load-balancer, calls: back, connections: { max: 1 }, timeout: 60ms, retries: 2 },
       back: { replicas: 3, serviceTime: exponential(20ms) }`;
     expect(Object.keys(partsOf(services, BUSY))).toEqual([
@@ -124,7 +127,7 @@ describe("the parts of the mean latency add up", () => {
     ]);
   });
 
-  it("where a store loses its leader, and callers ask again", () => {
+  it("when a store loses its leader and callers retry", () => {
     const services =
       "front: { concurrency: 50, serviceTime: 5ms, calls: store }, store: { program: raft, nodes: 3 }";
     const found = partsOf(services, BUSY, "faults: [{ at: 5s, crash: store.leader, for: 1s }]");

@@ -4,10 +4,16 @@ import type { Cluster } from "../../../src/runtime/index.ts";
 import { toOperations, type HistoryEntry, type Value } from "../../../src/history/index.ts";
 import { lostUpdates } from "../../../src/scenario/metrics/stores/lost-updates.ts";
 
-/** `f`, input, how it ended and with what; those in one list overlap, the next begin after all of them. */
+/**
+ * An operation's name, input, outcome and output. Calls in one array are concurrent, and later calls start after all of
+ * them end.
+ */
 type Call = readonly [f: string, input: Value, type?: "ok" | "fail" | "info", output?: Value];
 
-/** What is lost when so many replicas hold these values of x; undefined for nothing. */
+/**
+ * Returns the number of lost updates if the replicas end with the values of x in `held`. An undefined value means that
+ * the key is absent.
+ */
 function lost(
   calls: readonly (Call | readonly Call[])[],
   held: readonly (Value | undefined)[],
@@ -52,13 +58,13 @@ describe("lost updates of registers", () => {
     ["write", 2],
   ];
 
-  it("are writes begun after the final value was acknowledged", () => {
+  it("are writes invoked after the final value was acknowledged", () => {
     expect(lost(twice, [1, 1])).toBe(1);
     expect(lost(twice, [2, 2])).toBe(0);
     expect(lost([...twice, ["write", 3]], [1, 1])).toBe(2);
   });
 
-  it("are not writes that overlap the final one, nor any that one replica holds", () => {
+  it("exclude writes concurrent with the final one, and writes that any replica stores", () => {
     expect(lost([twice], [1, 1])).toBe(0);
     expect(lost(twice, [1, 2])).toBe(0);
   });
@@ -70,7 +76,7 @@ describe("lost updates of registers", () => {
     expect(lost(twice, [1, 9])).toBe(0);
   });
 
-  it("are all when nothing is left, but not when the final value's writer is unknown", () => {
+  it("are all writes if the key is absent, and none if the final value's write is indeterminate or unknown", () => {
     expect(lost(twice, [undefined, undefined])).toBe(2);
     expect(lost(twice, [null])).toBe(2);
     expect(
@@ -85,7 +91,7 @@ describe("lost updates of registers", () => {
     expect(lost(twice, [9])).toBe(0);
   });
 
-  it("know a cas by what it wrote, and nothing of writes that failed", () => {
+  it("identify a cas by the value it wrote, and ignore failed and indeterminate writes", () => {
     expect(
       lost(
         [
@@ -117,7 +123,7 @@ describe("lost updates of registers", () => {
 });
 
 describe("lost updates of sets", () => {
-  it("are elements that were added, that nobody removed, and that nobody holds", () => {
+  it("are elements that were added and never removed, but are in no replica", () => {
     const added: Call[] = [
       ["add", 1],
       ["add", 2],
@@ -132,7 +138,7 @@ describe("lost updates of sets", () => {
 });
 
 describe("lost updates of counters", () => {
-  it("are what the greatest replica lacks of the acknowledged amounts", () => {
+  it("are the acknowledged total minus the highest replica value", () => {
     expect(
       lost(
         [
@@ -186,8 +192,8 @@ describe("lost updates of counters", () => {
   });
 });
 
-describe("lost updates of texts", () => {
-  it("are characters that are neither there nor in a deletion's answer", () => {
+describe("lost updates of text", () => {
+  it("are characters that are neither present nor returned by a deletion", () => {
     expect(lost([["insert", [0, "abc"]]], ["ac", "a"], "text")).toBe(1);
     expect(
       lost(
@@ -224,6 +230,6 @@ describe("lost updates of texts", () => {
   });
 });
 
-it("are none where no replica says what it holds", () => {
+it("lost-updates is null if no replica exposes its contents", () => {
   expect(lost([["write", 1]], [])).toBeNull();
 });

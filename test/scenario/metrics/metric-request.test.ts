@@ -5,7 +5,7 @@ import { open, resultOf } from "../open.ts";
 
 const names = { replicas: ["n1", "n2", "to"], clients: ["c1", "c2"], untilUs: 10_000_000 };
 
-describe("a metric as a document asks for it", () => {
+describe("a metric request", () => {
   it.each([
     ["latency p99", { name: "latency p99" }],
     ["latency p99 of c1 from 2s to 6s", { name: "latency p99", of: ["c1"], fromUs: 2e6, toUs: 6e6 }],
@@ -16,7 +16,7 @@ describe("a metric as a document asks for it", () => {
       { name: "time-until queue-length", atLeast: 40, of: ["n1"], fromUs: 1e6 },
     ],
     ["leaders of to", { name: "leaders", of: ["to"] }],
-  ])("%s", (text, request) => {
+  ])("parses %s", (text, request) => {
     expect(parseMetric(text, names)).toEqual({ ok: true, value: request });
   });
 
@@ -43,12 +43,12 @@ describe("a metric as a document asks for it", () => {
     ["availability from 6s to 2s", "0: the span from 6s to 2s is empty"],
     ["availability to 11s", "0: 11s is after the end of the run at 10s"],
     ["availability from 10s", "0: 10s is after the end of the run at 10s"],
-  ])("%s is refused", (text, problem) => {
+  ])("rejects %s", (text, problem) => {
     const parsed = parseMetric(text, names);
     expect(parsed.ok ? "fine" : `${parsed.error.offset}: ${parsed.error.problem}`).toBe(problem);
   });
 
-  it("is an error of the document with its place and the nearest name", () => {
+  it("is reported with its location and the nearest name if it is invalid", () => {
     const text = `lightcone: 2\ntitle: T\ncluster: { program: raft }\nworkload: { clients: [ann, ben], rate: 1/s }\nrun: { until: 1s }\nmetrics: [availability of bne]\n`;
     const parsed = parseScenario(text, "f.yaml");
     expect(parsed.ok ? [] : parsed.error).toMatchObject([
@@ -57,7 +57,7 @@ describe("a metric as a document asks for it", () => {
   });
 });
 
-/** n1 leads until 1 s; c1 is cut off from 2 s to 3 s. */
+/** n1 leads until 1 s, and c1 is partitioned from 2 s to 3 s. */
 const SOURCE = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
@@ -70,11 +70,11 @@ run: { until: 4s }
 metrics: [METRICS]
 `;
 
-describe("metrics of a part of a run", () => {
+describe("scoped metrics", () => {
   const metricsOf = (...wanted: string[]): (number | null)[] =>
     Object.values(resultOf(open(SOURCE.replace("METRICS", wanted.join(", ")))).metrics);
 
-  it("count the operations of some clients, in a span of time", () => {
+  it("count the operations of selected clients in a time span", () => {
     const [all, one, other] = metricsOf("operations", "operations of c1", "operations of c2");
     expect(one! + other!).toBe(all);
     expect(metricsOf("availability of c1 from 2s to 2.9s", "availability of c2 from 2s to 2.9s")).toEqual([
@@ -82,7 +82,7 @@ describe("metrics of a part of a run", () => {
     ]);
   });
 
-  it("are about one operation, counted in order of invocation", () => {
+  it("select one operation by its number in invocation order", () => {
     const [first, second] = metricsOf("latency mean to 500ms number 1", "latency mean to 500ms number 2");
     const both = metricsOf("latency min to 500ms", "latency max to 500ms");
     expect([first, second]).not.toContain(null);
@@ -92,7 +92,7 @@ describe("metrics of a part of a run", () => {
     ]);
   });
 
-  it("count the roles that nodes had when the span began", () => {
+  it("include the roles that nodes had at the start of the span", () => {
     expect(metricsOf("leaders of n1 from 500ms to 900ms", "leaders of n2 n3 to 900ms")).toEqual([1, 0]);
     expect(metricsOf("max-term from 500ms to 900ms", "leaders of n1 from 2s")).toEqual([1, 0]);
     expect(metricsOf("leaderless from 500ms to 900ms", "leaderless of n1 from 500ms to 1500ms")).toEqual([

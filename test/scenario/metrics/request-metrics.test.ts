@@ -20,7 +20,7 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
       spans,
       "faults: [{ at: 5050ms, pause: s, for: 5s }]",
     );
-    // The 50 requests of the pause, and the 9 that start from 10.1 s to 10.9 s.
+    // The 50 requests sent during the pause, and the 9 that start from 10.1 s to 10.9 s.
     expect(Object.values(metrics)).toEqual([0, 59]);
   });
 
@@ -40,7 +40,7 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
     expect(result.claims.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown", "valid"]);
   });
 
-  it("gives the error budget if the requests in flight are ordinary ones", () => {
+  it("reports the error budget if no in-flight request is overdue", () => {
     const budget = (faults: string): number | null | undefined =>
       run(
         "concurrency: 100, serviceTime: 700ms",
@@ -71,7 +71,7 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
     expect(formatCoverage({ requests: 10_000, covered: 10_000, inFlight: 0 })).toMatch(/^covers 100% /);
   });
 
-  it("shows that a latency leaves out failed requests, also in a claim", () => {
+  it("reports that a latency excludes failed requests, including in a claim", () => {
     const claim = 'claims: [{ description: S, expect: "metric(latency max) < 1s" }]';
     const { metrics, coverage, claims } = run(
       "serviceTime: 150ms, maxInFlight: 1",
@@ -95,7 +95,7 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
     expect(Object.values(metrics)).toEqual([200, 10, 4, 2, 4]);
   });
 
-  it("counts an update that gives up after a conflict as failed", () => {
+  it("counts an update that aborts after a conflict as failed", () => {
     const clients = "count: 5, rate: 500/s, until: 2s, keys: 1, mix: { update: 1 }, policy: {}";
     const { metrics } = run("program: single-node, nodes: 1", clients, "availability, cas-ok, cas");
     expect(metrics["cas-ok"]).toBeLessThan(0.9 * metrics["cas"]!);
@@ -112,7 +112,7 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
           "faults: [{ at: 5050ms, crash: s }]",
         ).metrics,
     );
-    // 14.4 × 0.01% of an hour is 5.2 s of failures, and a failure takes up to one timeout to show.
+    // 14.4 × 0.01% of an hour is 5.2 s of failures, and a failure takes up to one timeout to be observed.
     expect(store!["time-to-detect 1h"]).toBeGreaterThan(5184);
     expect(store!["time-to-detect 1h"]).toBeLessThan(6184);
     expect(store).toEqual(service);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { open, resultOf } from "../open.ts";
 
-/** One replica of two is asked, and hears of nothing that happens after 1 s. */
+/** Returns the metrics of a script on two replicas, where n2 receives nothing from n1 after 1 s. */
 const metricsOf = (script: string): unknown =>
   resultOf(
     open(`lightcone: 2
@@ -20,7 +20,7 @@ metrics: [resurrected-keys, resurrected-keys to 3s, stale-reads]
 const write = "{ at: 500ms, client: c1, write: [x, 1] }";
 const read = "{ at: 4s, client: c2, read: x }";
 
-it("a key counts once if its old value is read after the deletion", () => {
+it("counts a key once if its old value is read after the deletion", () => {
   const reads = `${read}, { at: 4.5s, client: c2, read: x }`;
   const metrics = { "resurrected-keys": 1, "resurrected-keys to 3s": 0, "stale-reads": 2 };
   expect(metricsOf(`${write}, { at: 2s, client: c1, delete: x }, ${reads}`)).toEqual(metrics);
@@ -29,7 +29,7 @@ it("a key counts once if its old value is read after the deletion", () => {
 it.each([
   ["was overwritten, not deleted", "{ at: 2s, client: c1, write: [x, 2] }", 1],
   ["was written again", "{ at: 2s, client: c1, delete: x }, { at: 3s, client: c2, write: [x, 3] }", 0],
-])("a key does not count whose value %s", (_what, steps, stale) => {
+])("does not count a key whose value %s", (_what, steps, stale) => {
   const metrics = { "resurrected-keys": 0, "resurrected-keys to 3s": 0, "stale-reads": stale };
   expect(metricsOf(`${write}, ${steps}, ${read}`)).toEqual(metrics);
 });

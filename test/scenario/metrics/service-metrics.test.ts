@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { runOf } from "../../services/answers-of.ts";
 
-/** Metrics of a run of 60 s with one service. */
+/** Returns the metrics of a 60 s run with one service. */
 function metricsOf(
   service: string,
   clients: string,
@@ -16,7 +16,7 @@ function metricsOf(
   return { ...run.result().metrics };
 }
 
-it("slots are used by the share of the time that they are there", () => {
+it("utilization is relative to the concurrency available at each time", () => {
   const usual = metricsOf("concurrency: 1, serviceTime: 50ms", "rate: 10/s", "utilization");
   expect(usual["utilization"]).toBeCloseTo(0.5, 1);
   const more = "faults: [{ at: 30s, reconfigure: s, to: { concurrency: 10 } }]";
@@ -25,7 +25,7 @@ it("slots are used by the share of the time that they are there", () => {
   ).toBeLessThan(0.12);
 });
 
-it("constant gaps are those of all clients together", () => {
+it("constant arrivals are evenly spaced across all clients of a group", () => {
   const { "latency max": most } = metricsOf(
     "serviceTime: 9ms",
     "count: 10, rate: 100/s, arrivals: constant",
@@ -34,7 +34,7 @@ it("constant gaps are those of all clients together", () => {
   expect(most).toBe(9);
 });
 
-it("a storm that a burst of load began is judged as one after a fault", () => {
+it("recovery from a retry storm is evaluated after a load burst as after a fault", () => {
   const policy = "policy: { timeout: 500ms, retry: { maxAttempts: 3 } }";
   const burst = (to: string): string =>
     `rate: [[0s, 50/s], [5s, 50/s], [5s, ${to}], [9s, ${to}], [9s, 50/s]], ${policy}`;
@@ -42,7 +42,7 @@ it("a storm that a burst of load began is judged as one after a fault", () => {
   expect(metricsOf("serviceTime: 10ms", burst("80/s"), "recovered")["recovered"]).toBe(1);
 });
 
-it("recovery is counted from the fault, not from its remedy", () => {
+it("recovery time is measured from the fault, not from its mitigation", () => {
   const policy = "rate: 50/s, policy: { timeout: 500ms, retry: { maxAttempts: 3 } }";
   for (const remedy of ["load: p, to: 2/s, for: 12s", "reconfigure: p, to: { policy: { timeout: 500ms } }"]) {
     const faults = `faults: [{ at: 5s, pause: s, for: 3s }, { at: 14s, ${remedy} }]`;
@@ -52,7 +52,7 @@ it("recovery is counted from the fault, not from its remedy", () => {
   }
 });
 
-it("a level is reached at the event that changes it", () => {
+it("a gauge reaches a threshold at the event that changes it", () => {
   const script =
     "policy: {}, script: [{ at: 0s, client: p1, read: x }, { at: 1s, client: p1, read: x }, { at: 1s, client: p1, read: x }]";
   const asked = ["active", "queue-length", "queue-length >= 2", "queue-length >= 3", "active <= 0 from 1s"];
@@ -60,7 +60,7 @@ it("a level is reached at the event that changes it", () => {
   expect(Object.values(times)).toEqual([0, 1000, 1000, null, 5000]);
 });
 
-/** Metrics of 10 operations, one a second, that a client sends to `front`. */
+/** Returns the metrics of a run in which a client sends 10 operations to `front`, one per second. */
 function countsOf(services: readonly string[], client: string, names: string, more = ""): (number | null)[] {
   const clients = `p: { calls: front, rate: 1/s, arrivals: constant, maxOperations: 10, ${client} }`;
   return Object.values(
@@ -73,7 +73,7 @@ const SLOW = "back: { concurrency: 10, serviceTime: 50ms }";
 const THREE_ATTEMPTS = "policy: { timeout: 20ms, retry: { maxAttempts: 3, initialBackoff: 1ms } }";
 
 it.each(["", "faults: [{ at: 0s, pause: back, for: 15s }]"])(
-  "counts a balancer's retries as repeated requests %s",
+  "counts a load balancer's retries as retried requests %s",
   (faults) => {
     const front =
       "front: { program: load-balancer, calls: back, timeout: 20ms, retries: { most: 2, to: another, on: [timeout] } }";
@@ -96,7 +96,7 @@ it.each([
   expect(countsOf([`front: { ${front} }`, SLOW], client, names, faults)).toEqual([30, 20]);
 });
 
-it("does not count the heartbeats that a balancer forwards", () => {
+it("does not count the heartbeats that a load balancer forwards", () => {
   const services = [
     "front: { program: queue, consumer: b, prefetch: 10 }",
     "b: { program: load-balancer, calls: back }",
@@ -115,7 +115,7 @@ it("does not count a stream's retransmissions to a paused consumer", () => {
   expect(countsOf(services, "mix: { write: 100 }", names, faults)).toEqual([10, 1, 1]);
 });
 
-it("counts the reads that a cache sends, not those that it wants to send", () => {
+it("counts the fetches that a cache actually sends, not those that its policy rejects", () => {
   const fetches = (policy: string) =>
     countsOf(
       [`front: { program: cache, calls: back, ttl: 1ms, ${policy} }`, SLOW],
@@ -126,18 +126,18 @@ it("counts the reads that a cache sends, not those that it wants to send", () =>
   expect(fetches("policy: { rateLimit: 1/min }")).toEqual([10, 1, 1]);
 });
 
-it.each(["serviceTime: 1ms", "program: cache"])("counts responses that are too late for { %s }", (front) => {
+it.each(["serviceTime: 1ms", "program: cache"])("counts late responses to { %s }", (front) => {
   const services = [`front: { ${front}, calls: back, ${THREE_ATTEMPTS} }`, SLOW];
   expect(countsOf(services, READS, "late-responses, wasted-work")).toEqual([30, 1]);
 });
 
-it("does not dilute wasted work with the hops that wait long enough", () => {
+it("does not dilute wasted work with hops that do not time out", () => {
   const services = ["front: { program: load-balancer, calls: back }", SLOW];
   for (const client of ["policy: { timeout: 20ms }", "timeout: 20ms, retry: false"])
     expect(countsOf(services, client, "late-responses, wasted-work")).toEqual([10, 1]);
 });
 
-it("does not mistake the age of a cache's unwritten keys for consumer lag", () => {
+it("does not mistake the age of a cache's unflushed keys for consumer lag", () => {
   const services = ["front: { program: cache, calls: back, writePolicy: write-behind }", SLOW];
   const faults = "faults: [{ at: 0s, pause: back }]";
   expect(
@@ -145,7 +145,7 @@ it("does not mistake the age of a cache's unwritten keys for consumer lag", () =
   ).toEqual([null, null]);
 });
 
-it("gives the longest queue of a run that ends before the first sample", () => {
+it("reports the maximum queue length of a run that ends before the first sample", () => {
   const run = runOf(
     "s: { concurrency: 1, serviceTime: 1s }",
     "p: { calls: s, rate: 1000/s }",

@@ -20,7 +20,7 @@ it.each([
   expect(budget).toBeCloseTo(1 / (MONTH_S - 0.05) / allowed, 12);
 });
 
-it.each(["0/s", "10/s"])("ignores the objective of a group without failures: %s", (rate) => {
+it.each(["0/s", "10/s"])("ignores the SLO of a group without failures: %s", (rate) => {
   const clients = `p: { ${FAILING}, slo: 99% }\nq: { calls: t, rate: ${rate}, slo: 99.999% }`;
   const metrics = ["error-budget", "time-to-detect 1h"];
   const faults = "faults: [{ at: 500ms, crash: s }]";
@@ -40,7 +40,7 @@ it.each([
   "{ at: 1s, pause: s1, for: 100ms }",
   "{ at: 1s, crash: t }",
   "{ at: 10500ms, crash: t }",
-])("counts the time to detect from the outage, not from %s", (other) => {
+])("measures the time to detect from the outage, not from %s", (other) => {
   const clients =
     "p: { calls: s, rate: 50/s, slo: 99.99%, policy: { timeout: 1s } }\nq: { calls: t, rate: 0/s }";
   const services = "s: { concurrency: 9, serviceTime: 5ms }\nt: { serviceTime: 5ms }";
@@ -60,7 +60,7 @@ it.each([
     "repeated harmless faults",
     "{ at: 1s, every: 1s, slow-node: s, factor: 1.001, for: 100ms }, { at: 10s, crash: s }",
   ],
-])("counts the time to detect from the fault that triggers the alert, not from %s", (_, faults) => {
+])("measures the time to detect from the fault that triggers the alert, not from %s", (_, faults) => {
   const clients = "p: { calls: s, rate: 50/s, arrivals: constant, slo: 99.99%, policy: { timeout: 50ms } }";
   const [ms] = metricsOf(
     ["time-to-detect 1h"],
@@ -73,7 +73,8 @@ it.each([
   expect(Math.abs(ms! - 5184)).toBeLessThan(250);
 });
 
-// The alert needs 14.4 × 0.01% of an hour's requests to fail: 259 at 50/s. `failures` is their rate from 10 s on.
+// The alert needs 14.4 × 0.01% of an hour's requests to fail, which is 259 at 50/s. `failures` is the failure rate
+// after 10 s.
 it.each([
   ["a surge", "rate: 50/s", ", { at: 10s, load: p, to: 150/s }", 50, 150],
   ["a load drop", "rate: 50/s", ", { at: 10s, load: p, to: 20/s }", 50, 20],
@@ -118,7 +119,7 @@ it.each([
     1000 / 65,
   ],
   ["a stall of a closed loop", "count: 1, thinkTime: 15ms", "", 50, 1000 / 65],
-])("assumes the normal traffic before the run, despite %s", (_, load, more, prior, failures) => {
+])("assumes normal traffic before the run, despite %s", (_, load, more, prior, failures) => {
   const arrivals = load.startsWith("rate") ? ", arrivals: constant" : "";
   const clients = `p: { calls: s, ${load}${arrivals}, mix: { read: 100 }, slo: 99.99%, policy: { timeout: 50ms } }`;
   const names = ["time-to-detect 1h", "error-budget", "operations-fail", "operations-ok"];
@@ -131,7 +132,7 @@ it.each([
     "30s",
   );
   const expectedMs = (1000 * 0.00144 * 3600 * prior) / failures;
-  // A timeout, a sampling interval, and 1% for the requests that a warm-up lacks.
+  // The tolerance covers a timeout, a sampling interval, and 1% for the requests missing during warm-up.
   expect(Math.abs(ms! - expectedMs)).toBeLessThan(150 + 0.01 * expectedMs);
   expect(budget! / (failed! / (0.0001 * (prior * (MONTH_S - 30) + failed! + ok!)))).toBeCloseTo(1, 2);
 });
@@ -173,7 +174,7 @@ it.each([
   expect(others).toEqual(others.map(() => without));
 });
 
-it("states the measured rate that the alert used, if the outage leaves no time to measure it", () => {
+it("states the measured rate that the alert used if the outage leaves no healthy period to measure", () => {
   const clients = "p: { calls: s, count: 1, thinkTime: 15ms, slo: 99.99%, policy: { timeout: 85ms } }";
   const rest = "faults: [{ at: 1ms, pause: s, for: 10s }]\nmetrics: [time-to-detect 1h]";
   const { metricNotes } = runOf("s: { serviceTime: 5ms }", clients, rest, "60s").result();
@@ -192,13 +193,13 @@ claims: [{ description: S, expect: "metric(time-to-detect 1h) > 1s" }]`;
 it.each([
   ["1s", 1500],
   ["100ms", null],
-])("has a time to finish only if every operation had a response: timeout %s", (timeout, expected) => {
+])("has a completion time only if every operation got a response: timeout %s", (timeout, expected) => {
   const clients = script(["read: x"], `policy: { timeout: ${timeout} }`);
   expect(metricsOf(["completion-time"], "s: { serviceTime: 500ms }", clients)).toEqual([expected]);
 });
 
 it.each([101, 6101, 60_101])(
-  "detects an outage at %i s after the same time, however coarse the samples are",
+  "detects an outage at %i s after the same delay, regardless of the sampling interval",
   (atS) => {
     const { metrics } = resultOf(
       open(`lightcone: 2
@@ -267,14 +268,14 @@ it("does not confirm that no alert fires if one fires without a fault", () => {
 
 const STEADY = "c: { calls: s, rate: 5/s, arrivals: constant, policy: { timeout: 200ms } }";
 
-it("does not count from a small client group that starts during the outage and alerts first", () => {
+it("does not measure from a small client group that starts during the outage and alerts first", () => {
   const late =
     "d: { calls: s, rate: 1/s, arrivals: constant, from: 60s, until: 65s, slo: 99.999%, policy: { timeout: 200ms } }";
   const { metrics } = resultOf(open(alertScenario(`${STEADY}, ${late}`, "{ at: 20s, crash: s1 }", "120s")));
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(40_700, -3.1);
 });
 
-it("names the crash of a flapping service that the time counts from", () => {
+it("names the crash of a flapping service that the time is measured from", () => {
   const text = alertScenario(STEADY, "{ at: 20s, crash: s1, for: 2s, every: 10s, until: 420s }", "500s");
   const { metrics, metricNotes } = resultOf(open(text));
   // The alert needs 1.44% of 18,000 requests to fail. Each crash fails 10 or 11, so it takes 24 to 26 crashes.
@@ -298,7 +299,7 @@ it.each(["slow-node: s, factor: 20, for: 15s", "pause: s, for: 15s"])(
   },
 );
 
-it("does not take failures during a cold start for the first outage", () => {
+it("does not mistake failures during a cold start for the first outage", () => {
   const clients = "p: { calls: s, rate: [[0s, 20/s], [3s, 50/s]], policy: { timeout: 50ms } }";
   const rest = "faults: [{ at: 0s, pause: s, for: 1s }]\nmetrics: [error-budget]";
   expect(
@@ -306,11 +307,12 @@ it("does not take failures during a cold start for the first outage", () => {
   ).toMatch(/^assumes 50\/s/);
 });
 
-it("detects a surge that is a client group of its own", () => {
+it("detects a surge from a separate client group", () => {
   const steady = "c: { calls: s, rate: 2/s, arrivals: constant, policy: {} }";
   const crowd = "d: { calls: s, rate: 38/s, arrivals: constant, from: 50s, until: 80s, policy: {} }";
   const { metrics } = resultOf(open(alertScenario(`${steady}, ${crowd}`, "", "150s")));
-  // As for a `load` fault: 1.44% of 7,200 requests must fail, and about 29 of the crowd's are rejected per second.
+  // As with a `load` fault, 1.44% of 7,200 requests must fail. About 29 of the second group's requests are rejected per
+  // second.
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(3800, -2.8);
 });
 
@@ -368,7 +370,7 @@ it.each([5, 20])("computes the time to detect from a `priorRate` of %i/s", (rate
   const clients = `p: { calls: s, rate: 100/s, arrivals: constant, priorRate: ${rate}/s, policy: { timeout: 10ms } }`;
   const faults = "faults: [{ at: 1s, crash: s }]";
   const [ms] = metricsOf(["time-to-detect 1h"], "s: { serviceTime: 1ms }", clients, faults, "15s");
-  // After t seconds, 100 t requests have failed, of 100 (1 + t) in the run and rate × (3,599 − t) before it.
+  // After t seconds, 100 t requests have failed, out of 100 (1 + t) in the run and rate × (3,599 − t) before it.
   const seconds = (0.0144 * (100 + 3599 * rate)) / (100 - 0.0144 * (100 - rate));
   expect(ms).toBeGreaterThanOrEqual(1000 * seconds);
   expect(ms).toBeLessThan(1000 * seconds + 120);
@@ -377,9 +379,9 @@ it.each([5, 20])("computes the time to detect from a `priorRate` of %i/s", (rate
 it.each([
   ["a harmless pause", "{ at: 2s, pause: s1, for: 1ms }", null],
   ["two harmless pauses", "{ at: 2s, pause: s1, for: 1ms }, { at: 4s, pause: s1, for: 2ms }", null],
-  // 26 failures fire the alert, and about 10 have occurred by 2 s.
+  // The alert fires at 26 failures, and about 10 have occurred by 2 s.
   ["an outage", "{ at: 2s, crash: s }", expect.closeTo(300, -2.5)],
-])("attributes an alert to %s only if it does not fire as soon without faults", (_, faults, expected) => {
+])("attributes an alert to %s only if it would not fire as early without faults", (_, faults, expected) => {
   const clients = "p: { calls: s, rate: 50/s, priorRate: 0.5/s, policy: { timeout: 25ms } }";
   const rest = `faults: [${faults}]\nmetrics: [time-to-detect 1h]`;
   const { metrics, whyUnknown } = runOf(

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
-/** A leader that answers reads by itself is cut off with a client, which then reads twice: what was overwritten a while ago. */
+/** A leader that serves reads locally is partitioned together with a client, which then reads an overwritten value. */
 const scenario = open(`lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1, reads: local } }
@@ -24,7 +24,7 @@ claims:
   - { description: Stale later, expect: "metric(staleness p50, from=1s) > 400ms" }
 `);
 
-it("tells how old reads were, over the whole run or a part of it, and how much was answered", () => {
+it("reports staleness for the whole run and for a time span, and availability", () => {
   const run = createRun(scenario);
   run.advance();
   const { metrics, claims } = run.result();

@@ -4,7 +4,7 @@ import { createRun, type Run, type RunOptions } from "../../../src/scenario/inde
 import { metrics } from "../../../src/scenario/metrics/registry.ts";
 import { open } from "../open.ts";
 
-/** Spans that a run of at most 5 s does not cover: later, partly simulated, and starting at its end. */
+/** Spans that a run of at most 5 s does not cover: after its end, partly simulated, or starting at its end. */
 const SPANS = ["from 8s to 10s", "from 1s to 6s", "to 10s", "from 8s", "from 5s"];
 const UNREACHED = metrics
   .filter(({ hasWindow }) => hasWindow)
@@ -16,7 +16,7 @@ const ARGUMENTS: Partial<Record<ArgumentKind, string>> = {
   "kind of note": "elected",
 };
 
-/** Returns every function of the claim language with each of the times that it accepts. */
+/** Returns a call to every function of the claim language for each time argument that it accepts. */
 function callsAt(time: string): string[] {
   return Object.entries(claimFunctions).flatMap(([name, { args, times }]) =>
     times.map((key) => `${name}(${[...args.map((kind) => ARGUMENTS[kind]!), `${key}=${time}`].join(", ")})`),
@@ -93,7 +93,7 @@ it("decides claims up to the last instant of a full run", () => {
   expect(finish({ claims }).result().verdict).toBe("valid");
 });
 
-it("gives no value for a span whose last instant has events left", () => {
+it("gives no value for a span whose last instant has unprocessed events", () => {
   const name = "leaderless to 7000001us";
   const run = start({ metrics: [name] });
   while (run.cluster.nowUs < 7e6) run.advance({ maxEvents: run.cluster.events + 1 });

@@ -69,7 +69,7 @@ const COUNTS = metrics
   );
 
 describe("in any time span", () => {
-  it("the latency parts add up to the mean latency", () => {
+  it("the latency components sum to the mean latency", () => {
     const property = fc.property(setups, spans, (setup, within) => {
       const names = within.flatMap((span) => ["latency mean", ...PARTS].map((name) => `${name} ${span}`));
       const found = measure(setup, names);
@@ -83,7 +83,7 @@ describe("in any time span", () => {
     fc.assert(property, { numRuns: tries(500) });
   });
 
-  it("counts are not negative, and add up to the whole with those of the adjacent spans", () => {
+  it("counts are nonnegative, and those of adjacent spans sum to the total", () => {
     const property = fc.property(setups, spans, (setup, within) => {
       const found = measure(
         setup,
@@ -111,7 +111,7 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
     expect(measure({ ...paused, ...changes }, Object.keys(expected))).toEqual(expected);
 
   it("the wait belongs to the span in which a request started", () => {
-    // The requests that arrive from 1.1 s to 2 s wait from 1.9 s to 1 s.
+    // The requests that arrive from 1.1 s to 2 s wait between 1.9 s and 1 s.
     expectMetrics({}, { "queue-time from 1s to 2s": 1450, "queue-time from 3s": 0 });
   });
 
@@ -138,8 +138,9 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
     expectMetrics({ faults }, { "requests-queued from 1100ms to 3s": 19, "requests from 1100ms to 3s": 19 });
   });
 
-  it("a request that waits for the pause and then for a slot counts once", () => {
-    // Of those that arrive from 3 s on, only the first one waits: behind the 20 that arrived from 1 s to 2.9 s, for 1 ms each.
+  it("a request that waits for the pause and then in the queue counts once", () => {
+    // Of the requests that arrive from 3 s on, only the first waits. It is behind the 20 that arrived from 1 s to 2.9
+    // s, which take 1 ms each.
     expectMetrics(
       { services: "front: { serviceTime: 1ms }" },
       {

@@ -5,7 +5,7 @@ it.each([
   ["before the flush", "", 4, 0],
   ["after the flush", "", 8, 0],
   ["after a crash before the flush", "{ at: 3500ms, crash: k, for: 100ms }", 4, 3],
-])("counts the writes that a write-behind cache has merged and lost %s", (_, fault, seconds, lost) => {
+])("counts the writes that a write-behind cache has coalesced and lost %s", (_, fault, seconds, lost) => {
   const script = [1, 2, 3].map((value) => `{ client: c1, at: ${value}s, write: [x, ${value}] }`);
   const { metrics } = resultOf(
     open(`lightcone: 2

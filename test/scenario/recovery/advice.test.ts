@@ -45,7 +45,7 @@ it("does not advise a longer run if the time before a harmless fault is too shor
   expect(metrics["recovered from 10s"]).toBe(1);
 });
 
-it("states the failures, and advises no longer run, if a fraction of the calls go to a down system", () => {
+it("reports the failures without advising a longer run if a fraction of the calls go to a down system", () => {
   const verdict = verdictOf(
     "s: { concurrency: 10, serviceTime: 5ms, calls: { to: d, probability: 1% }, policy: { timeout: 100ms } }, d: { serviceTime: 5ms }",
     `p: { ${READS} }`,
@@ -58,7 +58,8 @@ it("states the failures, and advises no longer run, if a fraction of the calls g
 });
 
 it.each([
-  // The 250 requests of the outage time out after 1 s and wait for 25 s, so those of its last second are not sent again by 40 s.
+  // The 250 requests during the outage time out after 1 s and back off for 25 s, so those from its last second are not
+  // retried by 40 s.
   [
     40,
     /^Recovered immediately: new requests succeed, but (49|5[01]) of the 25[01] requests in flight at 15 s had not completed by 40 s$/,
@@ -67,7 +68,7 @@ it.each([
     50,
     /^Recovered immediately: the 25[01] requests in flight at 15 s took until 40\.992 s to succeed or fail$/,
   ],
-])("reports requests that are in a backoff after the recovery, in a run of %i s", (seconds, verdict) => {
+])("reports requests that are still in backoff after the recovery, in a run of %i s", (seconds, verdict) => {
   const clients = `p: { ${READS}, policy: { timeout: 1s, retry: { maxAttempts: 2, initialBackoff: 25s, maxBackoff: 60s, jitter: 100% } } }`;
   expect(
     verdictOf(
@@ -89,7 +90,7 @@ it.each([
   ).toMatch(verdict);
 });
 
-it("names no unrelated timer next to a growing backlog", () => {
+it("does not name an unrelated timer when it reports a growing backlog", () => {
   const { summary } = resultOf(
     scenario(
       "q: { program: queue, consumer: s, prefetch: 10000 }, s: { concurrency: 1, serviceTime: 10ms }",

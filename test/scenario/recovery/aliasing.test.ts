@@ -25,7 +25,7 @@ function batches(size: number, perSecond: number): string {
   ).join();
 }
 
-it("does not take batches in phase with the samples for a standing backlog", () => {
+it("does not mistake batches in phase with the samples for a standing backlog", () => {
   // The consumer is 30% busy. The pause moves each batch of 30 messages to 3 ms before a sample.
   const recovery = recoveryOf(
     "q: { program: queue, consumer: s, prefetch: 1 }, s: { serviceTime: constant(1ms) }",
@@ -35,7 +35,7 @@ it("does not take batches in phase with the samples for a standing backlog", () 
   expect(recovery).toMatchObject({ kind: "recovered" });
 });
 
-it("does not take the flushes of a write-behind cache for a standing backlog", () => {
+it("does not mistake the flushes of a write-behind cache for a standing backlog", () => {
   const recovery = recoveryOf(
     "k: { program: cache, calls: s, writePolicy: write-behind, flushInterval: 100ms }, s: { concurrency: 1, serviceTime: constant(1ms) }",
     "c: { calls: k, rate: 200/s, keys: 10000, arrivals: constant, mix: { write: 1 }, policy: { timeout: 2s } }",

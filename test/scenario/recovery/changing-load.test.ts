@@ -4,7 +4,7 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
-describe("a client group that stops beside a healthy one", () => {
+describe("a client group that stops while a healthy one continues", () => {
   const verdict = (group: string, faults: string): string =>
     verdictOf(
       "s: { serviceTime: 10ms, concurrency: 4 }",
@@ -37,7 +37,7 @@ describe("a client group that stops beside a healthy one", () => {
     expect(verdict(group, faults)).toMatch(title);
   });
 
-  it("leaves the cut without an effect if it stops before it", () => {
+  it("makes the cut ineffective if it stops before the cut", () => {
     expect(verdict("until: 5s", cut)).toMatch(/^No fault had an effect/);
   });
 });
@@ -67,7 +67,7 @@ describe("a rate curve that changes after the run", () => {
     expect(direct(6)).toMatch(/^Keeping up/);
   });
 
-  it("makes an overload inconclusive only if it may end it", () => {
+  it("makes an overload inconclusive only if the change may end it", () => {
     expect(queued("[30s, 10/s], [100s, 1/s]")).toMatch(
       /^Recovery inconclusive: .*, but .*the signals are within their limits/,
     );
@@ -76,7 +76,7 @@ describe("a rate curve that changes after the run", () => {
   });
 });
 
-describe("the reason of an inconclusive verdict", () => {
+describe("the reason for an inconclusive verdict", () => {
   it("does not contrast failures with a continuation that confirms them", () => {
     const run = createRun(
       open(
@@ -89,7 +89,7 @@ describe("the reason of an inconclusive verdict", () => {
     );
   });
 
-  it("calls requests without a timeout overdue", () => {
+  it("reports requests without a timeout as overdue", () => {
     const services = "l: { program: load-balancer, calls: s }, s: { replicas: 30, serviceTime: 10ms }";
     expect(
       verdictOf(services, "p: { calls: l, rate: 20/s, policy: {} }", "{ at: 10s, crash: s1 }", 30),
@@ -97,7 +97,7 @@ describe("the reason of an inconclusive verdict", () => {
   });
 });
 
-describe("clients that give way to a lasting rise of the load", () => {
+describe("low-priority clients starved by a lasting load increase", () => {
   const verdict = (rate: number, think = "0ms"): string =>
     verdictOf(
       "s: { concurrency: 1, serviceTime: 10ms, queueDiscipline: priority }",
@@ -107,11 +107,11 @@ describe("clients that give way to a lasting rise of the load", () => {
       60,
     );
 
-  // The closed-loop client gets what is left of the capacity of 100 requests per second.
+  // The closed-loop client gets the remainder of the capacity of 100 requests per second.
   it.each([
     [99, 1],
     [99.8, 0.2],
-  ])("are not recovered if a load of %d per second leaves them %d", (rate, left) => {
+  ])("are not recovered if a load of %d per second leaves them %d per second", (rate, left) => {
     expect(verdict(rate)).toContain(
       `Recovery inconclusive: the goodput of "d" is ${left} per second from 35 s to 60 s, against 50 per second`,
     );
@@ -122,7 +122,7 @@ describe("clients that give way to a lasting rise of the load", () => {
   });
 
   it("are reported as slower even if they complete few requests", () => {
-    // The server is free once in 4 s, and "d" thinks for 3 s of them.
+    // The server is idle once every 4 s, and "d" thinks for 3 s of that period.
     expect(verdict(99.75, "3s")).toMatch(
       /the mean latency of requests of "d" from 35 s to 60 s is 1 s, up from 14 ms/,
     );

@@ -12,7 +12,7 @@ describe.each(["full", "least"] as const)("with record: %s", (record) => {
 
   const closedLoop = (nodes: number): string => `count: ${nodes}, thinkTime: 50ms, policy: { timeout: 1s }`;
 
-  it.each([1, 3])("does not recover while %d of 10 closed-loop clients are cut off", (count) => {
+  it.each([1, 3])("does not recover while %d of 10 closed-loop clients are partitioned", (count) => {
     const names = ["p1", "p2", "p3"].slice(0, count).join(", ");
     const recovery = recoveryOf("s: { serviceTime: 1ms }", closedLoop(10), `cut: [[${names}], s1]`, 20);
     expect(recovery.kind).toBe("not-recovered");

@@ -60,7 +60,7 @@ checks: []
 metrics: [recovery-time]
 run: { until: ${endS + 300}s }`),
       );
-    // The 20 writes of the outage are retried after it, and drain at 4.5 per second.
+    // The 20 writes sent during the outage are retried after it and drain at 4.5 per second.
     const exactMs = resultAt(200).metrics["recovery-time"]!;
     expect(exactMs).toBeGreaterThan(3000);
     const { metrics, recovery } = resultAt(7000);

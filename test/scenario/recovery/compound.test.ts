@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
-// Both complete 50 requests per second. The store reports no backlog, so only the latency and the work ahead of its CPU show it.
+// Both complete 50 requests per second. The store reports no queue length, so a backlog shows only in its latency and
+// pending CPU work.
 const SERVICE = "s: { serviceTime: 20ms }";
 const STORE = "s: { program: single-node, nodes: 1, cpuPerEvent: 20ms }";
 const PAUSE = "{ at: 10s, pause: s1, for: 10s }";
@@ -10,7 +11,7 @@ function group(name: string, load: string, callee = "s"): string {
   return `${name}: { calls: ${callee}, arrivals: constant, mix: { write: 1 }, ${load}, policy: { timeout: 1h } }`;
 }
 
-/** Expects a recovery time within 15% of that of a fluid model. */
+/** Asserts that the recovery time is within 15% of the value from a fluid model. */
 function expectSeconds(verdict: string, expected: number): void {
   const seconds = Number(/^Recovered after ([\d.]+) s/.exec(verdict)?.[1]);
   expect(Math.abs(seconds / expected - 1), verdict).toBeLessThan(0.15);
@@ -33,7 +34,7 @@ it.each([
   ],
   ["a lower load outlasts the drain", "{ at: 10s, load: c, to: 5/s, for: 25s }", 750 / 45],
   ["a lower load ends during the drain", "{ at: 10s, load: c, to: 5/s, for: 10s }", 10 + 300 / 25],
-])("counts from the start of a temporary mitigation: %s", (_, faults, seconds) => {
+])("measures from the start of a temporary mitigation: %s", (_, faults, seconds) => {
   expectSeconds(verdictOf(SERVICE, BURST, faults, 50), seconds);
 });
 
@@ -47,7 +48,7 @@ it.each([
     "rate: [[0s, 20/s], [10s, 20/s], [10.1s, 90/s], [18s, 90/s], [18.1s, 5/s], [26s, 5/s], [26.1s, 20/s]]",
     "",
   ],
-])("counts from the end of a surge, not of the dip that follows it: %s %s", (rate, faults) => {
+])("measures from the end of a surge, not of the dip that follows it: %s %s", (rate, faults) => {
   expectSeconds(verdictOf(SERVICE, group("c", rate), faults, 50), 320 / 45);
 });
 
@@ -72,7 +73,7 @@ it.each([
   expectSeconds(verdictOf(STORE, groups, faults, 50), seconds);
 });
 
-it("does not excuse a higher latency if the load falls and then partly rises", () => {
+it("does not accept a higher latency if the load falls and then partly rises", () => {
   // Each request that finds the service idle for long enough waits for a cold start.
   expect(
     verdictOf(
@@ -89,13 +90,13 @@ it("does not attribute the queueing under a later client group to a short pause"
     "arrivals: constant, ",
     "",
   );
-  // The 10 requests of the pause drain at 90 per second.
+  // The 10 requests queued during the pause drain at 90 per second.
   expect(verdictOf("s: { serviceTime: 10ms }", groups, "{ at: 10s, pause: s1, for: 1s }", 50)).toMatch(
     /^Recovered after [12]00 ms: .*the load change persists/,
   );
 });
 
-it("waits for a lease although an earlier backlog has inflated the lag", () => {
+it("waits for a visibility timeout even though an earlier backlog has inflated the lag", () => {
   const groups = `${group("c", "rate: 15/s", "q")}, ${group("burst", "rate: 200/s, until: 2s", "q")}`;
   const services = `q: { program: queue, consumer: s, prefetch: 5, visibilityTimeout: 15s }, ${SERVICE}`;
   expectSeconds(verdictOf(services, groups, "{ at: 11s, crash: s1, for: 100ms }", 60), 15);
@@ -113,11 +114,11 @@ it.each([
   ["1/s, for: 25s", 750 / 49],
   ["0/s, for: 25s", 750 / 50],
   ["1/s, for: 17s", 750 / 49],
-])("times the drain of a store that few requests show: %s", (load, seconds) => {
+])("measures the drain of a store that few requests observe: %s", (load, seconds) => {
   expectSeconds(verdictOf(STORE, BURST, `{ at: 10s, load: c, to: ${load} }`, 50), seconds);
 });
 
-it("times the drain of a store after a pause, although no request starts during it", () => {
+it("measures the drain of a store after a pause, even though no request starts during it", () => {
   const faults = `${PAUSE}, { at: 19s, load: c, to: 0/s, for: 20s }`;
   expectSeconds(verdictOf(STORE, group("c", "rate: 40/s"), faults, 50), 360 / 50);
 });
@@ -131,9 +132,9 @@ describe.each([SERVICE, STORE])("a lasting load reduction on %s", (service) => {
     ["before a later fault", "100/s", `${reduction}, ${pause(35)}`, 500 / 40],
     ["with a fault during the drain", "100/s", `${reduction}, ${pause(15)}`, 550 / 40],
     ["on a curve", "[[0s, 100/s], [10s, 100/s], [10s, 10/s]]", pause(35), 500 / 40],
-    // The time counts from the rise, which is the cause.
+    // The time is measured from the load increase, which is the cause.
     ["after a rise", "8/s", `{ at: 5s, load: c, to: 100/s }, ${reduction}, ${pause(35)}`, 5 + 250 / 40],
-  ])("has its drain timed %s", (_, rate, faults, seconds) => {
+  ])("has its drain measured %s", (_, rate, faults, seconds) => {
     expectSeconds(verdictOf(service, group("c", `rate: ${rate}`), faults, 50), seconds);
   });
 });
@@ -146,10 +147,11 @@ it("keeps the baseline after a harmless load reduction", () => {
 });
 
 it.each([
-  // Two slots complete 100 requests per second, so about 10 of the 100 clients think and 2 are in service.
+  // With a concurrency of 2, the service completes 100 requests per second, so about 10 of the 100 clients are thinking
+  // and 2 are in service.
   [SERVICE, "100ms", SCALE_UP, /^Stable but saturated: .*the backlog of "s" is nonempty .* a mean of 8[78] /],
   [SERVICE, "3s", SCALE_UP, /^Keeping up: the fault or change persists$/],
-  // The store serves the 100 clients in batches of 1 s, so half of that remains on average.
+  // The store serves the 100 clients in batches of 1 s, so the mean remaining work is half of that.
   [
     STORE,
     "100ms",
@@ -176,7 +178,7 @@ it.each([
     RAMP,
     "{ at: 10s, reconfigure: s, to: { serviceTime: 100ms } }, { at: 15s, reconfigure: s, to: { serviceTime: 20ms } }",
   ],
-])("does not count from a drop to the rate before the warm-up: %s", (_, load, faults) => {
+])("does not measure from a drop to the rate before the warm-up: %s", (_, load, faults) => {
   for (const rate of [9, 10, 11]) {
     const verdict = verdictOf(
       SERVICE,
@@ -190,13 +192,13 @@ it.each([
   }
 });
 
-it("does not count from the end of a warm-up that has a `for`", () => {
+it("does not measure from the end of a warm-up that has a `for`", () => {
   const faults = `{ at: 2s, load: c, to: 40/s, for: 18s }, ${OUTAGE}`;
   expectSeconds(verdictOf(SERVICE, group("c", "rate: 10/s"), faults, 45), 5 + 150 / 40);
 });
 
 it.each([19, 20, 21])(
-  "counts from the end of a surge or a change that returns to %i instead of 20",
+  "measures from the end of a surge or a change that returns to %i instead of 20",
   (value) => {
     const after = (faults: string): string => verdictOf(SERVICE, group("c", "rate: 20/s"), faults, 50);
     expectSeconds(

@@ -4,7 +4,7 @@ import { verdictOf } from "./verdict.ts";
 
 const steady = (rate: number): string => `calls: s, rate: ${rate}/s, arrivals: constant, mix: { read: 1 }`;
 
-it("does not blame an overload on a fault that has nothing to do with it", () => {
+it("does not blame an overload on an unrelated fault", () => {
   const services = "s: { serviceTime: 10ms, concurrency: 1 }, t: { serviceTime: 10ms }";
   const clients = `p: { ${steady(20)} }, q: { ${steady(150)}, from: 6s }, z: { calls: t, rate: 5/s }`;
   expect(verdictOf(services, clients, "{ at: 5s, pause: t1, for: 1s }", 20)).toMatch(
@@ -40,7 +40,8 @@ it("finds closed-loop clients that are slower than without the fault", () => {
 });
 
 it("does not blame a fault that only lengthens the queue of an overloaded service", () => {
-  // From 9 s on, 120 requests per second arrive at a capacity of 100, so all of them time out from about 14 s on.
+  // From 9 s on, 120 requests per second arrive at a service with a capacity of 100, so all of them time out from about
+  // 14 s on.
   const policy = "policy: { timeout: 1s }";
   const clients = `p: { ${steady(10)}, ${policy} }, q: { ${steady(110)}, from: 9s, ${policy} }`;
   expect(verdictOf("s: { serviceTime: 10ms }", clients, "{ at: 10s, pause: s, for: 5s }", 30)).toMatch(
@@ -49,7 +50,7 @@ it("does not blame a fault that only lengthens the queue of an overloaded servic
 });
 
 it("blames a total outage on its fault, although most requests fail without it", () => {
-  // The capacity is 30 of the 100 requests per second.
+  // The service can handle 30 of the 100 requests per second.
   const clients = `p: { ${steady(100)}, policy: { timeout: 1s } }`;
   expect(verdictOf("s: { serviceTime: 33ms, maxInFlight: 2 }", clients, "{ at: 4s, crash: s }", 12)).toMatch(
     /^No recovery/,
@@ -60,7 +61,7 @@ it.each([
   ["q: { program: queue, consumer: s }", "q"],
   ["", "s"],
 ])("bounds the recovery time of a system that never keeps up (%s)", (queue, target) => {
-  // The capacity is about 10 of the 30 requests per second, and the observation lasts 18 s.
+  // The service can handle about 10 of the 30 requests per second, and the observation lasts 18 s.
   const { recovery, claims } = resultOf(
     open(`lightcone: 2
 title: T
@@ -100,7 +101,7 @@ it.each([
   ],
   [60, /: the backlog of "s" grew/],
 ])(
-  "does not diagnose an overload if a later pause sets off a retry storm (run of %d s)",
+  "does not diagnose an overload if a later pause triggers a retry storm (run of %d s)",
   (seconds, start) => {
     // The utilization is 50%.
     const verdict = verdictOf(

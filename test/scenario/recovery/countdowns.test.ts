@@ -13,7 +13,7 @@ const RETRY = "retry: { maxAttempts: 4, initialBackoff: 1ms }";
 const PAUSE = "{ at: 5s, pause: w, for: 4s }";
 const SLOWER = "{ at: 5s, reconfigure: w, to: { serviceTime: 20ms } }";
 
-// In each case, the reaction comes after the lookahead has ended at 200 s, and reverses the signals.
+// In each case, the node reacts after the lookahead ends at 200 s, and its reaction reverses the signals.
 it.each([
   [
     "circuit breaker threshold",

@@ -16,7 +16,10 @@ function recoverySeconds(...scenario: Parameters<typeof recoveryOf>): number {
   return recovery.kind === "recovered" ? recovery.recoveryTimeUs / 1e6 : NaN;
 }
 
-/** After the purge, a request misses with probability exp(-t / decay), so the p99 is a miss until decay × ln 100. */
+/**
+ * Returns the recovery time in seconds after a cache purge. A request misses with probability exp(-t / decay), so the
+ * p99 is a miss until decay × ln 100.
+ */
 function afterPurge(rate: number, decay: number, observedDecays: number, seed: number): number {
   return recoverySeconds(
     "s: { program: cache, calls: d }, d: { concurrency: 100, serviceTime: 50ms }",
@@ -33,7 +36,8 @@ it.each([
   [300, 1],
 ])("ends a decaying tail when the p99 is a hit again: %i/s, time constant %i s", (rate, decay) => {
   const errors = [1, 2, 3, 4, 5, 6].map((seed) => afterPurge(rate, decay, 9, seed) / decay - Math.log(100));
-  // Only 3 of the 300 keys are still missing then, so a single run is uncertain by about 0.6 time constants.
+  // Only 3 of the 300 keys are still missing at that time, so a single run has an uncertainty of about 0.6 time
+  // constants.
   expect(Math.max(...errors.map(Math.abs))).toBeLessThan(1.5);
   expect(Math.abs(mean(errors))).toBeLessThan(0.5);
 });
@@ -42,8 +46,8 @@ it("gives a decaying tail the same end in a longer run", () => {
   expect(afterPurge(50, 6, 40, 1)).toBe(afterPurge(50, 6, 8, 1));
 });
 
-it("does not join the busy periods of a queue at 90% utilization into a slow tail", () => {
-  // With this seed, the baseline is calm, and most of the 33 s after the pause have a busy period.
+it("does not merge the busy periods of a queue at 90% utilization into a slow tail", () => {
+  // With this seed, the baseline is quiet, and busy periods cover most of the 33 s after the pause.
   const load = "rate: 45/s, keys: 50, policy: { timeout: 1h }";
   expect(
     recoverySeconds(
@@ -62,7 +66,7 @@ it.each([
   [2.3, 3],
   [2.5, 1],
 ])(
-  "does not take a lull for the end of a slow tail under a lasting slowdown by %f, seed %i",
+  "does not mistake a lull for the end of a slow tail under a lasting slowdown by %f, seed %i",
   (factor, seed) => {
     // The system is stationary after the fault, and its p99 is 4 to 7 times the baseline.
     const recovery = recoveryOf(

@@ -15,22 +15,22 @@ const limited = (by: string, faults: string, seconds: number): string =>
     seconds,
   );
 
-// The burst takes 450 of the 600 requests, so 5 per second use up the rest by 33 s.
+// The burst uses 450 of the 600 allowed requests, so 5 per second exhaust the rest by 33 s.
 it.each(["fixed-window", "sliding-log", "sliding-window"])(
-  "is inconclusive after a burst has used most of a quota by %s",
+  "is inconclusive after a burst has used most of a %s quota",
   (by) => {
     expect(limited(by, BURST, 15)).toMatch(/^Recovery inconclusive: the partly used rate limit window of w1/);
     expect(limited(by, BURST, 150)).toMatch(/^Recovery inconclusive: .* later degraded/);
   },
 );
 
-it("recovers if a bucket refills, or if the rest of the quota covers the rest of the window", () => {
+it("recovers if a token bucket refills, or if the remaining quota covers the rest of the window", () => {
   expect(limited("token-bucket", BURST, 15)).toMatch(/^Recovered/);
   expect(limited("fixed-window", "{ at: 5s, load: p, to: 15/s, for: 3s }", 15)).toMatch(/^Recovered/);
 });
 
 it.each([SLOWER, BURST, "{ at: 5s, cut: [q, w] }", "{ at: 5s, load: p, to: 200/s }"])(
-  "is inconclusive before delayed messages have met %s",
+  "is inconclusive until delayed messages are affected by %s",
   (fault) => {
     const services = "q: { program: queue, consumer: w, deliveryDelay: 5min }, w: { serviceTime: 10ms }";
     expect(verdictOf(services, clients("q", 20), fault, 15)).toMatch(
@@ -62,8 +62,8 @@ it("does not let a lookahead confirm a recovery before a wave of retries has arr
   expect(verdict("20s")).toMatch(/^Recovered/);
 });
 
-// About 60 of the first 500 calls fail, so the breaker opens at 25 s.
-it.each(["1h", "500"])("is inconclusive while a breaker of %s only lacks its minimum of calls", (of) => {
+// About 60 of the first 500 calls fail, so the circuit breaker opens at 25 s.
+it.each(["1h", "500"])("is inconclusive while a circuit breaker with a window of %s stays closed only because of minCalls", (of) => {
   const policy = `circuitBreaker: { failureRateThreshold: 5%, window: ${of}, minCalls: 500, compat: { evaluateOnSuccess: true }, openDuration: 1h }`;
   const verdict = (seconds: number): string =>
     verdictOf("w: { serviceTime: 1ms }", clients("w", 20, policy), CRASH, seconds);
@@ -83,7 +83,7 @@ it("is inconclusive while a cache hides a load change", () => {
 });
 
 it("counts a delivery delay toward the recovery from a surge", () => {
-  // From 35 s on, 400 messages are due, and 10 more per second after 36 s. At 100 per second, they take until 39.3 s.
+  // From 35 s on, 400 messages are due, plus 10 per second after 36 s. At 100 per second, they drain by 39.3 s.
   const verdict = verdictOf(
     "q: { program: queue, consumer: w, prefetch: 2, deliveryDelay: 10s }, w: { serviceTime: 10ms }",
     clients("q", 10),

@@ -106,14 +106,14 @@ it.each([
   ["read: 1", "writes", /^Keeping up/],
   ["write: 1", "reads", /^Keeping up/],
   ["read: 100000, write: 1", "writes", /^Recovery inconclusive: "s" is still down/],
-])("judges clients with mix { %s } by whether they reach a down system for %s", (mix, only, verdict) => {
+])("evaluates clients with mix { %s } by whether they reach a down system for %s", (mix, only, verdict) => {
   const services = `u: { serviceTime: 10ms, calls: [{ to: s, only: ${only} }] }, s: { serviceTime: 1ms }`;
   const clients = `p: { calls: u, rate: 20/s, mix: { ${mix} } }`;
   expect(verdictOf(services, clients, "{ at: 5s, crash: s1 }", 15)).toMatch(verdict);
 });
 
-describe("the reason", () => {
-  it("does not ask for a longer run if a cache without a TTL hides a down system", () => {
+describe("the reason for a verdict", () => {
+  it("does not advise a longer run if a cache without a TTL hides a down system", () => {
     expect(verdictOf(CACHED, reads("g", "c", "rate: 10/s, keys: 3"), "{ at: 10s, crash: s1 }", 30)).toMatch(
       /never expire\. Give the cache a ttl, or send requests that miss it$/,
     );
@@ -142,7 +142,7 @@ describe("the reason", () => {
     ).toContain("but the cold start of s1 lasts 40s");
   });
 
-  it("names a filling cache without claiming a trend of the latency", () => {
+  it("names a filling cache without claiming a latency trend", () => {
     const verdict = verdictOf(
       "c: { program: cache, calls: s }, s: { concurrency: 10, serviceTime: 100ms }",
       reads("p", "c", "rate: 20/s, keys: 200"),

@@ -40,7 +40,7 @@ it("is inconclusive if an early change leaves no baseline", () => {
 });
 
 it.each(["200ms", "2s"])(
-  "counts from the rollback of a release with %s of work, whatever harmless fault precedes it",
+  "measures from the rollback of a release with a service time of %s, regardless of earlier harmless faults",
   (work) => {
     const release = [change("30s", { serviceTime: work }), change("40s", { serviceTime: "10ms" })];
     const alone = recoveryOf(release);

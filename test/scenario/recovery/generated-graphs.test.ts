@@ -16,7 +16,10 @@ function simulate(graph: object, seconds: number): RunResult {
   return run.result();
 }
 
-/** Returns how the run, continued ten times as long, contradicts a verdict. It checks "recovered" against plain metrics. */
+/**
+ * Describes how a run ten times as long contradicts a verdict, or returns undefined. A "recovered" verdict is checked
+ * against plain metrics.
+ */
 function contradiction(graph: object, kind: "recovered" | "not-recovered"): string | undefined {
   const [early, late] = [
     `from ${RUN_SECONDS}s to ${2 * RUN_SECONDS}s`,
@@ -26,7 +29,8 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
   const run = runOf(graph, LONG_SECONDS, { metrics: names, analyzesRecovery: kind === "not-recovered" });
   expect(run.advance()).toBe("done");
   if (kind === "not-recovered") {
-    // Only the signals count: a lookahead beyond the long run could withdraw "recovered" and hide the contradiction.
+    // Use only the signals, because a lookahead beyond the long run could withdraw "recovered" and hide the
+    // contradiction.
     const [subgraph] = findSubgraphs(run.cluster.nodes);
     const later = analyzeRecovery(recoveryEvidence(run.cluster, subgraph!, undefined, LONG_SECONDS * 1e6)!);
     return later.kind === "recovered" ? "it recovers later" : undefined;
@@ -34,7 +38,8 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
   const { metrics } = run.result();
   const [answeredEarly, queueEarly, answeredLate, queueLate] = names.map((name) => metrics[name] ?? 0);
   if (Math.max(answeredEarly!, answeredLate!) < 0.8) return "the outage continues";
-  // After a fault that is over, a collapse much later is a new incident. Under a lasting fault, slow growth continues the old one.
+  // After a fault has ended, a much later collapse is a new incident. Under a lasting fault, slow growth belongs to the
+  // original incident.
   const isLasting = !("for" in (graph as { faults: object[] }).faults[0]!);
   return queueEarly! > 400 || (isLasting && queueLate! > 5 * queueEarly! + 400)
     ? "a backlog keeps growing"

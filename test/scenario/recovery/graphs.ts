@@ -1,6 +1,6 @@
 import seedrandom from "seedrandom";
 
-/** The length of a generated run, s. */
+/** Duration of a generated run, in seconds. */
 export const RUN_SECONDS = 40;
 
 type Settings = Record<string, unknown>;
@@ -33,7 +33,8 @@ class Dice {
 /**
  * Generates a service graph with one fault, as scenario data.
  *
- * @param isHealthy - No retries or caches, 1% to 50% of capacity, and a short pause: such a system must recover.
+ * @param isHealthy - Whether to generate a system that must recover: no retries or caches, 1% to 50% utilization, and a
+ *   short pause.
  */
 export function generateGraph(seed: string, isHealthy = false): Settings {
   const dice = new Dice(seed);
@@ -97,7 +98,7 @@ function generateServices(
     const [replicas, slots] = [dice.pick(1, 1, 2, 3), dice.pick(1, 1, 2, 4, 16)];
     const load = name === bottleneck ? utilization : utilization * dice.between(0.1, 0.8);
     const workMs = Math.min(maxWorkMs, (1000 * load * replicas * slots) / rate);
-    // A blocking service holds its slot during the call, so it needs more slots for the same utilization.
+    // A blocking service stays busy during its call, so it needs more concurrency for the same utilization.
     const holds = dice.pick(true, false);
     const blocked =
       holds && next !== undefined ? Math.ceil((rate * latencyMs) / (1000 * load * replicas)) : 0;
@@ -189,22 +190,25 @@ function perSecond(rate: number): string {
   return `${rate.toPrecision(3)}/s`;
 }
 
-/** A generated scenario, with what an oracle needs to know about it. */
+/** A generated scenario and the properties that an oracle needs. */
 export interface AdversarialGraph {
   readonly graph: Settings;
   readonly seconds: number;
   readonly closedLoopGroups: readonly string[];
-  /** Whether a queue or stream hides a part of the system from the clients. */
+  /** Whether a queue or stream hides part of the system from the clients. */
   readonly isAsync: boolean;
-  /** Whether a fault or a change never ends, and whether a load step does not. */
+  /** Whether a fault or reconfiguration never ends. `hasLastingLoad` is the same for a load step. */
   readonly hasLastingFault: boolean;
   readonly hasLastingLoad: boolean;
 }
 
-/** The main client group sends at most about this many requests in an adversarial run. */
+/** Approximate maximum number of requests that the main client group sends in an adversarial run. */
 const MAX_REQUESTS = 800;
 
-/** Gives a generated graph up to three unlike client groups, periodic pauses, up to three faults of any kind, and any length. */
+/**
+ * Generates a graph with up to three different client groups, periodic pauses, up to three faults of any kind, and a
+ * random duration.
+ */
 export function generateAdversarialGraph(seed: string): AdversarialGraph {
   const dice = new Dice(`${seed} adversarial`);
   const seconds = Math.round(dice.logBetween(10, dice.pick(40, 120)));

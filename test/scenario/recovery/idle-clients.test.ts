@@ -7,7 +7,7 @@ const group = (name: string, load: string): string =>
   `${name}: { calls: s, ${load}, policy: { timeout: 50ms } }`;
 const USERS = group("p", "rate: 50/s");
 
-// A stateless service answers every request from the moment at which it restarts.
+// A stateless service serves every request as soon as it restarts.
 describe("lowering the load of a stateless service does not lengthen its recovery", () => {
   const changes = ["14s", "15s", "15500ms", "17s"].flatMap((at) =>
     ["to: 0.2/s", "to: 0/s, for: 20s", "to: 1/s, ramp: 10s", "to: 25/s"].map((to) => [at, to]),
@@ -35,7 +35,7 @@ describe("lowering the load of a stateless service does not lengthen its recover
   });
 });
 
-describe("a time without requests", () => {
+describe("a period without requests", () => {
   const idle = "{ at: 14s, load: p, to: 0/s, for: 20s }";
 
   it("is reported as untested", () => {
@@ -44,13 +44,14 @@ describe("a time without requests", () => {
     );
   });
 
-  it("does not join two faults into one incident", () => {
+  it("does not merge two faults into one incident", () => {
     const faults = `${CRASH}, ${idle}, { at: 33s, crash: s, for: 5s }`;
     expect(verdictOf(SERVICE, USERS, faults, 60)).toMatch(/^Recovered immediately/);
   });
 
-  it("counts if requests still fail after it", () => {
-    // The speed rises linearly from 15 s. 50 ms of work meets the timeout of 100 ms only from half speed on, at 45 s.
+  it("counts toward the recovery time if requests still fail after it", () => {
+    // The speed rises linearly from 15 s. A service time of 50 ms meets the 100 ms timeout only from half speed, at 45
+    // s.
     const service = "s: { serviceTime: 50ms, concurrency: 100, warmUp: { duration: 60s, initialSpeed: 1% } }";
     const users = "p: { calls: s, rate: 10/s, policy: { timeout: 100ms } }";
     const verdict = verdictOf(service, users, `${CRASH}, ${idle}`, 120);
@@ -73,7 +74,7 @@ describe("a fault that repeats until the end of the run", () => {
   });
 });
 
-it("does not call a slow tail normal because the load has changed", () => {
+it("does not report a slow tail as normal just because the load has changed", () => {
   const verdict = verdictOf(
     "lb: { program: load-balancer, calls: s }, s: { replicas: 25, serviceTime: 5ms, concurrency: 10 }",
     "p: { calls: lb, rate: 100/s, mix: { read: 100 } }",

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
-// A pause of d seconds leaves a backlog of 30d requests, which drains at 20 per second, in 1.5d seconds.
+// A pause of d seconds leaves a backlog of 30d requests, which drains at 20 per second in 1.5d seconds.
 const SERVICE = "s: { serviceTime: 20ms }";
 const CLIENTS = "p: { calls: s, rate: 30/s, arrivals: constant, policy: {} }";
 const PAUSE = "{ at: 5s, pause: s, for: 3s }";
@@ -32,14 +32,14 @@ it.each([
   ["is a change just before it", "{ at: 4500ms, reconfigure: s, to: { maxInFlight: 9000 } }"],
   ["is a burst", "{ at: 10s, load: p, to: 31/s, for: 1s }"],
   ["repeats", `{ at: 10s, every: 500ms, until: 20s, ${SLOW}, for: 100ms }`],
-])("counts from the harmful fault if a harmless one %s", (_, harmless) => {
+])("measures from the harmful fault if a harmless one %s", (_, harmless) => {
   expect(verdictOf(SERVICE, CLIENTS, `${PAUSE}, ${harmless}`, 45)).toMatch(
     /^Recovered after 4\.[3-7] s: counted from 8 s \(the end of "pause s1"\) /,
   );
 });
 
-it("counts from the first fault if a second one prolongs the recovery", () => {
-  // The pauses last 5 s in all, so the backlog is gone at 5 + 2.5 × 5 = 17.5 s.
+it("measures from the first fault if a second one prolongs the recovery", () => {
+  // The pauses total 5 s, so the backlog is gone at 5 + 2.5 × 5 = 17.5 s.
   expect(verdictOf(SERVICE, CLIENTS, `${PAUSE}, { at: 10s, pause: s, for: 2s }`, 40)).toMatch(
     /^Recovered after 9\.[3-6] s: counted from 8 s /,
   );
@@ -48,13 +48,13 @@ it("counts from the first fault if a second one prolongs the recovery", () => {
 it.each([
   ["a repeating pause", "{ at: 10s, pause: s, for: 2s, every: 4800ms, until: 35s }", 2000],
   ["a second pause", "{ at: 10s, pause: s, for: 5s }, { at: 20500ms, pause: s, for: 3s }", 5000],
-  // The first two pauses last 5 s in all, so the backlog is gone at 20 s, 7 s after the first one ends.
+  // The first two pauses total 5 s, so the backlog is gone at 20 s, which is 7 s after the first one ends.
   [
     "a third pause",
     "{ at: 10s, pause: s, for: 3s }, { at: 14s, pause: s, for: 2s }, { at: 20500ms, pause: s, for: 3s }",
     7000,
   ],
-])("ends an incident that is over shortly before %s", (_, faults, expectedMs) => {
+])("closes an incident that ends shortly before %s", (_, faults, expectedMs) => {
   // At half the capacity, a backlog takes as long to drain as it took to build up.
   const clients = "p: { calls: s, rate: 100/s, arrivals: constant, policy: { timeout: 60s } }";
   const { metrics } = resultWith(faults, 50, "", "s: { concurrency: 1, serviceTime: 5ms }", clients);
@@ -76,14 +76,14 @@ it.each([
   expect(added).toBe(without);
 });
 
-it("counts from the end of overlapping outages", () => {
+it("measures from the end of overlapping outages", () => {
   expect(verdictOf(SERVICE, CLIENTS, `${PAUSE}, { at: 6s, pause: s, for: 5s }`, 40)).toMatch(
     /^Recovered after (8\.[89]|9) s: counted from 11 s /,
   );
 });
 
 it.each([15, 40])(
-  "does not prolong an incident with the slow requests that a crash at %i s catches",
+  "does not prolong an incident with slow requests that a crash at %i s interrupts",
   (seconds) => {
     const faults = `{ at: 10s, crash: s, for: 1s }, { at: ${seconds}s, crash: s, for: 10s }`;
     const clients = "p: { calls: s, rate: 20/s, policy: { timeout: 5s } }";
@@ -100,7 +100,7 @@ it("finds a long recovery in the middle of many faults", () => {
   );
 });
 
-it("gives no recovery time for too many faults", () => {
+it("gives no recovery time if there are too many faults", () => {
   const { metrics, claims, summary } = resultWith(
     `${PAUSE}, { at: 15s, every: 100ms, until: 30s, pause: s, for: 30ms }`,
     40,
@@ -133,7 +133,7 @@ it("gives the last recovery of all independent systems", () => {
   expect(recovery).toMatchObject({ faultEndUs: 8e6, lastRecoveryUs: expect.closeTo(22.5e6, -5.6) as number });
 });
 
-it("names the independent system that an inconclusive reason is about", () => {
+it("names the independent system that makes a verdict inconclusive", () => {
   const { whyUnknown } = resultOf(
     open(`lightcone: 2
 title: T
@@ -177,7 +177,7 @@ it.each([
   expect(during!.recoveryTimeUs).toBeCloseTo(after!.recoveryTimeUs, -6);
 });
 
-it("counts from a rollback during a harmless fault that outlasts the recovery", () => {
+it("measures from a rollback during a harmless fault that outlasts the recovery", () => {
   // The slowdown leaves a backlog of 100 requests, which drains at 20 per second.
   const faults = `${SLOWDOWN}, { at: 15s, ${SLOW}, for: 25s }, { at: 20s, ${ROLLBACK} }`;
   expect(verdictOf(SERVICE, CLIENTS, faults, 60)).toMatch(
@@ -185,15 +185,15 @@ it("counts from a rollback during a harmless fault that outlasts the recovery", 
   );
 });
 
-it("counts from the end of an overload, not from a pause of the clients that outlasts it", () => {
-  // 200 requests wait at 20 s and 100 at 22 s. They then drain at 20 per second, until 27 s.
+it("measures from the end of an overload, not from a client pause that outlasts it", () => {
+  // 200 requests are queued at 20 s and 100 at 22 s. They then drain at 20 per second until 27 s.
   const faults = "{ at: 10s, load: p, to: 70/s, for: 11s }, { at: 20s, pause: p, for: 2s }";
   expect(verdictOf(SERVICE, CLIENTS, faults, 40)).toMatch(
     /^Recovered after (5\.[89]|6) s: counted from 21 s /,
   );
 });
 
-it("counts from the rollback of a harmful change that is made during an outage", () => {
+it("measures from the rollback of a harmful change made during an outage", () => {
   // The backlog of 90 requests grows by 10 per second until 15 s, and then drains at 20 per second.
   const faults = `${PAUSE}, { at: 6s, reconfigure: s, to: { serviceTime: 50ms } }, { at: 15s, ${ROLLBACK} }`;
   expect(verdictOf(SERVICE, CLIENTS, faults, 40)).toMatch(
@@ -201,12 +201,12 @@ it("counts from the rollback of a harmful change that is made during an outage",
   );
 });
 
-it("does not let a harmless fault join two outages", () => {
+it("does not let a harmless fault merge two outages", () => {
   const faults = `${PAUSE}, { at: 7s, ${SLOW}, for: 3500ms }, { at: 10s, pause: s, for: 2s }`;
   expect(verdictOf(SERVICE, CLIENTS, faults, 40)).toMatch(/^Recovered after 9\.[3-6] s: counted from 8 s /);
 });
 
-it("counts from faults that are harmful only together", () => {
+it("measures from faults that are harmful only in combination", () => {
   // A load of 45/s exceeds the capacity of 35.7/s for 8 s. About 69 requests are left at 15 s, and drain at 20 per second.
   const both = "{ at: 5s, slow-node: s, factor: 1.4, for: 10s }, { at: 6s, load: p, to: 45/s, for: 8s }";
   expect(verdictOf(SERVICE, CLIENTS, `${both}, { at: 15500ms, ${SLOW}, for: 1s }`, 30)).toMatch(
@@ -215,7 +215,7 @@ it("counts from faults that are harmful only together", () => {
 });
 
 it.each([`{ at: 19s, ${SLOW}, for: 3s }`, `{ at: 10s, every: 700ms, until: 30s, ${SLOW}, for: 100ms }`])(
-  "finds a recovery of a few requests under %s",
+  "finds a recovery that involves few requests, despite %s",
   (harmless) => {
     // Without the harmless fault, the recovery takes 1.8 s.
     const clients = "p: { calls: s, rate: 1/s, arrivals: constant, policy: {} }";
@@ -225,7 +225,7 @@ it.each([`{ at: 19s, ${SLOW}, for: 3s }`, `{ at: 10s, every: 700ms, until: 30s, 
   },
 );
 
-it("does not count a disturbance of another cause from a change without an effect", () => {
+it("does not attribute a disturbance with another cause to an ineffective change", () => {
   const clients = `${CLIENTS}, batch: { calls: s, rate: 60/s, from: 10s, until: 11s, arrivals: constant, policy: {} }`;
   expect(verdictOf(SERVICE, clients, "{ at: 10s, reconfigure: s, to: { maxInFlight: 9000 } }", 30)).toMatch(
     /^Recovered after (1.9|2) s: counted from 11 s \(the end of the load change of batch1\)/,
@@ -236,7 +236,7 @@ function timesOf(faults: string, workMs: number) {
   const text = `lightcone: 2\ntitle: T\nservices: { s: { serviceTime: ${workMs}ms } }\nclients: { ${CLIENTS} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 8s]\nrun: { until: 40s }`;
   const { metrics, recovery } = resultOf(open(text));
   expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 8e6 });
-  // A time span with a second incident has no value.
+  // The metric is null for a time span that contains a second incident.
   expect([metrics["recovery-time"], null]).toContain(metrics["recovery-time from 8s"]);
   return metrics["recovery-time"]!;
 }
@@ -246,7 +246,7 @@ it.each(
     [400, 900, 1300].flatMap((everyMs) => [20, 700].map((gapMs) => [workMs, everyMs, gapMs] as const)),
   ),
 )(
-  "does not recover sooner with more or longer pauses: %i ms of work, every %i ms, after a gap of %i ms",
+  "does not recover sooner with more or longer pauses: service time %i ms, every %i ms, after a gap of %i ms",
   (workMs, everyMs, gapMs) => {
     const train = (count: number, forMs: number): string[] =>
       Array.from(
@@ -266,12 +266,12 @@ it.each([
   [10, 30],
   [8, 150],
 ])(
-  "gives the same time as `from` for %i ms of work and pauses of %i ms during the drain",
+  "gives the same time as `from` for a service time of %i ms and pauses of %i ms during the drain",
   (workMs, forMs) => {
     const train = `{ at: 12500ms, every: 900ms, until: 24s, pause: s, for: ${forMs}ms }`;
     const text = `lightcone: 2\ntitle: T\nservices: { s: { serviceTime: ${workMs}ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
     const { metrics } = resultOf(open(text));
-    // The 160 requests of the first pause drain at the spare capacity at best.
+    // The 160 requests from the first pause cannot drain faster than the spare capacity allows.
     expect(metrics["recovery-time"]).toBeGreaterThan(160_000 / (1000 / workMs - 80));
     expect(metrics["recovery-time"]).toBe(metrics["recovery-time from 12s"]);
   },
@@ -321,7 +321,7 @@ it.each([
     "pause: w, for: 3s",
     "{}",
   ],
-  // The service has no backlog while the breaker stays open.
+  // The service has no backlog while the circuit breaker is open.
   [
     'the goodput of the requests of "p"',
     SERVICE,
@@ -335,7 +335,7 @@ it.each([
   expect(summary.detail).toContain(`; ${signal} returned to normal last`);
 });
 
-// A crash loses the message in progress, which stays pending until its lease expires 30 s after its delivery.
+// A crash loses the message in progress, which stays pending until its visibility timeout expires 30 s after delivery.
 function queueResult(faults: string, seconds: number) {
   const text = `lightcone: 2\ntitle: T\nservices: { q: { program: queue, consumer: m }, m: { serviceTime: 30ms } }\nclients: { u: { calls: q, rate: 20/s, keys: 50, mix: { write: 100 } } }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: ${seconds}s }`;
   return resultOf(open(text));
@@ -353,7 +353,7 @@ it.each([
   expect(summary.detail).toContain(`; the time includes ${later}; `);
 });
 
-it("gives no time with `from` while a message that met a later fault is pending", () => {
+it("gives no time with `from` while a message affected by a later fault is pending", () => {
   expect(queueResult(TWO_CRASHES, 50).metrics["recovery-time from 12s"]).toBeNull();
 });
 
@@ -361,7 +361,7 @@ it.each([
   ["one similar setting", [5, 6], "30s"],
   ["two similar settings", [5, 6, 7], "30s"],
   ["a similar setting and then by itself", [5, 6, 5], "50s"],
-])("counts from the rollback if a harmful setting is replaced by %s", (_, timeoutsMs, rollback) => {
+])("measures from the rollback if a harmful setting is replaced by %s", (_, timeoutsMs, rollback) => {
   // Every timeout is shorter than the service time, and leaves no backlog.
   const change = (at: string, timeout: string): string =>
     `{ at: ${at}, reconfigure: p, to: { policy: { timeout: ${timeout} } } }`;

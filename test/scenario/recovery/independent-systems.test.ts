@@ -39,12 +39,12 @@ it.each([
   ["a fault just before the end", "", ", { at: 29s, pause: t1, for: 500ms }"],
   ["a fault that ends after the run", "", ", { at: 20s, pause: t1, for: 1h }"],
   ["a load that ends after the run", ", until: 1h", ""],
-])("finds a retry storm although another system has %s", (_, setting, fault) => {
+])("finds a retry storm even though another system has %s", (_, setting, fault) => {
   const clients = `${STORM.replace(" until: 22s,", "")}, z: { calls: t, rate: 5/s${setting} }`;
   expect(verdictOf(`${SERVICE}, ${OTHER}`, clients, PAUSE + fault, 30)).toMatch(/^No recovery within 17 s/);
 });
 
-it("counts the recovery time of each system from its own fault", () => {
+it("measures the recovery time of each system from its own fault", () => {
   // 125 requests queue up in 5 s, and drain at 25 per second.
   const clients = "p: { calls: s, rate: 25/s, arrivals: constant, policy: {} }, z: { calls: t, rate: 50/s }";
   const faults = "{ at: 10s, pause: s1, for: 5s }, { at: 18s, pause: t1, for: 100ms }";
@@ -185,7 +185,7 @@ it("mentions a fault that keeps repeating in the system with the shorter recover
   expect(verdictOf(`${SERVICE}, ${OTHER}`, clients, faults, 50)).toMatch(/^Recovered after .*t1.* repeat/);
 });
 
-it("ignores a system without a fault whose only symptom is a pause of its own at the end of the run", () => {
+it("ignores a system without a fault whose only symptom is its own periodic pause at the end of the run", () => {
   const services = `${SERVICE}, t: { serviceTime: 5ms, pauses: { interval: 37s, duration: 4s } }`;
   const clients = "p: { calls: s, rate: 10/s }, z: { calls: t, rate: 50/s, policy: {} }";
   expect(verdictOf(services, clients, PAUSE, 40)).toMatch(/^Recovered after/);
@@ -195,7 +195,7 @@ it.each([
   ["a clock step", ", { at: 10s, clock-step: t1, by: 1s }"],
   ["a disk stall", ", { at: 10s, disk-stall: t1, for: 1s }"],
   ["a cut of an unused link", ", { at: 10s, cut: [s1, t1] }"],
-])("does not charge the busy periods of another system to a fault because of %s", (_, fault) => {
+])("does not attribute the busy periods of another system to a fault because of %s", (_, fault) => {
   const recoveryOf = (load: string, more: string) =>
     runOf(
       `${SERVICE}\nt: { serviceTime: exponential(10ms) }`,
@@ -230,7 +230,7 @@ describe.each([
     expect(resultOf("serviceTime: 20ms", loads, pauses).metricBounds?.["recovery-time"]?.[0]).toBe(27_000);
   });
 
-  it("the verdict names the slowdown of each", () => {
+  it("the verdict names the slowdown of each system", () => {
     const changes =
       "{ at: 10s, reconfigure: s, to: { serviceTime: 12ms } }, { at: 10s, reconfigure: t, to: { serviceTime: 28ms } }";
     const { recovery } = resultOf(

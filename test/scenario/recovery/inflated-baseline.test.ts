@@ -12,7 +12,9 @@ function withBurst(load: string, burstRate: number): string {
   return `${group("c", load)}, ${group("burst", `rate: ${burstRate}/s, until: 2s`)}`;
 }
 
-/** Expects a recovery within 25% of the time that a fluid model gives: the backlog divided by the spare capacity. */
+/**
+ * Asserts that the recovery time is within 25% of the fluid model's value: the backlog divided by the spare capacity.
+ */
 function expectDrainTime(verdict: string, backlog: number, sparePerSecond: number): void {
   const seconds = Number(/^Recovered after ([\d.]+) s/.exec(verdict)?.[1]);
   expect(Math.abs(seconds / (backlog / sparePerSecond) - 1), verdict).toBeLessThan(0.25);
@@ -26,13 +28,13 @@ it.each(["rate: 50/s", "rate: 50/s, until: 60s"])(
   },
 );
 
-it.each([20, 35])("is inconclusive while that backlog is draining at %d s", (seconds) => {
+it.each([20, 35])("is inconclusive while the backlog of an earlier burst is draining at %d s", (seconds) => {
   expect(verdictOf(SERVICE, withBurst("rate: 50/s", 1000), PAUSE, seconds)).toMatch(
     /^Recovery inconclusive: the backlog of "s" fell by/,
   );
 });
 
-it("does not take the start of a slow drain for a healthy period", () => {
+it("does not mistake the start of a slow drain for a healthy period", () => {
   // By 12 s, 56 requests have arrived and 20 are done. The drain takes 24 s on average, with a wide spread.
   expect(
     verdictOf("s: { concurrency: 1, serviceTime: 500ms }", withBurst("rate: 0.5/s", 25), PAUSE, 120),
@@ -47,7 +49,7 @@ it("waits for an earlier backlog that only the latency shows", () => {
 
 it("waits for the backlog of a cold start after the load drops", () => {
   const service = "s: { concurrency: 2, serviceTime: 10ms, coldStart: 3s }";
-  // The 1,200 requests of the first 3 s are served from then on.
+  // The 1,200 requests from the first 3 s are served after the cold start.
   expectDrainTime(
     verdictOf(service, group("c", "rate: 400/s"), "{ at: 3s, load: c, to: 1/s }", 30),
     1200,
@@ -84,8 +86,9 @@ it("keeps the standing backlog of closed-loop clients as their baseline, even if
   );
 });
 
-it("does not time background failures against a baseline that contains an outage", () => {
-  // The store is unavailable for the first 10 s. Without the fault, the client's limit rejects about 3% of the later requests, too.
+it("does not measure background failures against a baseline that contains an outage", () => {
+  // The store is unavailable for the first 10 s. Even without the fault, the client's bulkhead rejects about 3% of the
+  // later requests.
   const verdict = verdictOf(
     "m: { program: load-balancer, algorithm: least-connections, passiveHealthCheck: {}, calls: s }, s: { replicas: 2, concurrency: 2, serviceTime: exponential(40ms), calls: db, policy: { timeout: 500ms, adaptiveThrottling: {} } }, db: { program: multi-paxos, nodes: 3 }",
     "c: { calls: m, keys: 30, mix: { read: 70, write: 30 }, policy: { bulkhead: 4, timeout: 2s }, rate: 25/s }",

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
-// The cache hides an outage of the database unless it is empty. Five misses of 20 ms fill it again.
+// The cache hides a database outage unless the cache is empty. Five misses of 20 ms refill it.
 const CACHE = "k: { program: cache, calls: d, ttl: 1h }, d: { concurrency: 4, serviceTime: constant(20ms) }";
 const READERS = "c: { calls: k, rate: 30/s, keys: 5, mix: { read: 1 }, policy: { timeout: 1s } }";
 const DATABASE_DOWN = "{ at: 8s, crash: d1, for: 12s }";
@@ -21,7 +21,7 @@ it.each([
     "a purge and a harmless fault",
     `${DATABASE_DOWN}, ${PURGE}, { at: 8s, slow-node: k1, factor: 1.001, for: 12500ms }`,
   ],
-])("counts from the end of a database crash that is harmful only with %s", (_, faults) => {
+])("measures from the end of a database crash that is harmful only with %s", (_, faults) => {
   expect(verdictOf(CACHE, READERS, faults, 45)).toMatch(
     /^Recovered (immediately|after (\d+ ms|1(\.[0-2])? s): counted from 20 s \(the end of "crash d1"\))/,
   );
@@ -33,7 +33,7 @@ it.each([
     "a change",
     "{ at: 4s, reconfigure: s, to: { serviceTime: constant(32ms) } }, { at: 20s, reconfigure: s, to: { serviceTime: constant(20ms) } }",
   ],
-])("counts from the end of %s that keeps the backlog of a pause from draining", (_, latent) => {
+])("measures from the end of %s that keeps the backlog of a pause from draining", (_, latent) => {
   // The backlog of 90 requests falls by 1.25 per second to 75 at 20 s, and then by 20 per second.
   const clients = "c: { calls: s, rate: 30/s, arrivals: constant, policy: {} }";
   expect(

@@ -5,8 +5,8 @@ describe("a fault that would keep repeating after the run", () => {
   const SERVICE = "s: { concurrency: 100, serviceTime: 10ms }";
   const USERS = "c: { calls: s, rate: 20/s }";
 
-  it("is not tolerated while its repetitions add up", () => {
-    // The service time is 10 ms × 1.1^n after n repetitions, so it has no bound.
+  it("is not tolerated if its repetitions accumulate", () => {
+    // The service time is 10 ms × 1.1^n after n repetitions, so it is unbounded.
     const slow = "at: 10s, slow-node: s1, factor: 1.1, every: 6s";
     expect(verdictOf(SERVICE, USERS, `{ ${slow} }`, 28)).toMatch(
       /^Recovery inconclusive: .*further repetitions .*set its "until"/,
@@ -47,7 +47,7 @@ describe("a fault that would keep repeating after the run", () => {
 });
 
 describe("a lasting load change", () => {
-  it("does not excuse a higher latency if the load is lower", () => {
+  it("does not justify a higher latency if the load is lower", () => {
     const verdict = (service: string): string =>
       verdictOf(
         `s: { concurrency: 10, serviceTime: 10ms${service} }`,
@@ -59,7 +59,7 @@ describe("a lasting load change", () => {
     expect(verdict("")).toBe("Recovered immediately: ");
   });
 
-  it("states the latency of a higher load", () => {
+  it("reports the latency at a higher load", () => {
     // M/D/1 at a utilization of 0.6: 10 ms of service, 7.5 ms of waiting and 2 ms in the network.
     const verdict = verdictOf(
       "s: { concurrency: 1, serviceTime: 10ms }",
@@ -75,7 +75,7 @@ describe("a lasting load change", () => {
   });
 });
 
-it("names a growing queue next to a falling number of unacknowledged messages", () => {
+it("names a growing queue even if the number of unacknowledged messages is falling", () => {
   expect(
     verdictOf(
       "q: { program: queue, consumer: s, prefetch: 10000, delivery: at-most-once }, s: { concurrency: 1, serviceTime: 10ms }",

@@ -11,7 +11,10 @@ function verdictOfText(body: string): string {
   return `${title}: ${reason}`;
 }
 
-/** The first leader is db1, which is 1 ms from the client. The other replicas are `ms` away. */
+/**
+ * Returns the verdict after a leader crash. The first leader, db1, is 1 ms from the client, and the other replicas are
+ * `ms` away.
+ */
 function afterElection(ms: number, laterFaults = ""): string {
   return verdictOfText(`services: { db: { program: raft, nodes: 3 } }
 network: { latency: 1ms, links: [{ between: [u1, [db2, db3]], latency: ${ms}ms }] }
@@ -20,7 +23,7 @@ faults: [{ at: 10s, crash: leader, for: 2s }, ${laterFaults}]
 run: { until: 60s }`);
 }
 
-// A read takes a round trip to the leader and one of 2 ms to a follower.
+// A read takes one round trip to the leader and a 2 ms round trip to a follower.
 it.each([7, 15, 30])("finds no recovery if the new leader is %i ms from the client", (ms) => {
   expect(afterElection(ms)).toMatch(new RegExp(`^No recovery.* is ${2 * ms + 2} ms, up from 4`));
 });
@@ -34,7 +37,7 @@ it("is inconclusive if the leader moves back after the end of the run", () => {
   expect(afterElection(15, back)).toMatch(/^Recovery inconclusive/);
 });
 
-it("does not take updates on their way to a replica for a busy queue", () => {
+it("does not mistake in-flight replication for a busy queue", () => {
   const verdict = verdictOfText(`services:
   app: { concurrency: 20, serviceTime: 5ms, calls: db }
   db: { program: primary-backup, nodes: 3, options: { mode: async, failover: automatic } }
@@ -42,7 +45,7 @@ network: { latency: 1ms, links: [{ between: [app1, [db2, db3]], latency: 35ms }]
 clients: { u: { calls: app, rate: 30/s, keys: 50, mix: { read: 50, write: 50 } } }
 faults: [{ at: 10s, isolate: db1, for: 5s }]
 run: { until: 60s }`);
-  // 5 ms of work, and round trips of 2 ms and 70 ms.
+  // 5 ms of service time, plus round trips of 2 ms and 70 ms.
   expect(verdict).toMatch(/^No recovery.* is 77 ms, up from 9 ms/);
 });
 
@@ -57,7 +60,7 @@ it("is inconclusive while a cache refills slowly", () => {
   expect(verdict).toMatch(/^Recovery inconclusive/);
 });
 
-it("does not say that a lasting slowdown of rare requests ends if the lookahead samples fewer of them", () => {
+it("does not report that a lasting slowdown of rare requests ends if the lookahead samples fewer of them", () => {
   const verdict = verdictOf(
     "s: { concurrency: 8, serviceTime: 10ms, calls: [{ to: t, probability: 3% }] }, t: { serviceTime: 10ms, concurrency: 8 }",
     "c: { calls: s, rate: 20/s, policy: { timeout: 1h } }",

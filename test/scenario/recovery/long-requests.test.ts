@@ -3,7 +3,10 @@ import { formatRecovery, type Recovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
-/** The service has a slot for every request, so a fault that is over cannot delay later requests. */
+/**
+ * Returns the recovery of a service with enough concurrency for every request, so a past fault cannot delay later
+ * requests.
+ */
 function recoveryOf(work: string, load: string, fault: string, seconds: number, seed = 1): Recovery {
   const text = `lightcone: 2
 title: T
@@ -51,7 +54,7 @@ describe("requests that are long compared with the observation", () => {
   it.each([
     ["10s", "rate: 10/s", 100, 108],
     ["30s", "rate: 5/s", 300, 320],
-    // The control run is still filling up, so only the lost completions distinguish the two runs.
+    // The control run is still ramping up, so only the lost completions distinguish the two runs.
     ["10s", "rate: 5/s", 20, 35],
     ["30s", "rate: 5/s", 20, 50],
   ])("do not recover from the crash of their only server: %s, %s", (work, load, at, seconds) => {
@@ -71,7 +74,7 @@ describe("requests that are long compared with the observation", () => {
   });
 });
 
-it("does not count a slow message that meets a pause of 1 ms toward the recovery time", () => {
+it("does not count a slow message that overlaps a 1 ms pause toward the recovery time", () => {
   const text = `lightcone: 2
 title: T
 seed: s356

@@ -4,7 +4,10 @@ import { sampledSystems } from "../../../src/scenario/metrics/recovery/recovery-
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
-/** The consumer takes one message per `work` plus a round trip of 2 ms, and the queue drops the rest of the 100 per second. */
+/**
+ * The consumer takes `work` plus a 2 ms round trip per message, and the queue drops the rest of the 100 messages per
+ * second.
+ */
 function verdictWith(work: string, fault: string): string {
   return verdictOf(
     `q: { program: queue, consumer: w, prefetch: 1, maxLength: 5, overflow: drop-newest }, w: { serviceTime: ${work} }`,
@@ -16,14 +19,14 @@ function verdictWith(work: string, fault: string): string {
 
 const changeTo = (work: string): string => `{ at: 10s, reconfigure: w, to: { serviceTime: ${work} } }`;
 
-it("does not recover if the loss rises by more than 5 points, although it does not double", () => {
+it("does not recover if the loss rises by more than 5 percentage points, even if it does not double", () => {
   // 1 - 10 / 10.9 is 8.3%, and 1 - 10 / 11.9 is 16%.
   expect(verdictWith("8900us", changeTo("9900us"))).toMatch(
     /^No recovery within 14 s: (15|16)\S*% of the messages that left "q" from 17 s to 24 s were dropped, against a loss of 8\S*% from 5 s to 10 s$/,
   );
 });
 
-it("keeps up if a loss from before the change rises by about one point", () => {
+it("keeps up if an existing loss rises by about one percentage point", () => {
   expect(verdictWith("8400us", changeTo("8500us"))).toMatch(/^Keeping up/);
 });
 
@@ -35,7 +38,7 @@ it("recovers from a pause if the loss returns to its baseline", () => {
   expect(verdictWith("8400us", "{ at: 10s, pause: w, for: 1s }")).toMatch(/^Recovered/);
 });
 
-it("reports a lasting rise of the loss within the tolerance", () => {
+it("reports a lasting increase in loss that is within the tolerance", () => {
   // 1 - 10 / 10.1 is 1%, and 1 - 10 / 10.35 is 3.4%.
   const services =
     "q: { program: queue, consumer: w, prefetch: 1, maxLength: 5, overflow: drop-newest }, w: { serviceTime: 8100us }";
@@ -48,7 +51,8 @@ it("reports a lasting rise of the loss within the tolerance", () => {
 });
 
 it("counts a message that is processed twice as one success", () => {
-  // Each message outlasts its lease and holds both credits for 27 ms, so 37 of the 100 per second get through.
+  // Each message outlasts its visibility timeout and uses both prefetch credits for 27 ms, so 37 of the 100 per second
+  // get through.
   const verdict = verdictOf(
     "q: { program: queue, consumer: w, prefetch: 2, visibilityTimeout: 15ms, maxLength: 5, overflow: drop-newest }, w: { concurrency: 10, serviceTime: 19ms }",
     "p: { calls: q, rate: 100/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",
@@ -101,7 +105,7 @@ run: { until: ${seconds}s }`),
   return { processed, finished: completed.at(-1)!, lost: dropped.at(-1)! };
 }
 
-it("counts a message of a stream when it is processed, although an earlier one is still in flight", () => {
+it("counts a stream message when it is processed, even if an earlier one is still in flight", () => {
   const { processed, finished } = streamTotals(200, "commit: after", "", 2);
   expect(finished).toBe(processed);
 });
@@ -163,7 +167,7 @@ run: { until: 60s }`),
 it.each([
   [70, /^Recovery inconclusive: .* became unconfirmed .*Increase run.until$/],
   [120, /^(Caught up|Recovered) after/],
-])("waits for the leases of a past fault to expire, in a run of %i s", (seconds, verdict) => {
+])("waits for the visibility timeouts from a past fault to expire, in a run of %i s", (seconds, verdict) => {
   expect(
     verdictOf(
       "q: { program: queue, consumer: w, delivery: at-most-once, prefetch: 500 }, w: { replicas: 2, serviceTime: 1ms }",
@@ -174,8 +178,8 @@ it.each([
   ).toMatch(verdict);
 });
 
-it.each([21, 22])("does not take late responses for a loss in a run of %i s", (seconds) => {
-  // 4% of the responses arrive after the lease has expired, and none is lost.
+it.each([21, 22])("does not mistake late responses for a loss in a run of %i s", (seconds) => {
+  // 4% of the responses arrive after the visibility timeout, and none is lost.
   const verdict = verdictOf(
     "q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 200ms, prefetch: 500 }, w: { concurrency: 500, serviceTime: 30ms }",
     "p: { calls: q, rate: 200/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",

@@ -1,4 +1,7 @@
-/** Relations between the recovery verdicts of a generated scenario and of its variants. Each returns a violation, if any. */
+/**
+ * Metamorphic relations between the recovery verdicts of a generated scenario and its variants. Each check returns a
+ * violation, if any.
+ */
 import { formatRecovery, type Recovery } from "../../../src/metrics/index.ts";
 import { findSubgraphs } from "../../../src/scenario/metrics/recovery/outages.ts";
 import { recoveryEvidence } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
@@ -21,7 +24,10 @@ const HEALTHY_CLIENTS = [
   { rate: "10/s", from: "2s", until: "9s" },
 ];
 
-/** A constant network latency keeps the requests of one subgraph independent of the random draws of another. */
+/**
+ * Runs with constant network latency, which keeps the requests of one subgraph independent of the random numbers that
+ * another draws.
+ */
 function simulate(graph: Graph, seconds: number) {
   const run = runOf({ ...graph, network: { latency: "1ms" } }, seconds);
   run.advance();
@@ -54,7 +60,7 @@ function describe(...verdicts: (Recovery | undefined)[]): string {
   return JSON.stringify(verdicts.map((verdict) => verdict && formatRecovery(verdict)));
 }
 
-/** An independent healthy system can at most make a verdict inconclusive. */
+/** Checks that adding an independent healthy system leaves the verdict unchanged or makes it inconclusive. */
 export function checkHealthyNeighbor(index: number): string | undefined {
   const { graph, seconds } = generate(index);
   const before = verdictOf(graph, seconds);
@@ -74,7 +80,10 @@ export function checkHealthyNeighbor(index: number): string | undefined {
     : describe(before, after);
 }
 
-/** A system that does not recover is not called recovered if one of its client groups stops while it is degraded. */
+/**
+ * Checks that a system that does not recover is not reported as recovered when one of its client groups stops during
+ * the degradation.
+ */
 export function checkStoppedClients(index: number): string | undefined {
   // The simple graphs have more metastable failures.
   const { graph, seconds } = generate(index, index % 2 === 1);
@@ -92,7 +101,10 @@ export function checkStoppedClients(index: number): string | undefined {
   return undefined;
 }
 
-/** Two independent systems whose faults begin together have the worse of their verdicts, or an inconclusive one. */
+/**
+ * Checks that two independent systems whose faults start together get the worse of their verdicts, or an inconclusive
+ * one.
+ */
 export function checkTwoSystems(index: number): string | undefined {
   const { graph, seconds } = generate(index);
   const [fault] = graph.faults;
@@ -110,7 +122,7 @@ export function checkTwoSystems(index: number): string | undefined {
     ],
   };
   const alone = [verdictOf(first, seconds), verdictOf(second, seconds)];
-  // A fault without an effect does not count once another one has had an effect.
+  // An ineffective fault is ignored once another fault has had an effect.
   if (alone[0]?.faultEndUs !== alone[1]?.faultEndUs || !hasEffect(first, seconds)) return undefined;
   const both = verdictOf(
     {

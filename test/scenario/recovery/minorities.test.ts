@@ -9,7 +9,8 @@ const TEN = clients("count: 10, rate: 50/s");
 const SLOW_LINK = "at: 10s, slow-link: [p1, s1], add: 50ms";
 
 describe("a slow minority", () => {
-  // A request takes 10 ms of work and 1 ms each way. One in ten takes 50 ms longer, so the mean rises only from 12 ms to 17 ms.
+  // A request takes 10 ms of service time and 1 ms each way. One in ten takes 50 ms longer, so the mean rises only from
+  // 12 ms to 17 ms.
   it.each([
     ["client", SERVICE, SLOW_LINK],
     [
@@ -17,7 +18,7 @@ describe("a slow minority", () => {
       "s: { replicas: 10, concurrency: 20, serviceTime: 10ms }",
       "at: 10s, slow-node: s1, factor: 6",
     ],
-  ])("is no recovery if one %s of ten stays slow", (_, services, fault) => {
+  ])("prevents recovery if one %s of ten stays slow", (_, services, fault) => {
     expect(verdictOf(services, TEN, `{ ${fault} }`, 30)).toMatch(
       /^No recovery within 20 s: .* p99 latency is about 62 ms, up from about 12 ms for those completed from \S+ s to \S+ s$/,
     );
@@ -30,8 +31,9 @@ describe("a slow minority", () => {
     expect(verdictOf(SERVICE, TEN, `{ ${fault} }`, 30)).toMatch(title);
   });
 
-  it("shows in the p95 if the p99 was long already", () => {
-    // Before, the p95 is 2 + 10 ln 20 = 32 ms and the p99 48 ms. After, they are 112 + 10 ln 2 = 119 ms and 135 ms.
+  it("shows in the p95 if the p99 was already high", () => {
+    // Before the fault, the p95 is 2 + 10 ln 20 = 32 ms and the p99 is 48 ms. After it, they are 112 + 10 ln 2 = 119 ms
+    // and 135 ms.
     const fault = "{ at: 30s, slow-link: [p1, s1], add: 110ms }";
     expect(verdictOf("s: { concurrency: 20, serviceTime: exponential(10ms) }", TEN, fault, 50)).toMatch(
       /^No recovery.* p95 latency is about 1[12]\d ms/,
@@ -46,7 +48,7 @@ describe("a slow minority", () => {
 });
 
 it.each(["slow-link: [p, s1], add: 200ms", "slow-link: [[p1, p2], s1], add: 50ms"])(
-  "does not count it as recovery that clients stop during %s",
+  "does not report a recovery if clients stop during %s",
   (fault) => {
     const both = `${clients("count: 10, rate: 100/s, until: 18s")}, z: { calls: t, rate: 10/s }`;
     expect(verdictOf(`${SERVICE}, t: { serviceTime: 1ms }`, both, `{ at: 10s, ${fault} }`, 40)).toMatch(
@@ -55,14 +57,14 @@ it.each(["slow-link: [p, s1], add: 200ms", "slow-link: [[p1, p2], s1], add: 50ms
   },
 );
 
-it("does not count it as recovery that one client of 50 stays cut off", () => {
+it("does not report a recovery if one client of 50 stays partitioned", () => {
   const fifty = clients("count: 50, rate: 50/s, policy: { timeout: 1s }");
   expect(verdictOf(SERVICE, fifty, "{ at: 10s, cut: [p1, s1] }", 200)).toMatch(
     /^Recovery inconclusive: [12][.\d]*% of the requests of "p" from \S+ s to \S+ s failed, and none failed before/,
   );
 });
 
-it("does not call the growing backlog of one replica intermittent", () => {
+it("does not report the growing backlog of one replica as intermittent", () => {
   // Each replica receives 1 request per second, and the slow one completes a third of them.
   const services =
     "lb: { program: load-balancer, calls: s, algorithm: round-robin }, s: { replicas: 120, concurrency: 1, serviceTime: 500ms }";
@@ -81,7 +83,7 @@ it("ignores the requests at a paused consumer whose partitions have moved", () =
 });
 
 describe("a cache that misses about 5% of the time", () => {
-  // Ten keys expire every 2 s, so about 5 requests per second miss, and chance decides whether the p95 is a hit or a miss.
+  // Ten keys expire every 2 s, so about 5 requests per second miss, and the p95 is randomly a hit or a miss.
   const CACHE = "c: { program: cache, calls: d, ttl: 2s }, d: { serviceTime: 20ms, concurrency: 50 }";
   const readers = (rate: number): string => `p: { calls: c, rate: ${rate}/s, keys: 10, mix: { read: 1 } }`;
 
@@ -99,7 +101,7 @@ describe("a cache that misses about 5% of the time", () => {
 });
 
 it("has no recovery time if no fault had an effect", () => {
-  // The burst of the second group is still being worked off at the time of the fault. The service has no disk.
+  // The second group's burst is still draining at the time of the fault. The service has no disk.
   const text = `lightcone: 2
 title: T
 services: { s: { serviceTime: 10ms } }

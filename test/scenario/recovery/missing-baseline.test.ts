@@ -15,7 +15,7 @@ describe.each([
     `${CLIENT}, b: { calls: s, rate: 0.1/s, from: 61s, mix: { read: 1 } }`,
     CRASH,
   ],
-])("a small lasting rise of the load through %s", (_, clients, faults) => {
+])("a small lasting load increase through %s", (_, clients, faults) => {
   it("does not hide a warm-up that is still in progress", () => {
     expect(verdictOf(service("warmUp: { duration: 600s, initialSpeed: 5% }"), clients, faults, 90)).toMatch(
       HIDDEN_HARM,
@@ -27,7 +27,7 @@ describe.each([
   });
 });
 
-it("does not let a small rise of the load hide a warm-up that has ended", () => {
+it("does not let a small load increase hide a warm-up that has ended", () => {
   const verdict = verdictOf(
     service("warmUp: { duration: 120s, initialSpeed: 5% }"),
     CLIENT,
@@ -62,7 +62,7 @@ describe.each([
   });
 });
 
-it("does not call a slow period normal if there is no baseline", () => {
+it("does not report a slow period as normal if there is no baseline", () => {
   const client = "p: { calls: s, rate: 50/s, policy: { timeout: 2s } }";
   expect(
     verdictOf(
@@ -80,7 +80,7 @@ it.each([
   ["another crash", "{ at: 10s, crash: s1, for: 1s }"],
   ["a pause", "{ at: 30s, pause: s, for: 1s }"],
   ["a lasting change", "{ at: 10s, reconfigure: s, to: { concurrency: 21 } }"],
-])("does not take the warm-up after an early crash for the baseline of %s", (_, later) => {
+])("does not use the warm-up after an early crash as the baseline of %s", (_, later) => {
   const client = "p: { calls: s, rate: 50/s, policy: { timeout: 5s } }";
   const faults = `{ at: 0s, crash: s1, for: 100ms }, ${later}`;
   expect(verdictOf(service("warmUp: { duration: 400s, initialSpeed: 10% }"), client, faults, 60)).toMatch(

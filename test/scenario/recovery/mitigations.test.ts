@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
-// A load of 20/s against a capacity of 10/s leaves a backlog of 100 requests at 10 s. Three slots drain it at 10 per second.
+// A load of 20/s against a capacity of 10/s leaves a backlog of 100 requests at 10 s. A concurrency of 3 drains it at
+// 10 per second.
 const SERVICE = "s: { serviceTime: constant(100ms) }";
 const QUEUE = `q: { program: queue, consumer: s, prefetch: 5 }, ${SERVICE}`;
 const SCALE_UP = "{ at: 10s, reconfigure: s, to: { concurrency: 3 } }";
@@ -41,23 +42,24 @@ it.each([
     SCALE_UP,
     93,
   ],
-])("counts from the mitigation of an overload: %s", (_, services, groups, faults, backlog) => {
+])("measures from the mitigation of an overload: %s", (_, services, groups, faults, backlog) => {
   const verdict = verdictOf(services, groups, faults, 40);
   const seconds = Number(/^(?:Recovered|Caught up) after ([\d.]+) s/.exec(verdict)?.[1]);
-  // The level of the first second, about 5, may double and hold another 3 requests.
+  // The backlog counts as normal up to twice its level in the first second, about 5, plus 3 requests.
   expect(seconds, verdict).toBeGreaterThanOrEqual((backlog - 15) / 10);
   expect(seconds, verdict).toBeLessThanOrEqual(backlog / 10);
 });
 
-it("does not restart the time at a harmful fault during the drain", () => {
+it("does not restart the measurement at a harmful fault during the drain", () => {
   const groups = `${OVERLOAD}, ${clients("d", "rate: 2/s, policy: { timeout: 15s }")}`;
-  // The backlog of 120 requests drains at 8 per second. Up to 17 are normal, and the partition loses 2.
+  // The backlog of 120 requests drains at 8 per second. A backlog of up to 17 counts as normal, and the partition loses
+  // 2.
   expect(
     verdictOf(SERVICE, groups, `${SCALE_UP}, { at: 20s, partition: [[d], [c, s]], for: 1s }`, 60),
   ).toMatch(/^Recovered after 1[2-4](\.\d)? s: counted from 10 s /);
 });
 
-it("reports no recovery time for more slots in a healthy system", () => {
+it("reports no recovery time for added concurrency in a healthy system", () => {
   expect(verdictOf(SERVICE, clients("c", "rate: 9/s, policy: {}"), SCALE_UP, 20)).toMatch(/^Keeping up/);
 });
 

@@ -77,7 +77,7 @@ faults: [{ at: 30s, slow-node: db, factor: 10, for: 30s }]
 run: { until: 200s }`;
     const run = createRun(open(text), { record: "least", analyzesRecovery: true });
     run.advance();
-    // The whole verdict would also need a lookahead of 2000 s.
+    // The full verdict would also need a lookahead of 2000 s.
     const { cluster } = run;
     const evidence = recoveryEvidence(cluster, findSubgraphs(cluster.nodes)[0]!, undefined, 200_000_000)!;
     expect(compareWithControl({ cluster, options: undefined, copies: new Map() }, evidence)).toEqual({
@@ -87,7 +87,7 @@ run: { until: 200s }`;
   });
 });
 
-describe("a pause near the capacity", () => {
+describe("a pause near capacity", () => {
   function pause(work: string, rate: number, seed: number, seconds: number, muted = false) {
     const text = `lightcone: 2
 title: T
@@ -105,9 +105,9 @@ run: { until: ${seconds}s }`;
   it.each([
     ["20ms", 45, 3],
     ["exponential(50ms)", 18, 2],
-  ])("gives a range that ends with the busy period for work of %s at %i/s", (work, rate, seed) => {
+  ])("gives a range that ends with the busy period for a service time of %s at %i/s", (work, rate, seed) => {
     const run = pause(work, rate, seed, 200);
-    // A work-conserving server holds work of the pause until it is first idle.
+    // A work-conserving server carries work from the pause until it first becomes idle.
     const { backlog } = sampledSystems(run.cluster)[0]!;
     const emptyUs = valuesOf(run.cluster.samples.taken).find(
       ({ timeUs }, row) => timeUs > 33e6 && backlog[row] === 0,
@@ -115,7 +115,7 @@ run: { until: ${seconds}s }`;
     expect(run.result().recovery).toMatchObject({ kind: "recovered", busyPeriod: { toUs: emptyUs } });
   });
 
-  it("gives a range that ends when the backlog is that of the run without the pause", () => {
+  it("gives a range that ends when the backlog matches that of the run without the pause", () => {
     const runs = [false, true].map((muted) => pause("exponential(50ms)", 19, 2, 200, muted));
     const [found, normal] = runs.map(({ cluster }) => sampledSystems(cluster)[0]!.backlog);
     const sameUs = valuesOf(runs[0]!.cluster.samples.taken).find(
@@ -124,7 +124,7 @@ run: { until: ${seconds}s }`;
     expect(runs[0]!.result().recovery).toMatchObject({ kind: "recovered", busyPeriod: { toUs: sameUs } });
   });
 
-  it("is inconclusive if the run ends before that", () => {
+  it("is inconclusive if the run ends before the backlogs match", () => {
     expect(pause("exponential(50ms)", 19, 2, 68).result().recovery).toMatchObject({
       kind: "inconclusive",
       needsLongerRun: true,
@@ -133,8 +133,11 @@ run: { until: ${seconds}s }`;
   });
 });
 
-describe("a load change near the capacity", () => {
-  /** Returns the verdict, and when the backlog first has the limit for the mean of an M/M/1 queue, that mean, and zero, µs after the change. */
+describe("a load change near capacity", () => {
+  /**
+   * Returns the recovery, and the times at which the backlog first falls to 2 × mean + 1, to the M/M/1 mean, and to
+   * zero. Times are in microseconds after the load change ends.
+   */
   function changeLoad(services: string, rate: number, to: number, seed: number) {
     const text = `lightcone: 2
 title: T
@@ -159,7 +162,7 @@ run: { until: 240s }`;
     return { recovery, limitUs: limitUs!, meanUs: meanUs!, emptyUs: emptyUs! };
   }
 
-  it.each([33, 49])("times the drain if the baseline of seed %i is a busy period", (seed) => {
+  it.each([33, 49])("measures the drain if the baseline of seed %i is a busy period", (seed) => {
     const services = "s: { program: queue, consumer: w }, w: { serviceTime: exponential(48ms) }";
     const { recovery, limitUs, emptyUs } = changeLoad(services, 18, 30, seed);
     expect(recovery.recoveryTimeUs).toBeGreaterThanOrEqual(limitUs);

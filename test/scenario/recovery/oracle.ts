@@ -15,22 +15,22 @@ interface Request {
 /** Requests by client group and operation, such as "p read". */
 type Requests = ReadonlyMap<string, readonly Request[]>;
 
-/** How much worse than the fault-free run a run may be. */
+/** Limits on how much worse a run may be than the fault-free run. */
 interface Tolerance {
-  /** The additional fraction of requests that do not succeed, and their additional number. */
+  /** Allowed increase in unsuccessful requests, as a fraction and as a count. */
   readonly failures: number;
   readonly count: number;
   /** Factors by which the mean latency and the goodput of closed-loop clients may be worse. */
   readonly latency: number;
   readonly goodput: number;
-  /** Additional requests in flight. */
+  /** Allowed number of additional requests in flight. */
   readonly inFlight: number;
 }
 
-/** Well beyond the documented tolerances, and well within them. */
+/** `CLEAR` is well above the documented tolerances, and `SLIGHT` is well below them. */
 const CLEAR: Tolerance = { failures: 0.1, count: 3, latency: 4.5, goodput: 1.8, inFlight: 30 };
 const SLIGHT: Tolerance = { failures: 0.02, count: 0, latency: 1.7, goodput: 1.05, inFlight: 1 };
-/** A few seconds are noisier than a long span. */
+/** Looser tolerances for windows of a few seconds, which are noisier than long ones. */
 const OUTAGE: Tolerance = { failures: 0.3, count: 3, latency: 10, goodput: 3, inFlight: Infinity };
 
 export function runOf(
@@ -47,7 +47,7 @@ export function runOf(
 
 export function requestsOf(graph: object, seconds: number): Requests {
   const { spec, kernel } = runOf(graph, seconds).cluster;
-  // This keeps the history, and saves the cost of most samples.
+  // This sampling mode records the history but skips most samples, which are expensive.
   const cluster = Cluster.create({ ...spec, sampling: "recovery" }, kernel.seed, "off");
   cluster.run(Infinity, Infinity);
   const { history, nodes } = cluster;
@@ -80,13 +80,13 @@ function summarize(all: readonly Request[], fromUs: number, toUs: number) {
   };
 }
 
-/** Returns how the two longer runs contradict a verdict; undefined if they do not. */
+/** Returns a description of how the two longer runs contradict the verdict, or undefined if they do not. */
 export function findContradiction(generated: AdversarialGraph, recovery: Recovery): string | undefined {
   const { graph, seconds, closedLoopGroups, isAsync, hasLastingFault, hasLastingLoad } = generated;
-  // Histories do not show what happens behind a queue.
+  // Histories do not show the processing downstream of a queue.
   if (recovery.kind === "inconclusive" || (recovery.kind === "not-recovered" && isAsync)) return undefined;
   const faulty = requestsOf(graph, 10 * seconds);
-  // A higher load has a higher normal latency, so a lasting fault is judged under the same load.
+  // Normal latency rises with load, so the control run for a persistent fault uses the same load.
   const keepsLoad = hasLastingLoad && hasLastingFault && recovery.kind === "recovered";
   const faults = keepsLoad ? (graph["faults"] as object[]).filter((fault) => "load" in fault) : [];
   const control = requestsOf({ ...graph, faults }, 10 * seconds);
@@ -113,7 +113,8 @@ export function findContradiction(generated: AdversarialGraph, recovery: Recover
   };
   const runUs = seconds * 1e6;
   if (recovery.kind === "not-recovered") {
-    // Late requests show nothing if their clients have stopped, or if the system collapses by itself. The run itself decides then.
+    // Late requests are uninformative if their clients have stopped or the system collapses without the fault. In that
+    // case, check the original run's time span.
     const late = Array.from(control.values(), (requests) => summarize(requests, 6 * runUs, 9 * runUs));
     const isTelling = late.every(({ started, failures }) => started > 0 && failures < CLEAR.failures);
     const found =
@@ -121,7 +122,7 @@ export function findContradiction(generated: AdversarialGraph, recovery: Recover
       (isTelling ? undefined : harm(recovery.faultEndUs, runUs, SLIGHT));
     return found === undefined ? "as healthy as without faults" : undefined;
   }
-  // After a fault that is over, a collapse much later is a new incident.
+  // A collapse long after a transient fault is a separate incident.
   const isSameIncident = hasLastingFault || hasLastingLoad || harm(runUs, 2 * runUs, CLEAR) !== undefined;
   const lasting = harm(6 * runUs, 9 * runUs, CLEAR);
   if (isSameIncident && lasting !== undefined) return `lasting harm to ${lasting}`;

@@ -15,7 +15,7 @@ it.each([
   "crash: s1",
   "pause: s1",
   "packet-loss: [db1, s1], probability: 1",
-])("judges overlapping faults like a single one: %s", (fault) => {
+])("treats overlapping faults as a single fault: %s", (fault) => {
   const verdict = (...spans: string[]): string =>
     verdictOf(SERVICES, CLIENTS, spans.map((span) => `{ ${fault}, ${span} }`).join(", "), 30);
   expect(verdict("at: 12s, for: 4s", "at: 13s")).toBe(verdict("at: 12s"));
@@ -27,14 +27,14 @@ it.each([
   ["cut: [s, db1]", "crash: s"],
   ["slow-node: s, factor: 20", "pause: s"],
   ["packet-loss: [s, db1], probability: 0.7", "cut: [s, db1]"],
-])("does not count from the end of %s during %s", (hidden, hiding) => {
+])("does not measure recovery from the end of %s during %s", (hidden, hiding) => {
   const verdict = (span: string): string =>
     verdictOf(SERVICES, CLIENTS, `{ ${hidden}, ${span} }, { at: 12s, ${hiding} }`, 30);
   expect(verdict("at: 10s, for: 6s")).toMatch(/^No recovery within 18 s/);
   expect(verdict("at: 13s, for: 3s")).toMatch(/^No recovery within 18 s/);
 });
 
-it("does not let a hidden fault stand in for the one that hides it", () => {
+it("gives the same verdict regardless of when a masked fault ends", () => {
   const verdict = (seconds: number): string =>
     verdictOf(
       "s: { serviceTime: 10ms }",
@@ -123,7 +123,7 @@ it.each([
   );
 });
 
-it("does not hide a cut behind a crash if it keeps a connected peer from noticing the crash", () => {
+it("does not let a crash mask a cut that prevents a connected peer from detecting the crash", () => {
   const run = createRun(
     open(`lightcone: 2
 title: T

@@ -21,14 +21,14 @@ run: { until: 40s }`),
   return run;
 }
 
-it("leads with the backlog of a system that is overloaded with and without the fault", () => {
+it("reports the backlog first if the system is overloaded with and without the fault", () => {
   // The backlog grows by 200 - 100 requests per second.
   expect(runOf(200, PAUSE).result().summary.detail).toMatch(
     /^the system does not keep up with the load: the backlog of "api" grew by (9\d|10\d)\S* per second after 20 s, to 4\d{3} at 40 s, and also grows without the fault\. Remove the overload[\w ]*$/,
   );
 });
 
-it("does not say that requests failed or stopped while they are queued", () => {
+it("does not report queued requests as failed or stopped", () => {
   const { cluster } = runOf(200, PAUSE);
   const { reason } = formatRecovery(
     analyzeRecovery(recoveryEvidence(cluster, new Set(["api", "people"]), undefined, 40e6)!),
@@ -37,7 +37,7 @@ it("does not say that requests failed or stopped while they are queued", () => {
   expect(reason).not.toMatch(/none followed|failed/);
 });
 
-it("does not take chance for a decline of a constant failure rate", () => {
+it("does not mistake noise in a constant failure rate for a decline", () => {
   // Half of the requests are rejected. With this seed, the failure rate of the writes is lower toward the end.
   const { title } = runOf(50, "{ at: 10s, load: people, to: 200/s }", "maxInFlight: 10").result().summary;
   expect(title).toBe("No recovery within 30 s");

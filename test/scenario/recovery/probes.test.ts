@@ -8,7 +8,7 @@ const balanced = (checks: string, service = "concurrency: 4, serviceTime: expone
 
 describe("health checks and recovery", () => {
   it.each(["{}", "{ interval: 1s, timeout: 200ms }"])(
-    "recovers from a permanent pause as from a crash, with checks: %s",
+    "recovers from a permanent pause as it does from a crash, with healthCheck: %s",
     (checks) => {
       const [paused, crashed] = ["pause", "crash"].map((fault) =>
         verdictOf(balanced(`, healthCheck: ${checks}`), CLIENT, `{ at: 8s, ${fault}: s1 }`, 30),
@@ -18,11 +18,11 @@ describe("health checks and recovery", () => {
     },
   );
 
-  it("reports the requests that pile up at a paused replica without checks", () => {
+  it("reports the backlog at a paused replica without health checks", () => {
     expect(verdictOf(balanced(""), CLIENT, "{ at: 8s, pause: s1 }", 30)).toMatch(/^No recovery/);
   });
 
-  it("reports the requests that pile up at the remaining replica", () => {
+  it("reports the backlog at the remaining replica", () => {
     // One replica serves at most 8 of the 10 requests per second.
     const services = balanced(
       ", healthCheck: {}",
@@ -50,7 +50,7 @@ metrics: [requests of lb, requests of s, queue-length max of s1 from 18s to 20s,
     },
   );
 
-  it("does not warn about the requests that timed out at a replica that was taken out", () => {
+  it("does not warn about requests that timed out at an ejected replica", () => {
     const result = resultOf(
       open(`lightcone: 2
 title: T

@@ -11,13 +11,13 @@ import { verdictOf } from "./verdict.ts";
 const FRACTION =
   /([\d.]+)% of the (?:(\w+) )?requests of "(\w+)" from ([\d.]+) s to ([\d.]+) s (failed or are overdue|failed|are overdue)/g;
 
-it("quotes the failure rates that the history has in the quoted time spans", { timeout: 3_600_000 }, () => {
+it("reports failure rates that match the history over the reported time spans", { timeout: 3_600_000 }, () => {
   let quotes = 0;
   for (let index = 0; index < tries(200); index++) {
     const graph = generateGraph(`graph-${index}`);
     const run = runOf(graph, RUN_SECONDS);
     run.advance();
-    // The rest describes other runs.
+    // The rest of the explanation describes other runs.
     const [reason = ""] = (formatRecovery(run.result().recovery!).reason ?? "").split(
       /if the run continues|without the fault|in a run of/,
     );
@@ -37,7 +37,7 @@ it("quotes the failure rates that the history has in the quoted time spans", { t
   expect(quotes).toBeGreaterThan(0);
 });
 
-it("counts the requests that wait for the CPU in a quoted backlog", () => {
+it("includes requests that wait for the CPU in the reported backlog", () => {
   const graph = {
     lightcone: 2,
     title: "T",
@@ -49,7 +49,7 @@ it("counts the requests that wait for the CPU in a quoted backlog", () => {
   run.advance();
   const { reason } = formatRecovery(run.result().recovery!);
   const quoted = Number(/the backlog of "db" grew .*, to (\d+) at 60 s/.exec(reason)![1]);
-  // A request that has been sent and has no response is waiting, unless it is in the network or holds one of the 100 slots.
+  // A request that was sent and has no response is queued, unless it is in the network or among the 100 in service.
   const measured = createRun(open(JSON.stringify({ ...graph, run: { until: "60s" } })));
   measured.advance();
   const { columns, taken } = measured.cluster.samples;
@@ -67,15 +67,15 @@ function afterLosingOneOfThree(app: string, rate: number, timeout: string): stri
   );
 }
 
-it("does not take a lull at the end of a permanent overload for the current failure rate", () => {
-  // The capacity is 200 of the 220 requests per second, so at least 9.1% fail.
+it("does not mistake a lull at the end of a permanent overload for the current failure rate", () => {
+  // The capacity is 200 requests per second and the load is 220, so at least 9.1% fail.
   expect(
     afterLosingOneOfThree("concurrency: 4, serviceTime: exponential(40ms), maxInFlight: 20", 220, "1s"),
   ).toMatch(/^No recovery.*: 1[01][.\d]*% of the requests of "p" from 40 s to 60 s failed$/);
 });
 
-it("finds no recovery if a permanent overload fails requests in bursts", () => {
-  // The capacity is 50 of the 51 requests per second.
+it("reports no recovery if a permanent overload fails requests in bursts", () => {
+  // The capacity is 50 requests per second and the load is 51.
   const graph = {
     lightcone: 2,
     title: "T",
@@ -92,7 +92,7 @@ it("finds no recovery if a permanent overload fails requests in bursts", () => {
   expect(run.result().recovery!.kind).toBe("not-recovered");
 });
 
-it("does not predict the end of a lag that falls while one partition grows", () => {
+it("does not predict when consumer lag will clear if the total falls while one partition's lag grows", () => {
   // One of the remaining consumers gets 55 messages per second and can process 50.
   expect(
     verdictOf(
@@ -104,7 +104,7 @@ it("does not predict the end of a lag that falls while one partition grows", () 
   ).toMatch(/fell by \S+ per second after 25 s, to \d+ at 40 s\. Increase run.until$/);
 });
 
-it("leaves the latest requests out of a failure rate if failures are slower than successes", () => {
+it("excludes the latest requests from the failure rate if failures are slower than successes", () => {
   // Every third request goes to the dead server, and fails after three retries that are 1 s apart.
   expect(
     verdictOf(
@@ -116,7 +116,7 @@ it("leaves the latest requests out of a failure rate if failures are slower than
   ).toMatch(/^No recovery.*: 33\.\d% of the requests of "p" from 17.5 s to 2[67][.\d]* s failed$/);
 });
 
-it("describes the start of nodes that are down from the start without naming a crash", () => {
+it("describes the start of an initially down node without mentioning a crash", () => {
   expect(
     verdictOf(
       "s: { replicas: 2, initiallyDown: [s2], serviceTime: 20ms }, lb: { program: load-balancer, calls: s, healthCheck: {} }",

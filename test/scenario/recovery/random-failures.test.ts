@@ -31,7 +31,7 @@ it.each([
   expect(titleOf(system, faults, seed, seconds)).toMatch(/^Recovered after (0|100) ms to [\d.]+ s$/);
 });
 
-it("keeps the exact time of an outage in a system with random failures", () => {
+it("reports the exact recovery time in a system with random failures", () => {
   const system = "services: { s: { serviceTime: 10ms, concurrency: 1 } }\nnetwork: { loss: 0.2% }";
   // The backlog of 500 requests drains at 50 per second.
   expect(titleOf(system, "{ at: 20s, pause: s1, for: 10s }", 1, 70)).toMatch(
@@ -39,16 +39,16 @@ it("keeps the exact time of an outage in a system with random failures", () => {
   );
 });
 
-it("keeps the exact time of an outage that only failures show", () => {
+it("reports the exact recovery time if the outage is visible only as failures", () => {
   const system =
     "services: { s: { serviceTime: 5ms, concurrency: 20, calls: [{ to: t, policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 10, openDuration: 5s } } }] }, t: { serviceTime: 1ms } }\nnetwork: { loss: 0.2% }";
-  // The breaker opens after about 250 ms, and stays open for 5 s.
+  // The circuit breaker opens after about 250 ms and stays open for 5 s.
   expect(titleOf(system, "{ at: 20s, pause: t1, for: 3s }", 1, 70)).toMatch(
     /^Recovered after [23](\.\d)? s$/,
   );
 });
 
-it("does not attribute a single rejection after a lasting change to that change", () => {
+it("does not attribute a single rejection to an earlier persistent change", () => {
   const verdict = verdictOf(
     "s: { concurrency: 4, serviceTime: 10ms }",
     "c: { calls: s, rate: 100/s, policy: { timeout: 1s } }",

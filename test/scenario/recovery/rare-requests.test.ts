@@ -9,7 +9,7 @@ const CLIENTS = `p: { ${steady(10)} }, z: { ${steady(0.1)} }`;
 const CUT = "{ at: 31s, cut: [z1, s1] }";
 const PAUSE = "{ at: 31s, pause: s1, for: 1s }";
 
-it("looks ahead if a rare client has not met a lasting cut yet", () => {
+it("looks ahead if a low-rate client has not yet encountered a persistent cut", () => {
   expect(verdictOf(SERVICE, CLIENTS, `${CUT}, ${PAUSE}`, 39)).toMatch(
     /^Recovery inconclusive.*if the run continues.*requests of "z"/,
   );
@@ -22,24 +22,24 @@ it("does not count the gaps between failing requests as healthy", () => {
 
 it("reports all hanging requests", () => {
   const verdict = verdictOf(SERVICE, `p: { ${steady(20)}, policy: {} }`, "{ at: 5s, crash: s1 }", 55);
-  // 20 per second for 50 s, and possibly the one that the crash caught.
+  // 20 requests per second for 50 s, plus possibly one that was in flight at the crash.
   expect(verdict).toMatch(/\(100[01] in flight\)/);
 });
 
-it("does not call all requests in flight hanging because of a few slow ones", () => {
+it("does not report all in-flight requests as hanging because a few are slow", () => {
   const verdict = verdictOf(
     "s: { concurrency: 10000, serviceTime: exponential(5s) }",
     "web: { calls: s, rate: 1000/s, timeout: 200s, deadline: 200s }",
     "{ at: 40s, pause: s1, for: 10s }",
     120,
   );
-  // About 5,000 requests are in flight, and e^-6.7 of them are older than 34 s.
+  // About 5,000 requests are in flight, and a fraction e^-6.7 of them are older than 34 s.
   expect(verdict).toMatch(
     /^Recovery inconclusive.*very slow or hang.*\(\d of the \d{4} in flight started before 86/,
   );
 });
 
-it("does not blame a collapse on a fault without an effect", () => {
+it("does not attribute a collapse to a fault that had no effect", () => {
   const clients = `p: { ${steady(10)} }, q: { ${steady(300)}, from: 11s }`;
   const verdict = verdictOf(
     "s: { serviceTime: 10ms, concurrency: 1 }",
@@ -50,7 +50,7 @@ it("does not blame a collapse on a fault without an effect", () => {
   expect(verdict).toMatch(/^Recovery inconclusive.*no fault had an effect/);
 });
 
-it("does not call the sample of one operation too small if another one decides", () => {
+it("does not report a small sample for one operation if another operation decides the verdict", () => {
   const verdict = verdictOf(
     "s: { serviceTime: 10ms }",
     "p: { calls: s, rate: 1/s, policy: { timeout: 1s } }, cron: { calls: s, rate: 1/min, arrivals: constant, policy: { timeout: 1s } }",
@@ -88,7 +88,7 @@ faults: [{ at: 10s, cut: [p, s], for: ${seconds}s }]`;
     expect(recoveryOf(cut(7), 1, seconds)).toMatchObject({ recoveryTimeUs });
   });
 
-  it("gives a range if a longer run finds another slow request abnormal", () => {
+  it("reports a range if a longer run classifies another slow request as abnormal", () => {
     const body = `services: { s: { serviceTime: exponential(500ms), concurrency: 20 } }
 network: { latency: 1ms, connections: {} }
 clients: { p: { calls: s, count: 5, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 10s, retry: {} } } }
@@ -100,7 +100,7 @@ faults: [{ at: 10s, crash: s, for: 3s }]`;
     });
   });
 
-  it.each([1, 3, 4])("does not hope for a small backlog to end a total outage, with seed %i", (seed) => {
+  it.each([1, 3, 4])("reports no recovery from a total outage even if the backlog is small, with seed %i", (seed) => {
     const body = `services:
   a: { replicas: 2, concurrency: 2, serviceTime: exponential(20ms), calls: b, policy: { timeout: 1s } }
   b: { concurrency: 1, serviceTime: 10ms }
@@ -118,7 +118,7 @@ describe("a warm-up that follows a small baseline", () => {
   const clients = (rate: number): string => `c: { calls: s, rate: ${rate}/s, policy: { timeout: 60s } }`;
   const CRASH = "{ at: 20s, crash: s1, for: 1s }";
 
-  it("is no recovery while it lasts", () => {
+  it("does not count as recovered while it lasts", () => {
     expect(verdictOf(service("1s", "duration: 1h, initialSpeed: 10%"), clients(0.3), CRASH, 100)).toMatch(
       /^Recovery inconclusive: .* against 1 s without the faults/,
     );
@@ -129,14 +129,14 @@ describe("a warm-up that follows a small baseline", () => {
     ["count: 1, thinkTime: 2s", "duration: 1000s, initialSpeed: 2%", 20],
     ["count: 1, thinkTime: 2s", "duration: 120s, initialSpeed: 2%", 20],
     ["rate: 0.3/s", "duration: 600s, initialSpeed: 10%", 20],
-  ])("is no recovery if only a few requests show it: %s, %s", (load, warmUp, seconds) => {
+  ])("does not count as recovered if only a few requests observe it: %s, %s", (load, warmUp, seconds) => {
     const crash = "{ at: 9s, crash: s1, for: 100ms }";
     expect(verdictOf(service("20ms", warmUp), `c: { calls: s, ${load} }`, crash, seconds)).toMatch(
       /^Recovery inconclusive: .*Increase run.until$/,
     );
   });
 
-  // The speed rises linearly, so requests take 3 times as long as usual until it reaches a third.
+  // The speed rises linearly, so requests take at least 3 times as long as usual until it reaches one third.
   it.each([
     ["20ms", 300, 0.3, 400],
     ["100ms", 100, 1, 200],
@@ -149,7 +149,7 @@ describe("a warm-up that follows a small baseline", () => {
   });
 });
 
-describe("the only client of a closed loop", () => {
+describe("a single closed-loop client", () => {
   it.each([
     ["{ timeout: 60s }", "{ at: 19500ms, crash: s1, for: 1s }", "58.5"],
     ["{ timeout: 60s }", "{ at: 19500ms, crash: s1, for: 1ms }", "59.5"],

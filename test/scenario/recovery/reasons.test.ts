@@ -4,7 +4,7 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
-it("states the measured backlog if it has no established trend", () => {
+it("reports the measured backlog if it has no clear trend", () => {
   expect(
     verdictOf(
       "q: { program: stream, partitions: 1, consumerGroups: { g: { consumer: s, maxPollInterval: 100ms } } }, s: { serviceTime: 5ms, concurrency: 4 }",
@@ -18,7 +18,7 @@ it("states the measured backlog if it has no established trend", () => {
 it.each([
   ["write-behind", /^Keeping up: the fault or change persists$/],
   ["write-around", /^Keeping up: the fault or change persists/],
-])("reports a cache with writes: %s under a lasting change", (writes, verdict) => {
+])("reports a cache with writePolicy: %s under a persistent change", (writes, verdict) => {
   expect(
     verdictOf(
       `q: { program: cache, calls: s, writePolicy: ${writes} }, s: { serviceTime: 5ms, concurrency: 4 }`,
@@ -29,7 +29,7 @@ it.each([
   ).toMatch(verdict);
 });
 
-it("says only once that a paused client has stopped", () => {
+it("reports only once that a paused client has stopped", () => {
   expect(
     verdictOf(
       "s: { concurrency: 4, serviceTime: 10ms }",
@@ -40,7 +40,7 @@ it("says only once that a paused client has stopped", () => {
   ).toMatch(/p1 has stopped, so its requests are missing from the load\. Keep the clients sending/);
 });
 
-it("does not advise a longer run if some clients stay paused", () => {
+it("does not suggest a longer run if some clients stay paused", () => {
   expect(
     verdictOf(
       "s: { serviceTime: 10ms }",
@@ -51,7 +51,7 @@ it("does not advise a longer run if some clients stay paused", () => {
   ).toMatch(/p1 has stopped.*Keep the clients sending/);
 });
 
-it("states a symptom of several operations once", () => {
+it("reports a symptom common to several operations once", () => {
   expect(
     verdictOf(
       "s: { concurrency: 4, serviceTime: 5ms }",
@@ -62,7 +62,7 @@ it("states a symptom of several operations once", () => {
   ).toMatch(/: the mean latency of requests of "p" from 10 s to 15 s is [^,]+, up from [^,]+$/);
 });
 
-it("calls a recovery time uncertain if the lookahead has a different one", () => {
+it("reports the recovery time as uncertain if the lookahead gives a different one", () => {
   const run = createRun(
     open(`lightcone: 2
 title: T
@@ -81,7 +81,7 @@ run: { until: 30s }`),
   );
 });
 
-it("counts the failures since the fault if none is recent, and quotes no verdict of the lookahead", () => {
+it("counts failures since the fault if none is recent, and omits the lookahead's verdict", () => {
   const verdict = verdictOf(
     "a: { concurrency: 8, serviceTime: 1ms, calls: b, policy: { timeout: 2s, bulkhead: 5 } }, b: { maxInFlight: gradient, replicas: 2, concurrency: 1, serviceTime: exponential(30ms), calls: db }, db: { program: single-node, nodes: 1 }",
     "p: { calls: a, rate: 10/s, keys: 30, mix: { read: 90, write: 10 }, policy: { preset: aws-sdk, timeout: 300ms } }",
@@ -94,7 +94,7 @@ it("counts the failures since the fault if none is recent, and quotes no verdict
   expect(verdict).not.toContain("Recovered");
 });
 
-it("ignores a crashed callee with a share of 0%", () => {
+it("ignores a crashed dependency with a call probability of 0%", () => {
   expect(
     verdictOf(
       "a: { serviceTime: 1ms, calls: [{ to: b, probability: 0% }] }, b: { serviceTime: 10ms }",
@@ -105,8 +105,8 @@ it("ignores a crashed callee with a share of 0%", () => {
   ).toMatch(/^Keeping up/);
 });
 
-it("gives the failure rate of an unhealthy baseline", () => {
-  // The capacity is 50 of the 100 requests per second before the change, and 20 after it.
+it("reports the failure rate of an unhealthy baseline", () => {
+  // The load is 100 requests per second. The capacity is 50 before the change and 20 after it.
   expect(
     verdictOf(
       "s: { serviceTime: 20ms, maxInFlight: 2 }",
@@ -120,7 +120,7 @@ it("gives the failure rate of an unhealthy baseline", () => {
 });
 
 it("names a backlog that also grows without the fault", () => {
-  // 20 messages per second arrive at a capacity of 16 without the change, and of 5 with it.
+  // The load is 20 messages per second. The capacity is 16 without the change and 5 with it.
   expect(
     verdictOf(
       "q: { program: queue, consumer: s, prefetch: 1 }, s: { serviceTime: 62ms }",
@@ -137,7 +137,7 @@ it.each([
   ["rate: 20/s", "{ at: 10s, crash: s }, { at: 11s, load: p, to: 0/s }"],
   ["rate: [[0s, 20/s], [10s, 20/s], [11s, 0/s]]", "{ at: 10s, cut: [p, s] }"],
   ["rate: 5/s, until: 12s", "{ at: 10s, reconfigure: s, to: { serviceTime: 11ms } }"],
-])("asks for load instead of time if none is left: %s, %s", (load, faults) => {
+])("suggests more load instead of a longer run if the load has ended: %s, %s", (load, faults) => {
   const verdict = verdictOf("s: { serviceTime: 10ms }", `p: { calls: s, ${load} }`, faults, 30);
   expect(verdict).toMatch(/^Recovery inconclusive: .*Keep the clients sending/);
   expect(verdict).not.toContain("run.until");
@@ -164,7 +164,7 @@ it.each([
   ).toMatch(verdict);
 });
 
-it("gives two measurements instead of a trend for a backlog that grows slowly with much noise", () => {
+it("reports two measurements instead of a trend for a noisy, slowly growing backlog", () => {
   // Three attempts at 69/s exceed the capacity of 200/s by only 7/s.
   expect(
     verdictOf(
@@ -176,7 +176,7 @@ it("gives two measurements instead of a trend for a backlog that grows slowly wi
   ).toMatch(/"portal" is \d+ at 40 s, and was \d+ halfway through the observation/);
 });
 
-it("asks for time in an experiment if consumers are down and the load has ended", () => {
+it("suggests a longer run in an experiment if consumers are down and the load has ended", () => {
   expect(
     verdictOf(
       "s: { program: single-node, nodes: 1, options: { cdc: w } }, w: { serviceTime: 1ms }",
@@ -198,7 +198,7 @@ it.each([
   });
 });
 
-it("describes slow work on shared cores without naming a timer", () => {
+it("describes slow work on shared cores without mentioning a timer", () => {
   // With 100 requests in progress, each takes 10 ms × 100 × (1 + 100²), or about 10,000 s.
   expect(
     verdictOf(
@@ -212,7 +212,7 @@ it("describes slow work on shared cores without naming a timer", () => {
   );
 });
 
-it("says why a cooldown that is shorter than the lookahead still counts", () => {
+it("explains why a cooldown shorter than the lookahead still affects the verdict", () => {
   const verdict = verdictOf(
     "s: { serviceTime: 10ms, concurrency: 100 }",
     "p: { calls: s, rate: 10/s, policy: { timeout: 100ms, adaptiveThrottling: {} } }",
@@ -223,7 +223,7 @@ it("says why a cooldown that is shorter than the lookahead still counts", () => 
   expect(verdict.split(", but ")).toHaveLength(2);
 });
 
-it("names no starting point if the system recovers immediately from every change", () => {
+it("omits the starting point if the system recovers immediately from every change", () => {
   const faults =
     "{ at: 5s, reconfigure: s, to: { concurrency: 8 } }, { at: 7s, reconfigure: s, to: { queueDiscipline: lifo } }";
   expect(
@@ -235,15 +235,15 @@ it.each([
   // The network adds 2 ms to the service time.
   ["25ms", /^Keeping up: the fault or change persists, and the mean latency .* is 27 ms, up from 12 ms for /],
   ["5ms", /^Keeping up: the fault or change persists$/],
-])("states the latency under a lasting change to %s only if it is higher", (work, verdict) => {
+])("reports the latency under a persistent change to %s only if it is higher", (work, verdict) => {
   const change = `{ at: 5s, reconfigure: s, to: { serviceTime: ${work} } }`;
   expect(
     verdictOf("s: { concurrency: 50, serviceTime: 10ms }", "p: { calls: s, rate: 50/s }", change, 15),
   ).toMatch(verdict);
 });
 
-it("does not expect the requests in flight at a service without a queue to drain", () => {
-  // The queue of the database holds 5 s of work, so no fetch completes in time. The event budget leaves out the lookahead.
+it("does not expect in-flight requests to drain at a service that has no queue", () => {
+  // The database's queue holds 5 s of work, so no fetch completes in time. The event limit prevents the lookahead.
   const verdict = verdictOf(
     "web: { replicas: 4, concurrency: 200, serviceTime: 2ms, calls: mc }, mc: { program: cache, calls: db, capacity: 5000 }, db: { concurrency: 8, serviceTime: 20ms, maxInFlight: 2000 }",
     "users: { calls: web, rate: 200/s, keys: 2000, mix: { read: 100 }, policy: { timeout: 1s, retry: { maxAttempts: 3 } } }",
@@ -269,12 +269,12 @@ it("names a down dependency that only a few requests need", () => {
 it.each([
   // The request at the start of the pause waits for all 3 s of it.
   ["pause", /; of the \d+ requests from 5 s to [78](\.\d)? s, the slowest took at least 3 s$/],
-  // All requests of the 3 s are lost, and time out after 5 s.
+  // All requests sent during the 3 s are lost and time out after 5 s.
   [
     "crash",
     /; of the 150 requests from 5 s to 8 s, 150 failed or timed out and the slowest took at least 5 s$/,
   ],
-])("states the origin of the recovery time and the impact of a %s", (kind, impact) => {
+])("reports the start of the recovery time and the impact of a %s", (kind, impact) => {
   const run = createRun(
     open(`lightcone: 2
 title: T
@@ -291,7 +291,7 @@ run: { until: 25s }`),
 });
 
 it.each([
-  // The crash kills the 10 requests per second of the 2 s before it, and the one that starts with it.
+  // The crash kills the 20 requests of the preceding 2 s, and the one that starts at the same time as the crash.
   ["a crash", "connections: {}", /^of the 21 requests from 10 s to 12\.1 s, 21 failed or timed out$/],
   [
     "a crash and background failures",
@@ -316,8 +316,8 @@ run: { until: 60s }`),
   expect(JSON.stringify(summary)).toContain(`succeeded, ${counts.reduce((a, b) => a + b)} failed`);
 });
 
-it("includes the requests that are only just slow in the impact", () => {
-  // Each of the 50 requests of the crash is retried at least once, after the default timeout of 500 ms.
+it("includes marginally slow requests in the impact", () => {
+  // Each of the 50 requests sent during the crash is retried at least once, after the default timeout of 500 ms.
   const run = createRun(
     open(`lightcone: 2
 title: T
@@ -335,7 +335,7 @@ run: { until: 20s }`),
 it.each([
   ["1ms", undefined],
   ["10s", "the only request from 70 s to 70.1 s took at least 11 s"],
-])("compares an operation without a baseline with the others after a pause of %s", (duration, impact) => {
+])("compares an operation that has no baseline with the other operations after a pause of %s", (duration, impact) => {
   const run = createRun(
     open(`lightcone: 2
 title: T
@@ -365,7 +365,7 @@ run: { until: 60s }`),
   expect(run.result().summary.detail).toMatch(/the slowest took at least 1 s$/);
 });
 
-it("gives no recovery time if a longer run contradicts it", () => {
+it("reports no recovery time if a longer run contradicts it", () => {
   const resultUntil = (until: string) => {
     const run = createRun(
       open(`lightcone: 2
@@ -387,6 +387,6 @@ claims:
   expect(whyUnknown?.["recovery-time"]).toMatch(/but 30\.\d s if it continues/);
   expect(formatRecovery(recovery!).title).toMatch(/^Caught up after 0 ms to 30\.\d s$/);
   expect(claims.map(({ verdict }) => verdict)).toEqual(["valid", "unknown"]);
-  // The message that the crash caught waits for its lease of 30 s.
+  // The message in flight at the crash is redelivered after the visibility timeout of 30 s.
   expect(resultUntil("120s").metrics["recovery-time"]).toBeCloseTo(30_000, -3);
 });

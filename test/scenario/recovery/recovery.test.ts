@@ -17,7 +17,7 @@ function recoveryOf(...parts: Parameters<typeof scenarioOf>): Recovery {
   return run(...parts).recovery!;
 }
 
-/** The recovery time in seconds. */
+/** Returns the recovery time in seconds. */
 function timeOf(recovery: Recovery): number {
   if (recovery.kind !== "recovered") throw new Error(recovery.reason);
   return recovery.recoveryTimeUs / 1e6;
@@ -28,7 +28,7 @@ const writes = (settings: string): string => `p: { calls: q, mix: { write: 1 }, 
 const PAUSE = "{ at: 5s, pause: s, for: 2s }";
 
 describe("recovered", () => {
-  it.each([20, 50, 80])("takes the time of the fluid model to drain a backlog at %d% load", (rate) => {
+  it.each([20, 50, 80])("drains a backlog in the time that the fluid model predicts at %d% load", (rate) => {
     const recovery = recoveryOf(
       "s: { serviceTime: 10ms }",
       reads(`rate: ${rate}/s, arrivals: constant, policy: {}`),
@@ -60,7 +60,7 @@ describe("recovered", () => {
   });
 
   it.each(["1", "2", "3", "30"])(
-    "does not let a rare operation stretch the recovery time, with seed %s",
+    "does not let a rare operation inflate the recovery time, with seed %s",
     (seed) => {
       const clients = "p: { calls: s, rate: 10/s, mix: { read: 90, write: 8, cas: 2 }, policy: {} }";
       const text = scenarioOf(
@@ -75,7 +75,7 @@ describe("recovered", () => {
   );
 
   it.each(["load: p, to: 51/s", "reconfigure: s, to: { maxInFlight: 9000 }"])(
-    "keeps the recovery time after a harmless %s",
+    "leaves the recovery time unchanged after a harmless %s",
     (later) => {
       const parts = ["s: { serviceTime: 10ms }", reads("rate: 50/s, policy: {}")] as const;
       const alone = timeOf(recoveryOf(...parts, PAUSE));
@@ -84,9 +84,9 @@ describe("recovered", () => {
     },
   );
 
-  it("counts from a surge, not from the scaling that ends it", () => {
+  it("measures from the load surge, not from the scale-up that absorbs it", () => {
     const faults = "{ at: 5s, load: p, to: 150/s }, { at: 15s, reconfigure: s, to: { concurrency: 4 } }";
-    // 500 requests pile up in 10 s, and drain at 250 per second.
+    // 500 requests accumulate in 10 s and drain at 250 per second.
     expect(
       timeOf(
         recoveryOf("s: { serviceTime: 10ms }", reads("rate: 50/s, arrivals: constant, policy: {}"), faults),
@@ -101,13 +101,13 @@ describe("recovered", () => {
     );
   });
 
-  it("needs only a few requests after a fault that is over", () => {
+  it("needs only a few requests after a fault has ended", () => {
     expect(
       timeOf(recoveryOf("s: { serviceTime: 10ms }", reads("rate: 0.3/s, policy: { timeout: 1s }"), PAUSE)),
     ).toBe(0);
   });
 
-  it("does not wait for open-loop requests that a crash has lost", () => {
+  it("does not wait for open-loop requests lost in a crash", () => {
     expect(
       timeOf(
         recoveryOf(
@@ -128,7 +128,7 @@ describe("recovered", () => {
     ).toBeCloseTo(13.1, 0);
   });
 
-  it("accepts the higher latency of a higher load that the service can carry", () => {
+  it("accepts the higher latency of a higher load that the service can sustain", () => {
     const recovery = recoveryOf(
       "s: { serviceTime: exponential(10ms) }",
       reads("rate: 10/s, policy: {}"),
@@ -381,10 +381,10 @@ describe("inconclusive until the run is longer", () => {
   });
 
   it.each([
-    // The backlog drains after pause × rate / (100 - rate): at 8.5 s, and at 25 s.
+    // Draining takes pause × rate / (100 - rate), so it ends at 8.5 s and at 25 s, respectively.
     ["2 s", 20, 2.8, 11],
     ["a quarter of the recovery time", 75, 5, 29],
-  ])("says how long the run must be to stay normal for %s", (_, rate, pause, needed) => {
+  ])("reports the run length needed to observe normal behavior for %s", (_, rate, pause, needed) => {
     const clients = reads(`rate: ${rate}/s, arrivals: constant, policy: {}`);
     const runUntil = (seconds: number): Recovery =>
       recoveryOf(
@@ -409,7 +409,7 @@ describe("inconclusive until the run is longer", () => {
 });
 
 it.each(["token-bucket, burst: 2000", "fixed-window", "sliding-window", "sliding-log"])(
-  "does not trust the allowance of a rate limit by %s",
+  "does not mistake the burst allowance of a rate limit for a recovery, with algorithm: %s",
   (rule) => {
     const service = `s: { serviceTime: 1ms, rateLimit: { rate: 3600/h, algorithm: ${rule} } }`;
     const parts = [service, reads("rate: 0.5/s, policy: {}"), "{ at: 5s, load: p, to: 30/s }"] as const;
@@ -426,7 +426,7 @@ it.each(["token-bucket, burst: 2000", "fixed-window", "sliding-window", "sliding
 );
 
 it.each([200, 300])(
-  "does not take the start of a rate limit window for a recovery in a run of %i s",
+  "does not mistake the start of a rate limit window for a recovery in a run of %i s",
   (seconds) => {
     // 1,500 requests per minute exceed the quota of 1,000, so the last third of every window fails.
     const service = "s: { serviceTime: 1ms, rateLimit: { rate: 1000/min, algorithm: fixed-window } }";
@@ -435,7 +435,7 @@ it.each([200, 300])(
   },
 );
 
-it("does not count the messages of a delay queue that are not due", () => {
+it("does not count delayed messages that are not yet due", () => {
   const services = "q: { program: queue, consumer: s, deliveryDelay: 10s }, s: { serviceTime: 1ms }";
   expect(timeOf(recoveryOf(services, writes("rate: 50/s"), PAUSE))).toBe(0);
 });
@@ -447,7 +447,7 @@ it.each([
     reads(
       "count: 1, rate: 50/s, policy: { timeout: 20ms, retry: { maxAttempts: 9, initialBackoff: 1ms }, retryBudget: { maxTokens: 300000, retryCost: 1000 } }",
     ),
-    // Retries hide the losses, and few requests need so many that their latency triples.
+    // Retries mask the losses, and few requests need enough retries to triple their latency.
     "{ at: 5s, packet-loss: [p, s], probability: 12% }",
     /has used part of its retry budget/,
   ],
@@ -458,7 +458,7 @@ it.each([
     "{ at: 5s, packet-loss: [p, s], probability: 0.1% }",
     /hang without a response/,
   ],
-])("does not call a lasting fault tolerated because of %s", (_, services, clients, fault, reason) => {
+])("does not report a persistent fault as tolerated because of %s", (_, services, clients, fault, reason) => {
   expect(recoveryOf(services, clients, fault)).toMatchObject({
     kind: "inconclusive",
     reason: expect.stringMatching(reason),
@@ -466,19 +466,19 @@ it.each([
   expect(recoveryOf(services, clients, fault, "run: { until: 400s }").kind).toBe("not-recovered");
 });
 
-it("waits for a queue to reclaim the deliveries that a partition has lost", () => {
+it("waits for a queue to reclaim the deliveries lost in a partition", () => {
   const parts = [
     "q: { program: queue, consumer: s, prefetch: 4 }, s: { serviceTime: 10ms }",
     writes("rate: 50/s"),
     "{ at: 5s, partition: [[q1], [s1]], for: 700ms }",
   ] as const;
-  // The leases expire at 35 s.
+  // The visibility timeouts expire at 35 s.
   for (const until of ["30s", "35200ms", "36s"])
     expect(recoveryOf(...parts, `run: { until: ${until} }`).kind).toBe("inconclusive");
   expect(recoveryOf(...parts, "run: { until: 400s }").kind).toBe("recovered");
 });
 
-it("does not call a system recovered while a rarely needed dependency is down", () => {
+it("does not report recovery while a rarely called dependency is down", () => {
   const services =
     "s: { serviceTime: 1ms, concurrency: 20, calls: [{ to: t, probability: 0.5% }], policy: {} }, t: { serviceTime: 1ms }";
   const parts = [services, reads("rate: 20/s, policy: { timeout: 1s }"), "{ at: 5s, crash: t }"] as const;
@@ -486,7 +486,7 @@ it("does not call a system recovered while a rarely needed dependency is down", 
   expect(recoveryOf(...parts, "run: { until: 600s }").kind).toBe("not-recovered");
 });
 
-it("does not trust a cache that still hides a dead store", () => {
+it("does not report recovery while a cache masks a dead store", () => {
   const parts = [
     "s: { program: cache, calls: t, ttl: 60s }, t: { serviceTime: 1ms }",
     reads("rate: 50/s, keys: 5"),
@@ -525,7 +525,7 @@ it.each([
     "{ at: 0s, slow-node: s, factor: 5 }",
     /no baseline/,
   ],
-])("is inconclusive for %s, at any length", (_, services, clients, fault, reason) => {
+])("is inconclusive for %s, regardless of run length", (_, services, clients, fault, reason) => {
   expect(recoveryOf(services, clients, fault)).toMatchObject({
     kind: "inconclusive",
     needsLongerRun: false,
@@ -544,7 +544,7 @@ it("reports the growing backlog of a replica that stays paused", () => {
   );
 });
 
-it("states the origin if a load change follows the fault", () => {
+it("reports when the observation starts if a load change follows the fault", () => {
   const clients = reads(`rate: 20/s, ${RETRIES}`);
   const faults = "{ at: 5s, crash: s }, { at: 10s, load: p, to: 0/s, for: 5s }";
   expect(formatRecovery(recoveryOf("s: { serviceTime: 1ms }", clients, faults))).toEqual({
@@ -553,14 +553,14 @@ it("states the origin if a load change follows the fault", () => {
   });
 });
 
-it("asks for load instead of time if the clients stop before the fault", () => {
+it("suggests more load instead of a longer run if the clients stop before the fault", () => {
   expect(recoveryOf("s: { serviceTime: 1ms }", reads("rate: 50/s, until: 4s"), PAUSE)).toMatchObject({
     kind: "inconclusive",
     needsLongerRun: false,
   });
 });
 
-it("leads with the messages that a queue discarded before it recovered", () => {
+it("reports first that a queue dropped messages before it recovered", () => {
   const services =
     "q: { program: queue, consumer: s, maxLength: 10, overflow: drop-newest }, s: { serviceTime: 1ms }";
   const { summary, metrics } = run(
@@ -580,7 +580,7 @@ it("gives no verdict without a fault", () => {
   expect(run("s: { serviceTime: 1ms }", reads("rate: 50/s"), "").recovery).toBeUndefined();
 });
 
-it.each(["", " to 20s", " from 8s"])("gives the same recovery-time%s at every level of recording", (span) => {
+it.each(["", " to 20s", " from 8s"])("gives the same recovery-time%s at every recording level", (span) => {
   const rest = `run: { until: 40s }\nmetrics: [recovery-time${span}]`;
   const scenario = open(
     scenarioOf("s: { serviceTime: 10ms }", reads("rate: 60/s, policy: { timeout: 1s }"), PAUSE, rest),
@@ -599,7 +599,7 @@ describe("a relapse without a new fault", () => {
     ["2s", "55s"],
     ["8s", "55s"],
     ["8s", "360s"],
-  ])("is not blamed on an earlier fault: pauses of %s in a run of %s", (duration, until) => {
+  ])("is not attributed to an earlier fault: pauses of %s in a run of %s", (duration, until) => {
     const recovery = recoveryOf(
       `s: { serviceTime: 10ms, pauses: { interval: 30s, duration: ${duration} } }`,
       reads("rate: 10/s, policy: { timeout: 1s }"),
@@ -652,7 +652,7 @@ describe("state that outlasts the run", () => {
     "concurrency: 10, serviceTime: 10ms, policy: { timeout: 1h }",
     "program: load-balancer, connections: 10, timeout: 1h",
     "program: queue, prefetch: 10, visibilityTimeout: 1h",
-  ])("does not call a system recovered while lost calls use up its capacity: %s", (settings) => {
+  ])("does not report recovery while lost calls consume capacity: %s", (settings) => {
     const parts = [
       `s: { ${settings.includes("program: queue") ? "consumer" : "calls"}: d, ${settings} }, d: { serviceTime: 1ms }`,
       "p: { calls: s, rate: 20/s, keys: 100, mix: { write: 1 } }",
@@ -677,7 +677,7 @@ describe("a fault late in a long run", () => {
     expect(recoveryOf(...parts, fault, "run: { until: 6300s }").kind).toBe("not-recovered");
   });
 
-  it("bounds the time of a backlog that drains between two samples", () => {
+  it("bounds the recovery time of a backlog that drains between two samples", () => {
     // 400 messages drain at up to 80 per second.
     const recovery = recoveryOf(...parts, "{ at: 6101s, pause: s, for: 20s }", "run: { until: 6300s }");
     expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 9e6, resolutionUs: 10e6 });
@@ -687,13 +687,13 @@ describe("a fault late in a long run", () => {
 describe("the baseline", () => {
   const SLOW = "{ at: 20s, slow-node: s, factor: 8 }";
 
-  it("leaves out an earlier burst of another client group", () => {
+  it("excludes an earlier burst from another client group", () => {
     const batch = "b: { calls: s, rate: 150/s, from: 5s, until: 10s, mix: { write: 1 }, policy: {} }";
     const clients = `${reads("rate: 10/s, policy: {}")}, ${batch}`;
     expect(recoveryOf("s: { concurrency: 4, serviceTime: 40ms }", clients, SLOW).kind).toBe("not-recovered");
   });
 
-  it("is missing for a client group that starts after a lasting fault", () => {
+  it("is missing for a client group that starts after a persistent fault", () => {
     const clients = `${reads("rate: 10/s")}, b: { calls: t, rate: 10/s, from: 21s, mix: { read: 1 } }`;
     expect(
       recoveryOf("s: {}, t: { serviceTime: 1ms }", clients, "{ at: 20s, slow-node: t, factor: 8 }"),
@@ -717,7 +717,7 @@ describe("the baseline", () => {
   });
 });
 
-describe.each(["full", "metrics"])("the lookahead, recording %s", (record) => {
+describe.each(["full", "metrics"])("the lookahead with record: %s", (record) => {
   it.each([
     [
       "a wave of retries",
@@ -746,12 +746,12 @@ describe.each(["full", "metrics"])("the lookahead, recording %s", (record) => {
   });
 });
 
-it("does not overlook a wave of retries long after the fault", () => {
+it("detects a wave of retries long after the fault", () => {
   const clients = reads("rate: 60/s, timeout: 15s, deadline: 60s");
   const time = timeOf(
     recoveryOf("s: { serviceTime: 10ms }", clients, "{ at: 10s, crash: s, for: 8s }", "run: { until: 100s }"),
   );
-  // The lost requests return from 25 s to 33 s. They leave a backlog of about 160, which drains in 4 s.
+  // The lost requests are retried from 25 s to 33 s. They leave a backlog of about 160, which drains in 4 s.
   expect(Math.abs(18 + time - 37)).toBeLessThan(2);
 });
 
@@ -784,7 +784,7 @@ it("never reports the ordinary backlog of a heavy-tailed service as a failure to
   expect(kinds).not.toContain("not-recovered");
 });
 
-it("waits for the messages that a crash strands in their leases", () => {
+it("waits for the visibility timeout of messages that were in flight at a crash", () => {
   const parts = [
     "q: { program: queue, consumer: s, prefetch: 100, visibilityTimeout: 30s }, s: { serviceTime: 10ms }",
     writes("rate: 50/s"),
@@ -794,7 +794,7 @@ it("waits for the messages that a crash strands in their leases", () => {
   expect(Math.abs(timeOf(recoveryOf(...parts, "run: { until: 100s }")) - 30)).toBeLessThan(2);
 });
 
-it("does not excuse a high latency with a load that was reduced", () => {
+it("does not accept a high latency after the load is reduced", () => {
   const faults = "{ at: 10s, reconfigure: s, to: { serviceTime: 100ms } }, { at: 11s, load: p, to: 20/s }";
   expect(
     recoveryOf("s: { serviceTime: 20ms, concurrency: 100 }", reads("rate: 50/s, policy: {}"), faults).kind,
@@ -805,17 +805,17 @@ it.each([
   ["pause: s", "resume: s"],
   ["crash: s", "restart: s"],
   ["cut: [p, s]", "heal: all"],
-])("counts from the early end of a fault: %s", (fault, repair) => {
+])("measures from the actual end of a fault that is repaired early: %s", (fault, repair) => {
   const faults = `{ at: 10s, ${fault}, for: 20s }, { at: 13s, ${repair} }`;
   expect(recoveryOf("s: { serviceTime: 10ms }", reads("rate: 50/s"), faults).faultEndUs).toBe(13e6);
 });
 
-it("does not call a system recovered because its clients have stopped", () => {
+it("does not report recovery merely because clients have stopped", () => {
   const clients = `${reads("rate: 5/s")}, b: { calls: s, rate: 50/s, mix: { read: 1 } }`;
   expect(recoveryOf("s: { serviceTime: 1ms }", clients, "{ at: 10s, pause: b }").kind).toBe("inconclusive");
 });
 
-it("reports the growth rate of a backlog without a one-time jump", () => {
+it("excludes a one-time jump from the growth rate of a backlog", () => {
   // 150 requests per second arrive and 100 are served. The pause at 30 s adds 300 once.
   const recovery = recoveryOf(
     "s: { serviceTime: 10ms, pauses: { interval: 30s, duration: 3s } }",
@@ -825,8 +825,8 @@ it("reports the growth rate of a backlog without a one-time jump", () => {
   expect(recovery).toHaveProperty("reason", expect.stringMatching(/grew by (49|50|51)\b/));
 });
 
-describe("the advice of an inconclusive verdict", () => {
-  it("asks for time if that decides the question without more load", () => {
+describe("the advice in an inconclusive verdict", () => {
+  it("suggests a longer run if that gives a verdict without more load", () => {
     const parts = [
       "s: { program: single-node, nodes: 1, options: { cdc: w } }, w: { serviceTime: 1ms }",
       "p: { calls: s, rate: 5/s, until: 65s, mix: { write: 100 }, keys: 500 }",
@@ -839,7 +839,7 @@ describe("the advice of an inconclusive verdict", () => {
     expect(recoveryOf(...parts, "run: { until: 200s }")).toMatchObject({ kind: "not-recovered" });
   });
 
-  it.each(["40s", "100s"])("does not ask for a longer run of a plateau after %s", (until) => {
+  it.each(["40s", "100s"])("does not suggest a longer run if the system has plateaued after %s", (until) => {
     const parts = [
       "s: { serviceTime: exponential(10ms), maxInFlight: 50 }",
       reads("rate: 50/s, policy: {}"),
@@ -853,7 +853,7 @@ describe("the advice of an inconclusive verdict", () => {
     expect(recovery).toHaveProperty("reason", expect.not.stringContaining("Increase run.until"));
   });
 
-  it("asks for less load if the system was overloaded before the fault", () => {
+  it("suggests less load if the system was overloaded before the fault", () => {
     const recovery = recoveryOf(
       "s: { serviceTime: 10ms }",
       reads("rate: 120/s, policy: {}"),
@@ -867,9 +867,9 @@ describe("the advice of an inconclusive verdict", () => {
   });
 });
 
-// One of the 5 slots serves 4.7 or 5.2 of the 5 requests per second, and three serve at least 14.
+// The load is 5 requests per second. One of the 5 slots serves 4.7 or 5.2 per second, and three serve at least 14.
 it.each(["210ms", "190ms"])(
-  "requires spare capacity besides the slots of lost calls that take %s",
+  "requires spare capacity beyond the slots held by lost calls, with a service time of %s",
   (work) => {
     const text = scenarioOf(
       `s: { concurrency: 5, serviceTime: 1ms, calls: b, policy: {} }, b: { concurrency: 10, serviceTime: ${work} }`,
@@ -899,11 +899,11 @@ it("names no operation when a retry storm fails all of them", () => {
   expect(formatRecovery(recovery).reason).not.toMatch(/read|write/);
 });
 
-describe("a system with a cycle of its own", () => {
+describe("a system with periodic behavior", () => {
   const PAUSING = "s: { serviceTime: 10ms, pauses: { interval: 60s, duration: 8s } }";
   const LONG = "run: { until: 800s }";
 
-  it("does not blame a harmless fault for its pauses", () => {
+  it("does not attribute its pauses to a harmless fault", () => {
     const clients = reads("rate: 20/s, policy: { timeout: 1s }");
     expect(recoveryOf(PAUSING, clients, "{ at: 10s, pause: s1, for: 100ms }", LONG)).toMatchObject({
       kind: "inconclusive",
@@ -923,7 +923,7 @@ describe("a system with a cycle of its own", () => {
     expect(formatRecovery(recovery).reason).toContain("the same happens without the fault");
   });
 
-  it("still blames a fault that makes it worse", () => {
+  it("still reports a fault that makes it worse", () => {
     const clients = reads("rate: 20/s, policy: { timeout: 1s }");
     expect(recoveryOf(PAUSING, clients, "{ at: 10s, load: p, to: 110/s }", "run: { until: 300s }").kind).toBe(
       "not-recovered",
@@ -931,7 +931,7 @@ describe("a system with a cycle of its own", () => {
   });
 
   it("reports no recovery if a fault makes the backlog of each pause last much longer", () => {
-    // An 8 s pause queues 160 requests. The backlog drains in 2 s with 10 ms of work, and in 32 s with 40 ms.
+    // An 8 s pause queues 160 requests. The backlog drains in 2 s with a service time of 10 ms, and in 32 s with 40 ms.
     const clients = reads("rate: 20/s, policy: { timeout: 1s }");
     const recovery = recoveryOf(
       PAUSING,
@@ -953,13 +953,13 @@ describe("a system with a cycle of its own", () => {
   });
 });
 
-describe("an explicit start of the time span", () => {
+describe("a time span with an explicit start", () => {
   const parts = [
     "s: { serviceTime: 10ms, concurrency: 4 }",
     reads("rate: 50/s, policy: { timeout: 1s }"),
   ] as const;
 
-  it("counts from 0 s, and not from the end of the fault", () => {
+  it("measures from 0 s rather than from the end of the fault", () => {
     const rest = "run: { until: 40s }\nmetrics: [recovery-time, recovery-time from 0s]";
     expect(run(...parts, "{ at: 0s, crash: s, for: 5s }", rest).metrics).toEqual({
       "recovery-time": 0,
@@ -1002,7 +1002,7 @@ describe("an explicit start of the time span", () => {
   });
 
   it.each(["recovery-time from 0s", "recovered from 0s", "recovery-time from 5s", "recovery-time from 8s"])(
-    "names a second incident that follows it: %s",
+    "reports a second incident within the span: %s",
     (metric) => {
       const rest = `run: { until: 40s }\nclaims: [{ description: C, expect: "metric(${metric}) > ${metric.startsWith("recovered") ? "0" : "1s"}" }]`;
       const faults = "{ at: 3s, crash: s, for: 1s }, { at: 10s, crash: s, for: 5s }";

@@ -3,7 +3,10 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
-/** One timeout ejects a replica for 30 s. The other one is then at 80% load, so it soon times out too. This also happens without a fault. */
+/**
+ * Runs a system in which one timeout ejects a replica for 30 s. The other replica is then at 80% load, so it soon times
+ * out too. This also happens without a fault.
+ */
 function resultOf(seed: number, seconds: number, claim: string) {
   const text = `lightcone: 2
 title: Ejections
@@ -25,7 +28,7 @@ run: { until: ${seconds}s }`;
 it.each([
   [13, 42, 150],
   [3, 80, 89],
-])("does not report no recovery if seed %i is healthy from %i s to %i s", (seed, fromS, toS) => {
+])("is inconclusive if seed %i is healthy from %i s to %i s", (seed, fromS, toS) => {
   const longer = resultOf(seed, 160, `metric(availability from ${fromS}s to ${toS}s) == 1`);
   expect(longer.claims[0]!.verdict).toBe("valid");
   expect(resultOf(seed, 40, "true").recovery).toMatchObject({
@@ -34,21 +37,21 @@ it.each([
   });
 });
 
-it("does not report no recovery for a run that ends in an unrelated outage", () => {
+it("is inconclusive for a run that ends in an unrelated outage", () => {
   expect(resultOf(13, 400, "true").recovery).toMatchObject({
     kind: "inconclusive",
     reason: expect.stringContaining("the system also degrades without the fault") as string,
   });
 });
 
-it("does not take an outage for a random peak", () => {
+it("does not mistake an outage for a random peak", () => {
   const { claims, recovery } = resultOf(2, 300, "metric(availability from 12s to 72s) < 0.1");
   expect(claims[0]!.verdict).toBe("valid");
   expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 61_100_000 });
   expect(recovery).not.toHaveProperty("busyPeriod");
 });
 
-it("does not blame a fault for a collapse that follows a long healthy period and also occurs without it", () => {
+it("does not attribute a collapse to a fault if it follows a long healthy period and also occurs without the fault", () => {
   const work = 'serviceTime: "lognormal(15ms, 1)"';
   const services = `a: { program: cache, calls: b, ttl: 5s },
     b: { concurrency: 1, replicas: 2, ${work}, contention: { halfSpeedAt: 4, exponent: 2 }, calls: z, policy: { timeout: 300ms } },

@@ -15,7 +15,7 @@ function verdictWith(program: string, fault: string): string {
   );
 }
 
-it.each([ASYNC, "redis"])("does not call %s recovered while a replica falls further behind", (program) => {
+it.each([ASYNC, "redis"])("does not report %s as recovered while a replica falls further behind", (program) => {
   // The replica misses all 20 writes per second, for 12 s.
   expect(verdictWith(program, "packet-loss: [db1, db3], probability: 100%")).toMatch(
     /^No recovery within 12 s: the replication backlog of "db" grew by 20 per second after 9 s, to 2(39|40|41) at 15 s/,
@@ -23,19 +23,19 @@ it.each([ASYNC, "redis"])("does not call %s recovered while a replica falls furt
 });
 
 it.each([ASYNC, "redis"])("reports the steady replication backlog of %s behind a slow link", (program) => {
-  // By Little's law, 20 writes per second × 2 s are on their way.
+  // By Little's law, 20 writes per second × 2 s are in flight.
   expect(verdictWith(program, "slow-link: [db1, db3], add: 2s")).toMatch(
     /^Keeping up: .* the replication backlog of "db" has a mean of 4[01] /,
   );
 });
 
-it.each(["crash", "pause"])("tolerates a replica that stays out after %s, and names it", (kind) => {
+it.each(["crash", "pause"])("tolerates and names a replica that stays unavailable after a %s", (kind) => {
   expect(verdictWith(ASYNC, `${kind}: db3`)).toBe(
     "Keeping up: the fault or change persists; db3 remains down or paused",
   );
 });
 
-it("gives the same verdict for all faults that keep the updates from a running replica", () => {
+it("gives the same verdict for all faults that block updates to a running replica", () => {
   const expected = verdictWith(ASYNC, "packet-loss: [db1, db3], probability: 100%");
   expect(expected).toMatch(/, leaving db3 behind$/);
   for (const fault of ["cut: [db1, db3]", "isolate: db3"]) expect(verdictWith(ASYNC, fault)).toBe(expected);
@@ -45,7 +45,7 @@ it.each([
   "isolate: db3",
   "partition: [[db1, db2], [db3]]",
   "packet-loss: { from: [db1, db2], to: db3 }, probability: 100%",
-])("tolerates a minority of raft that stays behind after %s, and names it", (fault) => {
+])("tolerates and names a Raft minority that stays behind after %s", (fault) => {
   expect(
     verdictOf(
       "db: { nodes: 3, program: raft, options: { initialLeader: db1, preVote: true } }",
@@ -78,7 +78,7 @@ it.each(["causal", "multi-leader, options: { replication: operation }"])(
 );
 
 it.each(["quorum", "abd", "multi-leader, options: { replication: state }"])(
-  "says that the replication lag of %s is not measured",
+  "reports that the replication lag of %s is not measured",
   (program) => {
     expect(verdictWith(program, "pause: db3, for: 1s")).toMatch(
       /^Recovered .*: this ignores the replication lag of "db", which is not measured$/,
@@ -102,7 +102,7 @@ it.each([
   ["chain", 0, ""],
   ["causal", 0, ""],
 ])("counts the writes that each replica of %s lacks", (program, noOps, monitors) => {
-  // The first node of a chain is its master, which keeps no data.
+  // The first node of a chain is its master, which stores no data.
   const sides = program === "chain" ? "[db3], [db1, db2" : "[db1], [db2, db3";
   const run = createRun(
     open(`lightcone: 2\ntitle: T\nservices: { db: { nodes: 3, program: ${program} }${monitors} }

@@ -6,8 +6,8 @@ import { verdictOf } from "./verdict.ts";
 const reads = "arrivals: constant, mix: { read: 1 }, policy: {}";
 const SLOWER = "{ at: 5s, reconfigure: s, to: { serviceTime: 10ms } }";
 
-it("finds a later overload beside an unrelated service with over a million events", () => {
-  // From 20 s on, 120 requests per second arrive at a capacity of 100.
+it("detects a later overload even if an unrelated service generates over a million events", () => {
+  // From 20 s on, the load is 120 requests per second and the capacity is 100.
   const services = "s: { concurrency: 1, serviceTime: 5ms }, z: { concurrency: 1000, serviceTime: 1ms }";
   const clients = `p: { calls: s, rate: 20/s, ${reads} }, o: { calls: s, rate: 100/s, from: 20s, ${reads} }, busy: { calls: z, rate: 18000/s, ${reads} }`;
   expect(verdictOf(services, clients, SLOWER, 15)).toMatch(
@@ -15,7 +15,7 @@ it("finds a later overload beside an unrelated service with over a million event
   );
 });
 
-it("is inconclusive if the lookahead exceeds the budget", () => {
+it("is inconclusive if the lookahead exceeds the event limit", () => {
   const verdict = (events: number): string =>
     verdictOf("s: { serviceTime: 5ms }", `p: { calls: s, rate: 20/s, ${reads} }`, SLOWER, 15, events);
   expect(verdict(5_000)).toMatch(
@@ -49,7 +49,7 @@ it.each([
 });
 
 it.each([47, 48, 49, 50, 51, 52])(
-  "does not excuse a slowdown at %i/s with the load of other clients",
+  "does not attribute a slowdown at %i/s to the load of other clients",
   (rate) => {
     const services = "a: { concurrency: 100, serviceTime: 10ms }, b: { concurrency: 10, serviceTime: 1ms }";
     const clients = `p: { calls: a, rate: ${rate}/s, mix: { read: 1 }, policy: {} }, o: { calls: b, rate: 10/s }`;
@@ -59,7 +59,8 @@ it.each([47, 48, 49, 50, 51, 52])(
 );
 
 it("continues a run whose overload is caused only by the retries of an earlier burst", () => {
-  // The burst's calls end after 8 × 3 s. New requests then bring at most 8 attempts per second to a capacity of 20.
+  // The burst's calls end after 8 × 3 s. New requests then generate at most 8 attempts per second, and the capacity is
+  // 20.
   const verdict = verdictOf(
     "u: { serviceTime: 10ms, calls: s, blocking: false, policy: { timeout: 3s, retry: { maxAttempts: 8, initialBackoff: 1ms } } }, s: { serviceTime: 50ms }",
     "p: { calls: u, rate: 1/s, mix: { read: 1 }, policy: { timeout: 500ms } }",
@@ -70,7 +71,7 @@ it("continues a run whose overload is caused only by the retries of an earlier b
 });
 
 it("looks ahead if the backlog of a retry storm grows only by chance", () => {
-  // At most 3 × 31 attempts per second arrive at a capacity of 100.
+  // At most 3 × 31 attempts arrive per second, and the capacity is 100.
   const run = createRun(
     open(`lightcone: 2
 title: T

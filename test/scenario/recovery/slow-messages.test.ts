@@ -2,9 +2,15 @@ import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
 const WARM_UP = "warmUp: { duration: 3000s, initialSpeed: 5% }";
-/** The speed rises linearly from 5%, and 50 ms of work take less than the 500 ms limit once it is 10%. */
+/**
+ * Duration of the slow phase. The speed rises linearly from 5%, and 50 ms of work takes less than the 500 ms limit once
+ * the speed exceeds 10%.
+ */
 const SLOW_S = (3000 * (0.1 - 0.05)) / 0.95;
-/** Samples see a message up to 100 ms before it is done, so they show every lag above the limit only while it takes 600 ms. */
+/**
+ * The last sample of a message can be up to 100 ms before it completes, so samples are only guaranteed to exceed the
+ * limit while processing takes at least 600 ms.
+ */
 const SURELY_SLOW_S = (3000 * (50 / 600 - 0.05)) / 0.95;
 
 const consumer = (warmUp = ""): string => `s: { serviceTime: 50ms, concurrency: 20, ${warmUp} }`;
@@ -37,14 +43,14 @@ describe.each([
     );
   });
 
-  it("is not hidden by a lasting rise of the load", () => {
+  it("is not masked by a persistent load increase", () => {
     const faults = `${crash(60)}, { at: 61s, load: p, to: 0.51/s }`;
     const verdict = verdictOf(`${broker}, ${consumer(WARM_UP)}`, producer("0.5/s"), faults, 1200);
     expect(verdict).not.toMatch(/^Recovered (immediately|after \d\d?(\.\d+)? s:)/);
   });
 });
 
-it.each([1, 2, 3])("does not take a long tail of messages for a series (%i s pause)", (seconds) => {
+it.each([1, 2, 3])("does not mistake a long latency tail for a series of slow messages (%i s pause)", (seconds) => {
   const services = `q: { program: queue, consumer: s, prefetch: 50 }, s: { serviceTime: "lognormal(200ms, 1.2)", concurrency: 50 }`;
   const verdict = verdictOf(services, producer("1/s"), `{ at: 5s, pause: q, for: ${seconds}s }`, 200);
   expect(verdict).toMatch(/^Recovered (immediately|after (\d+ ms|\d(\.\d+)? s))/);

@@ -34,7 +34,7 @@ function recoveryTimeUs(...args: Parameters<typeof recoveryOf>): number | string
 }
 
 describe("a system with a long latency tail", () => {
-  // These systems have slots to spare, so a pause leaves no backlog.
+  // These systems have spare concurrency, so a pause leaves no backlog.
   it.each([
     ["closed-loop clients and heavy-tailed work", HEAVY_TAIL, CLOSED_LOOP, PAUSE, [2, 3, 4, 13]],
     ["a pause that blocks every client", HEAVY_TAIL, CLOSED_LOOP, "{ at: 10s, pause: s1, for: 5s }", [2, 10]],
@@ -85,7 +85,7 @@ describe("a system with a long latency tail", () => {
       "s: { concurrency: 1, serviceTime: 10ms, maxInFlight: 5 }",
       "count: 20, thinkTime: exponential(10ms), policy: { retry: { maxAttempts: 100 } }",
     ],
-  ])("does not blame a pause for closed-loop clients that are blocked by %s", (_, services, clients) => {
+  ])("does not attribute blocked closed-loop clients to a pause if the cause is %s", (_, services, clients) => {
     for (const seed of [1, 2, 4, 14])
       expect(recoveryOf(services, clients, PAUSE, seed, 30).kind).not.toBe("not-recovered");
   });
@@ -98,7 +98,7 @@ describe("a system with a long latency tail", () => {
       ).toBe(0);
   });
 
-  it("reports no slowdown after a change to slots that are not in use", () => {
+  it("reports no slowdown after a change to unused concurrency", () => {
     const services = 's: { concurrency: 500, serviceTime: "mix(99% 10ms, 1% 3s)" }';
     for (const seed of [2, 5]) {
       const recovery = recoveryOf(
@@ -123,7 +123,7 @@ describe("a system with a long latency tail", () => {
       );
     });
 
-    it("gives a range if the run without the fault stalls at other times", () => {
+    it("reports a range if the fault-free run stalls at different times", () => {
       expect(
         recoveryOf(services, "count: 4, thinkTime: exponential(200ms), policy: {}", SHORT_PAUSE, 1),
       ).toMatchObject({
@@ -133,7 +133,7 @@ describe("a system with a long latency tail", () => {
     });
   });
 
-  it("does not take requests that a lossy network leaves hanging for a tail", () => {
+  it("does not mistake requests that hang after packet loss for a latency tail", () => {
     const text = `lightcone: 2
 title: T
 network: { loss: 0.5% }
@@ -145,7 +145,7 @@ run: { until: 40s }`;
     for (const seed of [1, 2, 3]) expect(analyze(text, seed).kind).not.toBe("recovered");
   });
 
-  it("does not count the rest of a slow message that a consumer was processing anyway", () => {
+  it("does not count the remaining time of a slow message that a consumer was already processing", () => {
     const services =
       's: { program: queue, consumer: w, visibilityTimeout: 60s, prefetch: 50 }, w: { concurrency: 50, serviceTime: "mix(99.5% 10ms, 0.5% 10s)" }';
     const fault = "{ at: 60s, pause: w1, for: 1ms }";
@@ -153,7 +153,7 @@ run: { until: 40s }`;
       expect(recoveryTimeUs(services, "rate: 50/s, mix: { write: 100 }", fault, seed, 120)).toBe(0);
   });
 
-  it("quotes the median if a change slows down the requests outside the tail", () => {
+  it("reports the median if a change slows down the requests outside the tail", () => {
     const fault = '{ at: 20s, reconfigure: s, to: { serviceTime: "mix(99% 100ms, 1% 5s)" } }';
     const services = 's: { concurrency: 500, serviceTime: "mix(99% 10ms, 1% 5s)" }';
     // Each latency includes 2 ms in the network.
@@ -163,7 +163,7 @@ run: { until: 40s }`;
   });
 
   it("counts the time for which a crash blocks its clients", () => {
-    // The requests that the crash loses time out at about 15 s, which is 4 s after the restart.
+    // The requests lost in the crash time out at about 15 s, which is 4 s after the restart.
     const clients = `${CLOSED_LOOP}, policy: { timeout: 5s, retry: { maxAttempts: 5 } }`;
     for (const seed of [1, 4, 5]) {
       const timeUs = recoveryTimeUs(HEAVY_TAIL, clients, "{ at: 10s, crash: s1, for: 1s }", seed);
@@ -180,7 +180,7 @@ run: { until: 40s }`;
       expect(recoveryOf(services, `${CLOSED_LOOP}, policy: {}`, fault, seed).kind).toBe("not-recovered");
   });
 
-  it("does not blame a pause for requests in a long backoff", () => {
+  it("does not attribute requests in a long backoff to a pause", () => {
     const clients = `${CLOSED_LOOP}, policy: { retry: { maxAttempts: 10 } }`;
     for (const seed of [1, 2])
       expect(
@@ -210,7 +210,7 @@ run: { until: 30s }`,
     expect(timeOf("policy: {}", seed)).toMatchObject({ kind: "recovered", recoveryTimeUs: timeUs });
   });
 
-  it("gives a range if a request fails in it", () => {
+  it("yields a range if a request fails during it", () => {
     // The last event that differs is at 5.613 s.
     expect(timeOf("", 74)).toMatchObject({ busyPeriod: { fromUs: 5_600_000, toUs: 10_500_000 } });
   });

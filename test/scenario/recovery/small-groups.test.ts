@@ -10,7 +10,7 @@ const groups = (count: number, calls = "s"): string =>
     (_, index) => `g${index}x: { calls: ${calls}, rate: ${8 / count}/s, mix: { read: 1 } }`,
   ).join(", ");
 
-it("finds a slow warm-up when the load is split into small groups", () => {
+it("detects a slow warm-up when the load is split into small groups", () => {
   // The speed rises linearly from 3%, so the latency is 3 times its baseline after 20 s × (1/3 - 0.03) / 0.97 = 6.3 s.
   const verdict = verdictOf(warmingUp(20), groups(20), CRASH, 24);
   const seconds = Number(/^Recovered.*? ([\d.]+) s/.exec(verdict)?.[1]);
@@ -81,13 +81,13 @@ it.each([
   },
 );
 
-it("does not pool a group that a fault singles out", () => {
+it("does not pool a group that a fault targets", () => {
   expect(verdictOf("s: { serviceTime: 1ms }", groups(40), "{ at: 10s, cut: [g7x, s] }", 150)).toMatch(
     /^No recovery.*100% of the requests of "g7x" from/,
   );
 });
 
-it("finds the one group of a pool whose server stays slow", () => {
+it("detects the one pooled group whose server stays slow", () => {
   // One client in 20 takes 82 ms instead of 12 ms, so the mean of the pool rises only to 15.5 ms.
   const settings = "calls: s, rate: 1/s, arrivals: constant, mix: { read: 1 }, target: sticky";
   const clients = Array.from({ length: 20 }, (_, index) => `g${index}x: { ${settings} }`).join(", ");

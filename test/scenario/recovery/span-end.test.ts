@@ -2,7 +2,10 @@ import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
-/** The pause leaves a backlog of 150 requests, which drains at 50 per second, in 3 s. */
+/**
+ * Runs a scenario whose first fault, a pause, leaves a backlog of 150 requests. The backlog drains in 3 s at 50 per
+ * second.
+ */
 function resultWith(secondFault: string, seconds: number, metric: string) {
   const scenario = open(`lightcone: 2
 title: T
@@ -22,7 +25,7 @@ it.each([
   "crash: s, for: 1s",
   "load: p, to: 300/s, for: 1s",
   "reconfigure: s, to: { serviceTime: 50ms }",
-])("leaves out a fault that starts at the end of a time span: %s", (fault) => {
+])("excludes a fault that starts at the end of a time span: %s", (fault) => {
   const metric = "recovery-time from 8s to 20s";
   const recoveryMs = resultWith(fault, 30, metric).metrics[metric];
   expect(recoveryMs).toBeGreaterThanOrEqual(2900);

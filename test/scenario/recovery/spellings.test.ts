@@ -15,7 +15,7 @@ const SYSTEMS = [
   "s: { program: queue, consumer: w, prefetch: 2 }, w: { concurrency: 2, serviceTime: 40ms }",
 ];
 
-/** Returns equivalent spellings of each kind of fault that lasts from `from` to `to`, in seconds. */
+/** Returns equivalent ways to write each kind of fault that lasts from `from` to `to`, in seconds. */
 function spellings(from: number, to: number, server: string): Record<string, Spelling[]> {
   const pair = (fault: string, undo: string): Spelling[] => [
     [`{ at: ${from}s, ${fault}, for: ${to - from}s }`],
@@ -51,7 +51,7 @@ function verdict(system: string, [faults, rate = "30/s"]: Spelling, earlier = ""
   return verdictOf(system, clients, [earlier, faults].filter(Boolean).join(", "), 50);
 }
 
-it.each(Object.keys(spellings(0, 0, "")))("gives every spelling of a %s the same verdict", (kind) => {
+it.each(Object.keys(spellings(0, 0, "")))("gives the same verdict for every way to write a %s", (kind) => {
   const seconds = (min: number, max: number) => fc.integer({ min, max });
   fc.assert(
     fc.property(
@@ -72,7 +72,7 @@ it.each(Object.keys(spellings(0, 0, "")))("gives every spelling of a %s the same
   );
 });
 
-it.each(SYSTEMS)("counts from the rollback of a change, as from the end of a slowdown: %s", (system) => {
+it.each(SYSTEMS)("measures from the rollback of a change as it does from the end of a slowdown: %s", (system) => {
   const server = system.includes("w:") ? "w" : "s";
   const change = (at: string, work: string) =>
     `{ at: ${at}, reconfigure: ${server}, to: { serviceTime: ${work} } }`;
@@ -83,7 +83,7 @@ it.each(SYSTEMS)("counts from the rollback of a change, as from the end of a slo
       )?.[1],
     );
   const slowdown = seconds(`{ at: 10s, slow-node: ${server}, factor: 3, for: 10s }`);
-  // Only the two requests in service differ: a change does not apply to them.
+  // Only the two requests in service differ, because a reconfiguration does not apply to them.
   expect(Math.abs(seconds(`${change("10s", "120ms")}, ${change("20s", "40ms")}`) - slowdown)).toBeLessThan(
     0.25,
   );
@@ -101,7 +101,7 @@ it("does not count the rest of a temporary mitigation toward the recovery time",
   );
 });
 
-it("keeps a change lasting until all of its settings are restored", () => {
+it("treats a change as persistent until all of its settings are restored", () => {
   const faults =
     "{ at: 5s, reconfigure: w, to: { concurrency: 3, serviceTime: 50ms } }, { at: 9s, reconfigure: w, to: { concurrency: 2 } }";
   expect(verdict(SYSTEMS[1]!, [faults])).toMatch(/^Keeping up: the fault or change persists/);
@@ -114,23 +114,23 @@ it("does not report a recovery if no fault had an effect", () => {
 it.each([
   ["a steady rate", "", "[0s, 60/s]"],
   ["a warm-up", "{ at: 1s, load: p, to: 60/s }, ", "[0s, 30/s], [1s, 30/s], [1s, 60/s]"],
-])("does not blame a burst on a curve for an overload after %s", (_, warmUp, start) => {
+])("does not attribute an overload to a burst in a rate curve after %s", (_, warmUp, start) => {
   // The capacity is 50 requests per second.
   const curve = verdict(SYSTEMS[0]!, ["", `[${start}, [10s, 60/s], [10s, 61/s], [12s, 61/s], [12s, 60/s]]`]);
   expect(curve).toMatch(/^Recovery inconclusive: .*the backlog of "s" grew .* also grows without the fault/);
-  // During a warm-up, the system keeps up.
+  // The system keeps up during the warm-up.
   expect(curve.includes("the system does not keep up")).toBe(warmUp === "");
   const burst = `${warmUp}{ at: 10s, load: p, to: 61/s, for: 2s }`;
   expect(curve).toBe(verdict(SYSTEMS[0]!, [burst, warmUp === "" ? "60/s" : "30/s"]));
 });
 
-it("blames a curve that rises above the capacity", () => {
+it("reports no recovery if a rate curve rises above the capacity", () => {
   const curve = verdict(SYSTEMS[0]!, ["", "[[0s, 30/s], [10s, 30/s], [10s, 80/s]]"]);
   expect(curve).toMatch(/^No recovery/);
   expect(curve).toBe(verdict(SYSTEMS[0]!, ["{ at: 10s, load: p, to: 80/s }"]));
 });
 
-it("ignores the curve of clients that have stopped", () => {
+it("ignores the rate curve of clients that have stopped", () => {
   const after = (rate: string): string =>
     verdictOf(
       SYSTEMS[0]!,
@@ -141,7 +141,7 @@ it("ignores the curve of clients that have stopped", () => {
   expect(after("[[0s, 1/s], [20s, 1/s], [21s, 5/s], [22s, 1/s]]")).toBe(after("[[0s, 1/s]]"));
 });
 
-it("does not count a load that keeps the rate as a fault", () => {
+it("does not count a load change to the same rate as a fault", () => {
   const same = "{ at: 20s, load: p, to: 30/s, for: 2s }";
   const pause = "{ at: 5s, pause: s, for: 3s }";
   expect(verdict(SYSTEMS[0]!, [same])).toMatch(/^No fault had an effect/);
@@ -153,7 +153,7 @@ it.each([
   "slow-node: s, factor: 1.02",
   "pause: s, for: 500ms",
   "load: p, to: 31/s, for: 1s",
-])("keeps the recovery time of an incident that is followed by %s", (minor) => {
+])("reports the recovery time of an incident that is followed by %s", (minor) => {
   // The backlog of 90 requests drains at 20 per second.
   expect(verdict(SYSTEMS[0]!, [`{ at: 30s, ${minor} }`], "{ at: 5s, pause: s, for: 3s }")).toMatch(
     /^Recovered after 4\.[45] s: counted from 8 s /,
@@ -164,7 +164,7 @@ it.each([
   ["slow-node: s, factor: 1.1", "heal: all"],
   ["reconfigure: s, to: { serviceTime: 41ms }", "reconfigure: s, to: { serviceTime: 40ms }"],
   ["load: p, to: 35/s", "load: p, to: 30/s"],
-])("gives no verdict for a run that is cut short before the undo of %s", (fault, undo) => {
+])("gives no verdict for a run that stops before %s is reverted", (fault, undo) => {
   const cutShort = (faults: string): unknown => {
     const text = `lightcone: 2\ntitle: T\nservices: { ${SYSTEMS[0]!} }\nclients: { p: { calls: s, arrivals: constant, rate: 30/s } }\nfaults: [${faults}]\nchecks: []\nrun: { until: 600s }`;
     const run = createRun(open(text), { record: "least", analyzesRecovery: true, untilUs: 20e6 });
@@ -178,7 +178,7 @@ it.each([
   expect(cutShort(`{ at: 5s, ${fault} }, { at: 500s, ${undo} }`)).toMatch(/is scheduled for 500s\. Increase/);
 });
 
-/** Runs a scenario in which every kind of fault applies. Its times are in units of 100 ms. */
+/** Runs a scenario in which every kind of fault applies. Fault times are in units of 100 ms. */
 function runWith(faults: readonly string[]) {
   const entries = faults.map((one) => `{ at: ${one.replace(" ", "00ms, ")} }`);
   const run = createRun(
@@ -202,7 +202,9 @@ run: { until: 1s }`),
   return run;
 }
 
-/** Returns when faults are in force on each node, such as "db1 1-3", or "db1 1-" if the fault is lasting. */
+/**
+ * Returns the periods in which faults are active on each node, such as "db1 1-3", or "db1 1-" for a persistent fault.
+ */
 function periodsOf(cluster: Cluster): string[] {
   return disturbancesOf(cluster, Infinity)
     .flatMap(({ nodes, about = [], fromUs, toUs, isLasting }) =>
@@ -215,7 +217,10 @@ function periodsOf(cluster: Cluster): string[] {
 
 const periods = (...faults: string[]): string[] => periodsOf(runWith(faults).cluster);
 
-/** A fault and its undo, in which `X` stands for the targets, and the prefix of the targets' names. */
+/**
+ * Each row has a fault, the fault that reverts it, and the prefix of the targets' names. `X` is a placeholder for the
+ * targets.
+ */
 const UNDOS = [
   ["crash: X", "restart: X", "db"],
   ["pause: X", "resume: X", "db"],
@@ -238,7 +243,7 @@ it.each(UNDOS)("tracks each target of %s until %s", (fault, undo, prefix) => {
     expect(periods(...start, on(3, undo, a), on(5, undo, b))).toEqual([`${a} 1-3`, `${b} 1-5`]);
     const { cluster } = runWith([...start, on(3, undo, a)]);
     expect(periodsOf(cluster)).toEqual([`${a} 1-3`, `${b} 1-`]);
-    // A control run can leave out either target.
+    // A control run can exclude either target.
     const controls = disturbancesOf(cluster, Infinity).map((excluded) => {
       const control = Cluster.create(withoutDisturbances(cluster, [excluded]), cluster.kernel.seed, "off");
       control.run(1e6);
@@ -260,7 +265,7 @@ it.each([
   "disk-slow: db1, add: 1ms",
   "disk-lose-writes: db1",
   "slow-node: db1, add: 1ms",
-])("keeps %s in force until its `for` or a `heal`", (fault) => {
+])("keeps %s active until its `for` elapses or a `heal` occurs", (fault) => {
   const lasting = periods(`1 ${fault}`);
   expect(lasting).toContain("db1 1-");
   const ended = lasting.map((one) => `${one}3`);
@@ -313,16 +318,16 @@ it.each([
     ["1 load: [p, q], to: 80/s", "3 load: p, to: 20/s"],
     ["p1 1-3", "q1 1-"],
   ],
-])("derives the state if %s", (_, faults, expected) => {
+])("derives the fault periods if %s", (_, faults, expected) => {
   expect(periods(...faults)).toEqual(expected);
 });
 
-it("does not report the inverse of a slowdown as without effect", () => {
+it("does not report the inverse of a slowdown as having no effect", () => {
   const faults = ["1 slow-node: s, factor: 200", "9 slow-node: s, factor: 0.005"];
   expect(runWith(faults).result().missedFaults).toEqual([]);
 });
 
-it("counts from the restart that restores a majority", () => {
+it("measures from the restart that restores a majority", () => {
   const after = (crash: string): string =>
     verdictOf(
       "db: { program: raft, nodes: 3 }",
@@ -335,7 +340,7 @@ it("counts from the restart that restores a majority", () => {
   expect(list).toBe(after("{ at: 4s, crash: db1 }, { at: 4s, crash: db2 }"));
 });
 
-it("names the request and the nodes of the fault from which it counts", () => {
+it("names the admin command and targets of the fault that recovery is measured from", () => {
   const ask = (at: number, request: string) =>
     `{ at: ${at}s, admin: lb1, command: ${request}, target: [s1, s2] }`;
   const faults = `${ask(5, "drain")}, ${ask(10, "ready")}, { at: 30s, pause: s3, for: 200ms }`;

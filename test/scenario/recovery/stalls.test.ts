@@ -3,7 +3,7 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
 const READS = "arrivals: constant, mix: { read: 1 }";
-/** Blocks the link from 10 s to 70 s. */
+/** A fault that blocks the link from 10 s to 70 s. */
 const DELAY = "{ at: 9950ms, slow-link: [c1, s1], add: 60s, for: 100ms }";
 const DELAY_END = 'the end of "slow-link c1 to s1"';
 
@@ -60,7 +60,8 @@ describe.each([
     const [alone, both] = [partition, `${partition}, { at: 45s, ${fault} }`].map((faults) =>
       resultOf(`rate: 0.5/s, ${READS}`, faults, "connections: { timeout: 10min }"),
     );
-    // The retransmission timeout doubles from 200 ms, so the first one after the partition is 51 s after its start.
+    // The retransmission timeout doubles from 200 ms, so the first retransmission after the partition heals is 51 s
+    // after the partition starts.
     expect(alone!.timeMs).toBeCloseTo(24_000, -3);
     expect(both!.recovery).toMatchObject({ origin: 'the end of "partition c1 | s1"' });
     expect(both!.timeMs).toBeCloseTo(24_000, -3);
@@ -72,13 +73,13 @@ it("ignores a harmless fault during a stall", () => {
   expect(recovery).not.toHaveProperty("laterFaults");
 });
 
-it.each([90, 150])("keeps a stall out of the baseline before a fault at %i s", (at) => {
+it.each([90, 150])("excludes a stall from the baseline of a fault at %i s", (at) => {
   const faults = `${DELAY}, { at: ${at}s, slow-node: s1, factor: 2.5, for: 3s }`;
   expect(resultOf(`rate: 0.1/s, ${READS}`, faults).timeMs).toBeCloseTo(59_950, -2);
 });
 
 it.each(["{ at: 110s, load: c, to: 1/s }", "{ at: 130s, slow-node: s1, factor: 2.5 }"])(
-  "does not end a stall after a long baseline at %s",
+  "does not treat %s as the end of a stall that follows a long baseline",
   (fault) => {
     const faults = `{ at: 96s, slow-link: [c1, s1], add: 60s, for: 4s }, ${fault}`;
     const { timeMs, recovery } = resultOf(`rate: 0.3/s, ${READS}`, faults, "fifo: true", 400);
@@ -88,11 +89,11 @@ it.each(["{ at: 110s, load: c, to: 1/s }", "{ at: 130s, slow-node: s1, factor: 2
   },
 );
 
-it("does not end the stall of one client at a later fault because another client succeeds", () => {
+it("does not end one client's stall at a later fault just because another client succeeds", () => {
   const faults = `${DELAY}, { at: 30s, slow-node: s1, factor: 2.5 }`;
   const { timeMs, recovery } = resultOf(`count: 2, rate: 0.5/s, ${READS}`, faults);
   expect(recovery).toMatchObject({ origin: DELAY_END });
-  // The time ends with the last slow request, and each client sends one every 4 s.
+  // The recovery time ends with the last slow request, and each client sends a request every 4 s.
   expect(timeMs).toBeGreaterThanOrEqual(56_000);
   expect(timeMs).toBeLessThanOrEqual(60_150);
 });
@@ -101,10 +102,10 @@ it.each([
   "cut: [s1, c1]",
   "packet-loss: [c1, s1], probability: 100%",
   "packet-loss: [c1, s1], probability: 99%",
-])("counts from the end of a fault that starts while all clients are blocked: %s", (fault) => {
+])("measures from the end of a fault that starts while all clients are blocked: %s", (fault) => {
   const faults = `{ at: 10s, cut: [c1, s1], for: 5s }, { at: 12s, ${fault}, for: 8s }`;
   const { recovery, timeMs } = resultOf("thinkTime: 100ms", faults, "connections: {}", 60);
-  // The retransmission after 6.2 s meets the second fault, and the one after 12.6 s gets through.
+  // The retransmission after 6.2 s hits the second fault, and the one after 12.6 s is delivered.
   expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 20e6 });
   expect(timeMs).toBeCloseTo(2700, -2.5);
 });

@@ -10,7 +10,7 @@ it.each([
   [1, 100, 2],
   [5, 70, 1.55],
   [10, 1000, 2.5],
-])("finds no recovery for %i clients in lockstep if %i ms of work is slowed by %f", (clients, ms, factor) => {
+])("reports no recovery for %i clients in lockstep if a service time of %i ms is multiplied by %f", (clients, ms, factor) => {
   const verdict = verdictOf(
     `s: { concurrency: 50, serviceTime: ${ms}ms }`,
     `c: { calls: s, count: ${clients}, thinkTime: 0ms, policy: {} }`,
@@ -20,12 +20,12 @@ it.each([
   const goodput = Number(
     /^No recovery.* the goodput of "c" is (\S+) per second from 45 s/.exec(verdict)?.[1],
   );
-  // By Little's law, to within one request per client in the 15 s.
+  // The expected goodput follows from Little's law, to within one request per client over the 15 s.
   const expected = (clients * 1000) / (ms * factor + ROUND_TRIP_MS);
   expect(Math.abs(goodput - expected), verdict).toBeLessThanOrEqual(clients / 15);
 });
 
-it("does not take a run of successes under independent losses for a normal period", () => {
+it("does not mistake a streak of successes under independent losses for a normal period", () => {
   const clients = "c: { calls: s, rate: 1/s, mix: { read: 1 }, policy: { timeout: 200ms } }";
   expect(
     verdictOf("s: { serviceTime: 10ms }", clients, "{ at: 30s, packet-loss: [c, s], probability: 12% }", 400),
@@ -42,7 +42,7 @@ it("names the fault that preceded the degradation, not a harmless one before or 
   );
 });
 
-it("names no earlier fault if the last one begins the degradation", () => {
+it("names no earlier fault if the last one starts the degradation", () => {
   const faults = "{ at: 5s, pause: s1, for: 1s }, { at: 15s, reconfigure: s, to: { serviceTime: 60ms } }";
   const verdict = verdictOf(
     "s: { concurrency: 50, serviceTime: 10ms }",
@@ -54,7 +54,7 @@ it("names no earlier fault if the last one begins the degradation", () => {
   expect(verdict).not.toContain("already");
 });
 
-it("leads with duplicates if the system keeps up under a lasting change", () => {
+it("reports duplicates first if the system keeps up under a persistent change", () => {
   const run = createRun(
     open(`lightcone: 2
 title: T

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
-// The service holds 25 requests and completes 250 per second. A burst brings 400 in 100 ms.
+// The service admits 25 requests and completes 250 per second. A burst sends 400 in 100 ms.
 const TICKETS = "s: { concurrency: 5, serviceTime: 20ms, maxInFlight: 25 }";
 const retry = (factor: number): string =>
   `{ retry: { maxAttempts: 20, initialBackoff: 1s, multiplier: ${factor}, jitter: 100% } }`;
@@ -29,7 +29,8 @@ function recoverySeconds(verdict: string): number {
 }
 
 it.each([1, 10])("counts the waves of retries after a burst at %i s toward its recovery time", (seconds) => {
-  // Each wave places 25 requests, plus 20 to 25 in the 100 ms that it lasts, so 400 take 8 or 9 waves, of which the last can be harmless.
+  // Each wave gets 25 requests admitted, plus 20 to 25 during its 100 ms, so 400 requests take 8 or 9 waves. The last
+  // wave can be harmless.
   const time = recoverySeconds(verdictOf(TICKETS, group("p", curve(seconds, 5), retry(1)), "", 40));
   expect(time).toBeGreaterThanOrEqual(6);
   expect(time).toBeLessThan(8.5);
@@ -47,7 +48,7 @@ it.each([
   },
 );
 
-/** Returns the clients and faults of each spelling of a burst at 10 s, on top of 5 requests per second. */
+/** Returns the clients and faults for each way to write a burst at 10 s, on top of 5 requests per second. */
 function spellings(policy: string): [clients: string, faults: string][] {
   const second = (load: string): string => `${group("p", "rate: 5/s", policy)}, ${group("q", load, policy)}`;
   return [
@@ -71,7 +72,7 @@ it.each([
     1.4,
     1.7,
   ],
-])("measures the recovery from every spelling of a surge with %s", (_, services, policy, min, max) => {
+])("measures the recovery from a surge with %s, however the surge is written", (_, services, policy, min, max) => {
   for (const [clients, faults] of spellings(policy)) {
     const time = recoverySeconds(verdictOf(services, clients, faults, 30));
     expect(time, clients).toBeGreaterThanOrEqual(min);
@@ -79,7 +80,7 @@ it.each([
   }
 });
 
-it("finds the retry storm that a second client group triggers", () => {
+it("detects the retry storm that a second client group triggers", () => {
   const policy = "{ timeout: 500ms, retry: { maxAttempts: 4 } }";
   const clients = `${group("p", "rate: 60/s", policy)}, ${group("q", "rate: 400/s, from: 10s, until: 11s", policy)}`;
   expect(verdictOf("s: { serviceTime: 10ms }", clients, "", 30)).toMatch(/^No recovery within 19 s/);

@@ -8,7 +8,7 @@ it.each([
   [10_000e6, "10000 s"],
   [100.5e6, "100.5 s"],
   [10.25e6, "10.25 s"],
-])("does not round the origin of a recovery time at %d µs", (faultEndUs, text) => {
+])("does not round the start of a recovery time at %d µs", (faultEndUs, text) => {
   const { reason } = formatRecovery({ kind: "recovered", faultEndUs, recoveryTimeUs: 2e6, faults: 1 });
   expect(reason).toBe(`counted from ${text}`);
 });
@@ -21,7 +21,7 @@ it.each([
   ["at: 20100ms, pause: s1, for: 100ms", undefined],
   ["at: 20900ms, pause: s1, for: 150ms", undefined],
   ["at: 20300ms, slow-link: [p1, s1], add: 1ms", undefined],
-])("says that no request met a fault only if none was in flight: %s", (fault, span) => {
+])("reports that a fault affected no request only if none was in flight: %s", (fault, span) => {
   const run = createRun(
     open(`lightcone: 2
 title: T
@@ -50,7 +50,7 @@ run: { until: 30s }`),
   expect(run.result().whyUnknown).toEqual({ "recovery-time": "no recovery within 20 s" });
 });
 
-it("says that it counts successes by their start, while earlier requests still complete", () => {
+it("explains that successes are counted by start time while earlier requests still complete", () => {
   expect(
     verdictOf(
       "s: { serviceTime: 40s, concurrency: 1000 }",

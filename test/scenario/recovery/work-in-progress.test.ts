@@ -15,7 +15,7 @@ function verdict(holder: string, faults: string, slots = 100, seconds = 25): str
   );
 }
 
-// By Little's law, 50/s × 500 ms = 25 messages are in progress, in 200 slots.
+// By Little's law, 50/s × 500 ms = 25 messages are in progress. The total concurrency is 200.
 it.each([QUEUE, STREAM, CACHE])("keeps up with more messages in progress: %s", (holder) => {
   expect(verdict(holder, SLOWER)).toMatch(/^Keeping up/);
 });
@@ -28,7 +28,7 @@ it.each([QUEUE, CACHE])("keeps up over a link that stays slow: %s", (holder) => 
 it.each([
   ["10ms", /^Keeping up/],
   ["30ms", /^No recovery.*backlog of "q" grew/],
-])("judges an outbox whose consumer takes %s", (work, expected) => {
+])("evaluates an outbox whose consumer takes %s", (work, expected) => {
   const outbox = "program: single-node, nodes: 1, options: { cdc: s }";
   expect(verdict(outbox, `{ at: 5s, reconfigure: s, to: { serviceTime: ${work} } }`)).toMatch(expected);
 });
@@ -37,11 +37,11 @@ it.each([
   ["a restart", "{ at: 5s, crash: s1, for: 1s }", /^Recovered after (29|30)\b/],
   ["a partition", "{ at: 5s, cut: [q, s], for: 1s }", /^Recovered after (29|30)\b/],
   ["a lasting crash", "{ at: 5s, crash: s1 }", /^Caught up after 3[0-4]\b/],
-])("waits for the 30 s lease of the messages that are lost in %s", (_, fault, expected) => {
+])("waits for the 30 s visibility timeout of messages lost in %s", (_, fault, expected) => {
   expect(verdict(QUEUE, fault, 100, 80)).toMatch(expected);
 });
 
-it("waits for the lease of a single message", () => {
+it("waits for the visibility timeout of a single message", () => {
   const single = (seconds: number): string =>
     verdictOf(
       "q: { program: queue, consumer: s, prefetch: 1, visibilityTimeout: 10s }, s: { serviceTime: 5ms, replicas: 2 }",
@@ -50,7 +50,7 @@ it("waits for the lease of a single message", () => {
       seconds,
     );
   expect(single(12)).toMatch(/^Recovery inconclusive: a message in "q" has been pending for [67]/);
-  // It is delivered just after 5 s, and again 10 s later, which is 9 s after the restart.
+  // The message is delivered just after 5 s and again 10 s later, which is 9 s after the restart.
   expect(single(30)).toMatch(/^Recovered after 9\.\d s/);
 });
 
@@ -62,8 +62,8 @@ it.each([
   expect(verdict(holder, faults, slots)).toMatch(/^(No recovery|Recovery inconclusive)/);
 });
 
-// The slow consumer completes 0.5 of the 1 message per second of its partition.
-it("finds the lag of one partition while the total backlog hides it", () => {
+// The slow consumer's partition receives 1 message per second, and the consumer completes 0.5.
+it("detects the lag of one partition even if the total backlog masks it", () => {
   expect(
     verdictOf(
       "q: { program: stream, partitions: 20, consumerGroups: { g: { consumer: s } } }, s: { replicas: 20, serviceTime: 500ms }",
@@ -88,7 +88,7 @@ it("does not recover if the consumers stay down after the load has ended", () =>
 });
 
 it.each(["visibilityTimeout: 10s, prefetch: 1000", "visibilityTimeout: 20s, prefetch: 5"])(
-  "waits for the leases of a crashed consumer with either kind of acknowledgment: %s",
+  "waits for the visibility timeouts of a crashed consumer with either delivery guarantee: %s",
   (settings) => {
     const [before, after] = ["at-most-once", "at-least-once"].map((when) =>
       verdictOf(
@@ -98,7 +98,7 @@ it.each(["visibilityTimeout: 10s, prefetch: 1000", "visibilityTimeout: 20s, pref
         60,
       ),
     );
-    // The last delivery to w1 is sent within the first lease, or when the prefetch limit is reached.
+    // The last delivery to w1 is sent within the first visibility timeout, or when the prefetch limit is reached.
     expect(before).toMatch(/^Caught up after (19\.[5-9]|20\.[0-9]) s/);
     expect(before).toBe(after);
   },

@@ -16,18 +16,18 @@ it("counts overdue keys, not the writes that they supersede", () => {
   );
 });
 
-it("finds that the flush of a single key has stalled", () => {
+it("detects that the flush of a single key has stalled", () => {
   expect(verdict("100ms", 1, "{ at: 5s, cut: [q, s] }", 20)).toMatch(
     /^No recovery within 15 s: a flush of "q" is 14\.\d s overdue at 20 s$/,
   );
 });
 
-it.each([1, 100])("recovers with the round after a failed flush of %i keys", (keys) => {
-  // The round at 30 s fails, and the one at 60 s succeeds.
+it.each([1, 100])("recovers at the next flush after a failed flush of %i keys", (keys) => {
+  // The flush at 30 s fails, and the one at 60 s succeeds.
   expect(verdict("30s", keys, "{ at: 25s, crash: s, for: 10s }", 80)).toMatch(/^Recovered after 25\.\d s/);
 });
 
-it("is inconclusive until a flush has met a lasting fault", () => {
+it("is inconclusive until a flush has encountered a persistent fault", () => {
   expect(verdict("1h", 100, "{ at: 5s, reconfigure: s, to: { serviceTime: 100s } }", 20)).toMatch(
     /^Recovery inconclusive: the write-behind timer of q1 does not fire until 3600s/,
   );

@@ -1,6 +1,6 @@
 import { RandomStreams } from "../../../src/kernel/index.ts";
 
-/** What a policy sees of the world, and the requests of a trace: a thousand a second. */
+/** Creates the environment of an eviction policy: a random source, a clock and a request rate of 1,000 per second. */
 export function createAround(): {
   random: () => number;
   monotonicTime: () => number;

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { metricsOf, outcomesOf, script } from "../answers-of.ts";
 
 it.each(["invalidate", "write-through", "write-behind"])(
-  "answers health checks without its backend, writePolicy: %s",
+  "responds to health checks without its backend, writePolicy: %s",
   (writes) => {
     const metrics = metricsOf(
       ["requests of db", "cache-evictions", "availability"],
@@ -38,6 +38,6 @@ it("reports its own restart to a queue that it consumes", () => {
     "faults: [{ at: 3050ms, crash: c, for: 1s }]",
     "20s",
   );
-  // The consumer is half utilized, so the backlog of the outage is gone by then.
+  // The consumer is 50% utilized, so the backlog from the outage has drained by then.
   expect(longest).toBe(0);
 });

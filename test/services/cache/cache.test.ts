@@ -7,7 +7,7 @@ import { answersOf, metricsOf, runOf } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 import { tries } from "../../thorough.ts";
 
-/** Reads and writes at so many ms, each an array such as `[1000, "read: a"]`. */
+/** Returns a scripted client. Each step is a time in milliseconds and an operation, such as `[1000, "read: a"]`. */
 function people(...steps: readonly (readonly [atMs: number, what: string])[]): string {
   const script = steps.map(([at, what]) => `{ at: ${at}ms, client: c, ${what} }`).join(", ");
   return `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, script: [${script}] }`;
@@ -16,10 +16,10 @@ function people(...steps: readonly (readonly [atMs: number, what: string])[]): s
 const before = (settings: string): string =>
   `s: { program: cache, calls: t, ${settings} }\nt: { serviceTime: 1s, concurrency: 9 }`;
 
-describe("a cache before a service that takes a second", () => {
+describe("a cache in front of a service with a latency of 1 s", () => {
   const twice = people([1000, "read: a"], [3000, "read: a"], [9000, "read: a"]);
 
-  it("answers at once what it has", () => {
+  it("responds immediately on a hit", () => {
     expect(answersOf(before("capacity: 5"), twice)).toEqual([
       ["a", 2000],
       ["a", 3000],
@@ -27,13 +27,13 @@ describe("a cache before a service that takes a second", () => {
     ]);
   });
 
-  it("asks again when the time of an entry is over", () => {
+  it("fetches again after an entry expires", () => {
     expect(answersOf(before("ttl: 5s"), twice).at(-1)).toEqual(["a", 10_000]);
     expect(answersOf(before("ttl: 5s, staleWhileRevalidate: 3s"), twice).at(-1)).toEqual(["a", 9000]);
     expect(answersOf(before("ttl: 5s, staleWhileRevalidate: 1s"), twice).at(-1)).toEqual(["a", 10_000]);
   });
 
-  it("keeps what is asked for again in time, if a hit begins its time anew", () => {
+  it("resets the TTL on each hit with slidingTtl", () => {
     const often = people(...[1, 6, 10, 14, 20].map((s) => [1000 * s, "read: a"] as const));
     expect(answersOf(before("ttl: 5s"), often).map(([, at]) => at)).toEqual([
       2000, 6000, 11_000, 14_000, 21_000,
@@ -43,7 +43,7 @@ describe("a cache before a service that takes a second", () => {
     ]);
   });
 
-  it("fetches ahead what is asked for late in its time", () => {
+  it("refreshes an entry that is read late in its TTL with refreshAhead", () => {
     const often = people([1000, "read: a"], [6500, "read: a"], [8000, "read: a"], [12_000, "read: a"]);
     expect(answersOf(before("ttl: 5s, refreshAhead: 80%"), often).map(([, at]) => at)).toEqual([
       2000, 6500, 8000, 12_000,
@@ -51,12 +51,12 @@ describe("a cache before a service that takes a second", () => {
     expect(answersOf(before("ttl: 5s"), often).map(([, at]) => at)).toEqual([2000, 6500, 9000, 12_000]);
   });
 
-  it("remembers for a time of its own that there is nothing", () => {
+  it("caches a missing key for negativeTtl", () => {
     expect(answersOf(before("negativeTtl: 0s"), twice).at(-1)).toEqual(["a", 10_000]);
     expect(answersOf(before("ttl: 1s, negativeTtl: 20s"), twice).at(-1)).toEqual(["a", 9000]);
   });
 
-  it("lets requests for one key share a fetch, if it is to", () => {
+  it("coalesces concurrent fetches of a key with singleFlight", () => {
     const together = people([1000, "read: a"], [1200, "read: a"], [1900, "read: a"]);
     const fetched = (settings: string): number => {
       const { cluster } = runOf(before(`${settings}, policy: { timeout: 2s }`), together);
@@ -67,7 +67,7 @@ describe("a cache before a service that takes a second", () => {
     expect(fetched("singleFlight: false")).toBe(3);
   });
 
-  it("forgets everything when it is purged, or dies", () => {
+  it("loses all entries on a purge or a crash", () => {
     expect(answersOf(before(""), twice, "faults: [{ at: 5s, admin: s, command: purge }]").at(-1)).toEqual([
       "a",
       10_000,
@@ -78,7 +78,7 @@ describe("a cache before a service that takes a second", () => {
     ]);
   });
 
-  it("has room for so many keys", () => {
+  it("holds at most `capacity` keys", () => {
     const many = people(
       [1000, "read: a"],
       [3000, "read: b"],
@@ -91,7 +91,7 @@ describe("a cache before a service that takes a second", () => {
   });
 });
 
-describe("a cache before a store", () => {
+describe("a cache in front of a store", () => {
   const store = "t: { nodes: 1, program: single-node }";
   const steps = people([1000, "read: a"], [2000, "write: [a, 1]"], [3000, "read: a"], [4000, "read: a"]);
   const fetches = (writes: string): readonly number[] => {
@@ -100,13 +100,13 @@ describe("a cache before a store", () => {
     return [callerOf(state).readsSent, state.hits];
   };
 
-  it("deletes, updates or keeps the entry of a key that is written", () => {
+  it("invalidates, updates or keeps the entry of a written key according to writePolicy", () => {
     expect(fetches("writePolicy: invalidate")).toEqual([2, 1]);
     expect(fetches("writePolicy: write-through")).toEqual([1, 2]);
     expect(fetches("writePolicy: write-around")).toEqual([1, 2]);
   });
 
-  it("keeps the store's promises, with leases or by writing behind, whatever the network does", () => {
+  it("preserves linearizability under variable latency with leases or write-behind", () => {
     const seeds = fc.assert(
       fc.property(fc.nat(1_000_000), fc.constantFrom("invalidate", "write-through", "write-behind"), (seed, writes) => {
         const leases = writes === "write-behind" ? "flushInterval: 1ms" : "leases: true";
@@ -129,7 +129,7 @@ run: { until: 3s }
     expect(seeds).toBeUndefined();
   });
 
-  it("loses what it has not written, if it writes behind and dies", () => {
+  it("loses unflushed writes in a crash with write-behind", () => {
     const lostWith = (writes: string): string[] => {
       const run = createRun(
         open(`lightcone: 2
@@ -152,7 +152,7 @@ checks: [at-least-once, at-most-once]
   });
 });
 
-it("settings without effect are refused, with what they need", () => {
+it("rejects settings that have no effect and names what they require", () => {
   expect(problemsOf("s: { program: cache, calls: t, ttlJitter: 10% }\nt: {}")).toContain(
     "4:45 ttlJitter has no effect without `ttl`: no value ever expires",
   );

@@ -1,5 +1,5 @@
 interface PlainCache {
-  /** Whether the key was stored, and the key that had to go. */
+  /** Returns whether the key was a hit, and the evicted key, if any. */
   request(key: number): [boolean, number | undefined];
   forget(key: number): boolean;
 }
@@ -9,7 +9,7 @@ interface Entry {
   isUsed: boolean;
 }
 
-/** Policies in the plainest way: lists of keys, the oldest first. */
+/** Naive reference models of the eviction policies. Each stores its keys in a list, oldest first. */
 export const plainPolicies: Readonly<Record<string, (entries: number) => PlainCache>> = {
   lru: (entries) => createPlain(entries, (keys, at) => keys.push(...keys.splice(at, 1))),
   fifo: (entries) => createPlain(entries, () => {}),
@@ -70,7 +70,10 @@ function createPlainLfu(entries: number, keepsPast: boolean): PlainCache {
   };
 }
 
-/** The hand is a place in the list. When its key leaves it is at the next newer one; after the newest, at the oldest. */
+/**
+ * Creates a naive SIEVE cache. The hand is an index into the list. When its key is removed, the hand moves to the next
+ * newer key, wrapping from the newest to the oldest.
+ */
 function createPlainSieve(entries: number): PlainCache {
   let hand = 0;
   const victim = (keys: Entry[]): number => {

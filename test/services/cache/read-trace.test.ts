@@ -5,7 +5,7 @@ import { tries } from "../../thorough.ts";
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-it("numbers keys in the order in which they come up, whatever they are and however many", () => {
+it("numbers arbitrary keys in order of first appearance", () => {
   const key = fc.oneof(
     fc.integer({ min: 0, max: 3_000 }).map(String),
     fc.string({ minLength: 1 }).filter((text) => /^[^\s\p{Cc}]+$/u.test(text) && text !== "*"),
@@ -25,7 +25,7 @@ it("numbers keys in the order in which they come up, whatever they are and howev
   );
 });
 
-it("reads any column of a table, and passes over lines without it", () => {
+it("reads any column of a table and skips lines that lack it", () => {
   const text = "time;key;size\n1;a;10\n2;b;10\n\n3\n4; a ;20\n";
   const second = parseKeyTrace(encode(text), "table", 2);
   expect(second.ok && Array.from(second.value.keys)).toEqual([0, 1, 2, 1]);
@@ -33,7 +33,7 @@ it("reads any column of a table, and passes over lines without it", () => {
   expect(third.ok && Array.from(third.value.keys)).toEqual([0, 1, 1, 2]);
 });
 
-/** The number of each request's key, and of the lines that were passed over; or the problem and its line. */
+/** Returns the key number of each request and the number of skipped lines, or the error and its line. */
 function read(text: string, column?: number | string): unknown {
   const trace = parseKeyTrace(encode(text), "trace", column);
   return trace.ok
@@ -41,11 +41,11 @@ function read(text: string, column?: number | string): unknown {
     : trace.error.map(({ line, problem }) => `${line} ${problem}`).join();
 }
 
-it("only lines with nothing but a star are no keys", () => {
+it("ignores a line with an asterisk only if it contains nothing else", () => {
   expect(read("/img/*.png\n*\n/img/*.gif\n * \n* a\n")).toEqual(["012", 0]);
 });
 
-it("a field in quotes holds separators, quotes and ends of lines", () => {
+it("allows separators, quotes and newlines in a quoted field", () => {
   const text =
     '1,"a,b",x\n2, "a,c" ,x\r\n3,"a,b"\n4,d,"x\ny"\n5,"d"\n6,"say ""a"", b"\n7,"a\nb"\n8\n9,,x\n*\n';
   expect(read(text, 2)).toEqual(["0102234", 2]);
@@ -53,7 +53,7 @@ it("a field in quotes holds separators, quotes and ends of lines", () => {
   expect(read('1\t"a" b\n2\t"a"\n', 2)).toEqual(["01", 0]);
 });
 
-it("what was written between quotes is read again", () => {
+it("round-trips quoted fields", () => {
   const field = fc.string({
     unit: fc.constantFrom("a", "b", ",", '"', "\n", " "),
     minLength: 1,
@@ -76,12 +76,12 @@ it("what was written between quotes is read again", () => {
   );
 });
 
-it("a quote that does not fit is told with its line", () => {
+it("reports a malformed quote with its line number", () => {
   expect(read('1,a\n2,"b\n3,c\n', 2)).toMatch(/^2 .*has no closing quote/);
   expect(read('1,a\n2,"b" c\n3,c\n', 2)).toMatch(/^2 .*must end at its closing quote/);
 });
 
-it("a column may be given by its name: then the first line is no request", () => {
+it("selects a column by name and treats the first line as a header", () => {
   const text = '\ntime,"the key",size\n1,a,10\n2,b,10\n3,a,9\n';
   expect(read(text, "the key")).toEqual(["010", 0]);
   expect(read(text, "size")).toEqual(["001", 0]);
@@ -89,7 +89,7 @@ it("a column may be given by its name: then the first line is no request", () =>
   expect(read("key\na\na\n", "key")).toEqual(["00", 0]);
 });
 
-it("a file with zero bytes is no text, however much it looks like a table", () => {
+it("rejects a file with NUL bytes as binary even if it looks like a table", () => {
   const bytes = encode("a,b\0\n".repeat(40));
   const trace = parseKeyTrace(bytes, "program.bin");
   expect(trace.ok ? [] : trace.error.map(({ problem }) => problem)).toEqual([

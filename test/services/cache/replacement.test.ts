@@ -13,12 +13,15 @@ import { createAround } from "./around.ts";
 import { plainPolicies } from "./plain-policies.ts";
 import { tries } from "../../thorough.ts";
 
-/** A request, or with `forget` an invalidation, of a key. */
+/** A sequence of key accesses. A step with `forget` invalidates the key instead. */
 const steps = fc.array(fc.record({ key: fc.nat(12), forget: fc.boolean() }), { maxLength: 200, size: "max" });
 const rooms = fc.integer({ min: 1, max: 9 });
 type Steps = readonly { key: number; forget: boolean }[];
 
-/** All that can be seen of a cache: hits, or whether there was something to forget, and keys that had to go. */
+/**
+ * Returns the observable behavior of a cache: the hit and evicted key of each access, and whether each invalidation
+ * found its key.
+ */
 function answers(cache: ReturnType<typeof createReplacement<number>>, list: Steps): unknown[] {
   const around = createAround();
   return list.map(({ key, forget }) =>
@@ -26,7 +29,7 @@ function answers(cache: ReturnType<typeof createReplacement<number>>, list: Step
   );
 }
 
-test.each(Object.entries(plainPolicies))("%s answers as its plainest form does", (name, create) => {
+test.each(Object.entries(plainPolicies))("%s matches its naive model", (name, create) => {
   fc.assert(
     fc.property(steps, rooms, (list, entries) => {
       const plain = create(entries);
@@ -37,7 +40,7 @@ test.each(Object.entries(plainPolicies))("%s answers as its plainest form does",
 });
 
 describe.each(POLICY_NAMES)("%s", (policy) => {
-  it("keeps everything that it has room for", () => {
+  it("evicts nothing if all keys fit", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(9), { maxLength: 100, size: "max" }), (keys) => {
         const hits = countHits(createReplacement<number>(policy, 10), keys, createAround());
@@ -47,7 +50,7 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
     );
   });
 
-  it("names each key that leaves, and holds no more than it has room for", () => {
+  it("reports each evicted key and never exceeds its capacity", () => {
     fc.assert(
       fc.property(steps, rooms, (list, entries) => {
         const cache = createReplacement<number>(policy, entries);
@@ -65,7 +68,7 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
     );
   });
 
-  it("goes on from a copy as if nothing had happened, with keys that are text", () => {
+  it("behaves identically after being cloned, with string keys", () => {
     fc.assert(
       fc.property(steps, steps, rooms, (before, after, entries) => {
         const asText = (list: Steps): Steps => list.map((one) => ({ ...one, key: `k${one.key}` as never }));
@@ -80,7 +83,7 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
   });
 });
 
-test("a scan through more keys than fit leaves SIEVE and S3-FIFO their popular ones, and LRU none", () => {
+test("keeps popular keys through a large scan with SIEVE and S3-FIFO, but not with LRU", () => {
   const popular = Array.from({ length: 400 }, (_, index) => index % 50);
   const scan = Array.from({ length: 2_000 }, (_, index) => 1_000 + index);
   const hitsAfter = (name: PolicyName): number => {

@@ -1,4 +1,4 @@
-// Whole trace files, from bytes to hit counts: third-party traces, and a generated one in the same format.
+// End-to-end tests from trace bytes to hit counts, using third-party traces and a generated trace in the same format.
 import { expect, it } from "vitest";
 import { countHits, createReplacement, parseKeyTrace, type PolicyName } from "../../../src/services/index.ts";
 import { createDraw } from "../../checkers/random-history.ts";
@@ -14,13 +14,13 @@ for (const [name, capacity, hits] of [
   ["sprite", 500, [104_922, 98_632, 104_980, 97_273, 105_779]],
   ["cpp", 50, [838, 969, 922, 4_008, 4_163]],
 ] as const) {
-  it(`gets the known hit counts on the LIRS trace "${name}"`, needsCorpora, () => {
+  it(`matches the known hit counts on the LIRS trace "${name}"`, needsCorpora, () => {
     const bytes = readCorpusFile(`traces/${name}.txt`);
     expect(POLICIES.map((policy) => replay(bytes, policy, capacity))).toEqual(hits);
   });
 }
 
-it.each([50, 500])("gets the hit counts of naive models on a generated trace, capacity %i", (capacity) => {
+it.each([50, 500])("matches the hit counts of naive models on a generated trace, capacity %i", (capacity) => {
   const keys = generateKeys(capacity);
   // In the LIRS format, a line with an asterisk is not a request.
   const lines = keys.flatMap((key, index) => (index % 1_000 === 999 ? [key, "*"] : [key]));
@@ -51,7 +51,10 @@ function generateKeys(capacity: number): number[] {
   });
 }
 
-/** S3-FIFO (Yang et al., SOSP 2023) on arrays, oldest first: 10% small queue, 90% main queue, and a ghost queue as long as the main one. */
+/**
+ * Counts the hits of a naive S3-FIFO (Yang et al., SOSP 2023) on arrays, oldest first: a 10% small queue, a 90% main
+ * queue, and a ghost queue as long as the main one.
+ */
 function countNaiveS3FifoHits(keys: readonly number[], capacity: number): number {
   const mainSize = capacity - Math.floor(capacity / 10);
   const [small, main, ghost]: [number[], number[], number[]] = [[], [], []];

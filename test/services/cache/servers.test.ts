@@ -5,7 +5,7 @@ import { createAround } from "./around.ts";
 const SECOND = 1_000_000;
 const MINUTE = 60 * SECOND;
 
-/** A cache with the keys 0 to 99, stored at time 0, and no room for more. */
+/** Creates a full cache with the keys 0 to 99, stored at time 0. */
 function fullCache(policy: PolicyName) {
   const cache = createReplacement<number>(policy, 100);
   const around = createAround();
@@ -16,7 +16,7 @@ function fullCache(policy: PolicyName) {
     request,
     store,
     at: (timeUs: number) => (around.nowUs = timeUs),
-    /** How many of these keys are stored. It empties the cache of them. */
+    /** Counts the keys in a range that are cached, and removes them. */
     holds: (from: number, count: number) =>
       keysFrom(from, count).filter((key) => invalidateKey(cache, key)).length,
   };
@@ -27,7 +27,7 @@ function keysFrom(from: number, count: number): number[] {
 }
 
 describe("redis", () => {
-  it("evicts keys that were not asked for lately, and does not tell keys of one second apart", () => {
+  it("evicts keys that were not used recently, with a clock resolution of one second", () => {
     const later = fullCache("redis");
     later.at(2 * SECOND);
     later.store(0, 50);
@@ -43,7 +43,7 @@ describe("redis", () => {
 });
 
 describe("redis-lfu", () => {
-  it("keeps what is asked for often, until it was left alone for minutes", () => {
+  it("keeps frequently used keys until they have been idle for minutes", () => {
     const popularAfter = (idleUs: number): number => {
       const cache = fullCache("redis-lfu");
       for (let round = 0; round < 20; round++) cache.store(0, 50);
@@ -58,7 +58,7 @@ describe("redis-lfu", () => {
 });
 
 describe("memcached", () => {
-  it("keeps through a scan what was asked for twice after it was stored, and not what was asked for once", () => {
+  it("keeps a key through a scan if it was read twice after being stored, but not if it was read once", () => {
     const cache = fullCache("memcached");
     cache.store(0, 20);
     cache.store(10, 10);
@@ -66,7 +66,7 @@ describe("memcached", () => {
     expect([cache.holds(0, 10), cache.holds(10, 10)]).toEqual([0, 10]);
   });
 
-  it("with no_modern moves a key at most once a minute", () => {
+  it("bumps a key at most once per minute with no_modern", () => {
     const first = (timeUs: number): boolean => {
       const cache = fullCache("memcached-no-modern");
       cache.at(timeUs);

@@ -5,7 +5,9 @@ import { answersOf, metricsOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts"
 const people =
   "people: { calls: front, count: 30, thinkTime: 0, timeout: 50s, deadline: 50s, mix: { read: 100 } }";
 
-/** Shares of requests that three nodes got, of which the third works ten times as long. */
+/**
+ * Returns the percentage of requests that each of three replicas received. The third has ten times the service time.
+ */
 function shares(settings: string, clients = people, until = "60s"): number[] {
   const services = `front: { program: load-balancer, calls: s${settings} }
 s: { replicas: 3, concurrency: 100, serviceTime: 100ms, nodeOptions: { s3: { serviceTime: 1s } } }`;
@@ -20,14 +22,15 @@ function sharesOf(run: ReturnType<typeof runOf>): number[] {
   return arrived.map((one) => Math.round((one / sum) * 1000) / 10);
 }
 
-describe("the node that gets a request", () => {
-  // HAProxy 2.6.12 with the same clients and servers sent 5.4% to the slow one by least connections, a third in turn.
-  it("has the fewest connections: one that is ten times slower gets a twentieth", () => {
+describe("server selection", () => {
+  // With the same clients and servers, HAProxy 2.6.12 sent the slow server 5.4% with least connections and one third
+  // with round robin.
+  it("sends about 5% to a server that is ten times slower with least-connections", () => {
     expect(shares(", algorithm: least-connections")[2]).toBeCloseTo(4.8, 0);
     expect(shares(", algorithm: round-robin")).toEqual([33.3, 33.3, 33.3]);
   });
 
-  it("picks the less busy of two random servers; HAProxy samples with replacement, and sent 13% to the slow one", () => {
+  it("picks the less busy of two random servers, sending 13% to the slow one with replacement, as HAProxy does", () => {
     const [one, , slow] = shares(", algorithm: power-of-two-choices");
     expect(slow).toBeCloseTo(5, 0);
     expect(one).toBeGreaterThan(40);
@@ -38,12 +41,12 @@ describe("the node that gets a request", () => {
     );
   });
 
-  it("has its weight's share, never several times in a row without need", () => {
+  it("distributes requests in proportion to the weights", () => {
     const [one, other, third] = shares(", weights: { s1: 2, s3: 0 }");
     expect([one, other, third]).toEqual([66.7, 33.3, 0]);
   });
 
-  it("follows from the key", () => {
+  it("sends all requests for a key to one server with hashing", () => {
     const keyed = people.replace("mix:", "keys: 1, mix:");
     for (const rule of ["hash", "consistent-hash"])
       expect(shares(`, algorithm: ${rule}`, keyed, "5s").filter((share) => share > 0)).toEqual([100]);
@@ -102,7 +105,7 @@ describe("requests per node", () => {
   });
 
   it("do not depend on which neighbor is busy with power-of-two-choices", () => {
-    // s1 never responds. Each other node takes a third of the requests that s1 loses: 280, with a standard deviation of 14.
+    // s1 never responds. Each other node receives a third of the requests: 280, with a standard deviation of 14.
     const rest = Array.from({ length: 5 }, (_, seed) =>
       metricsOf(
         ["requests of s2", "requests of s3", "requests of s4"],
@@ -129,7 +132,7 @@ describe("a retry that waits for a connection", () => {
   }
 
   it("does not block requests that can use the node that it avoids", () => {
-    // b fails at s2 and waits for s1. d arrives while s2 serves c, and follows it there.
+    // b fails at s2 and waits for s1. d arrives while s2 is serving c, and is served by s2 next.
     const nodes = "s1: { serviceTime: 10s }, s2: { serviceTime: 1s }";
     const crash = "{ at: 1500ms, crash: s2, for: 100ms }";
     expect(answers("retries: { most: 1, to: another }", nodes, [1000, 1100, 2000, 2100], crash)).toEqual([
@@ -167,9 +170,9 @@ function healthNotes(settings: string): (readonly [number, string])[] {
     .flatMap(({ kind, timeUs, text }) => (kind === "health" ? [[timeUs / 1e6, text] as const] : []));
 }
 
-describe("a node that does not answer", () => {
-  it("is taken out after three failed checks, and comes back after two", () => {
-    // Checks at 10, 12 and 14 s fail two seconds later each; those at 30 and 32 s pass.
+describe("an unresponsive node", () => {
+  it("is marked unhealthy after three failed health checks and healthy after two passed ones", () => {
+    // The health checks at 10, 12 and 14 s each time out 1 s later. Those at 30 and 32 s pass.
     expect(
       healthNotes(", healthCheck: { interval: 2s, timeout: 1s, unhealthyThreshold: 3, healthyThreshold: 2 }"),
     ).toEqual([
@@ -178,7 +181,7 @@ describe("a node that does not answer", () => {
     ]);
   });
 
-  it("is ejected when clients' requests fail, and tried again after a while", () => {
+  it("is ejected when client requests fail and returns after ejectionDuration", () => {
     const [[first, text] = [], [again] = []] = healthNotes(
       ", timeout: 1s, retries: 2, passiveHealthCheck: { ejectionDuration: 10s }",
     );
@@ -187,7 +190,7 @@ describe("a node that does not answer", () => {
     expect(again! - first!).toBeCloseTo(10, 5);
   });
 
-  it("costs nobody an answer where requests go to another node", () => {
+  it("causes no failures if requests are retried on another node", () => {
     const services =
       "front: { program: load-balancer, calls: s, timeout: 1s, retries: 2, passiveHealthCheck: {} }\ns: { replicas: 3, concurrency: 9, serviceTime: 10ms }";
     const { operations } = runOf(services, steady, down).result();
@@ -195,7 +198,7 @@ describe("a node that does not answer", () => {
   });
 });
 
-it("tells the node when a caller no longer waits, so that its slot is free for the next", () => {
+it("propagates a cancellation to the server, which frees its capacity", () => {
   const served = (cancels: boolean): number => {
     const services = `front: { program: load-balancer, calls: s }
 s: { concurrency: 1, serviceTime: 100ms, cancellable: true }`;
@@ -207,8 +210,8 @@ s: { concurrency: 1, serviceTime: 100ms, cancellable: true }`;
   expect(served(true)).toBeGreaterThan(200);
 });
 
-it("does not call certain what a node that was asked before may have done", () => {
-  // The first node takes the write and never answers; the second one has no room.
+it("reports a write as indeterminate if an earlier attempt may have been applied", () => {
+  // The first node accepts the write but does not respond in time. The second is full and rejects the retry.
   const run = runOf(
     "front: { program: load-balancer, calls: s, timeout: 1s, retries: 1 }\ns: { replicas: 2, serviceTime: 5s, maxInFlight: 1 }",
     `writer: { calls: front, count: [w], policy: {}, script: [{ at: 2s, client: w, write: [x, 1] }] }

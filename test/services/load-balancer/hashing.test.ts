@@ -18,7 +18,7 @@ function ringOf(nodes: number, name: string): Servers {
   );
 }
 
-describe("a ring of nodes with 160 points each", () => {
+describe("a hash ring with 160 points per node", () => {
   it("has arcs whose coefficient of variation is √((n − 1) / (160 n + 1))", () => {
     for (const nodes of [5, 20]) {
       const expected = Math.sqrt((nodes - 1) / (160 * nodes + 1));
@@ -54,7 +54,7 @@ describe("a ring of nodes with 160 points each", () => {
 });
 
 describe("shuffle sharding", () => {
-  it("gives two tenants both of two nodes among eight in 3.57% of cases, and none in 53.57%", () => {
+  it("gives two tenants the same 2 of 8 nodes in 3.57% of cases and disjoint nodes in 53.57%", () => {
     const shards = Array.from(
       { length: 1_000 },
       (_, tenant) =>
@@ -82,7 +82,7 @@ describe("shuffle sharding", () => {
       ]);
   });
 
-  it("keeps a flood away from the nodes of other tenants", () => {
+  it("confines a flood to the shard of its tenant", () => {
     const run = runOf(
       "b: { program: load-balancer, calls: s, shuffleShardSize: 2 }\ns: { replicas: 8, serviceTime: 10ms, maxInFlight: 5 }",
       "flood: { calls: b, rate: 1000/s, retry: false }",
@@ -96,7 +96,7 @@ describe("shuffle sharding", () => {
   it.each([
     ["shuffleShardSize: 9", 'must not exceed the number of nodes in "t"'],
     ["shuffleShardSize: 1, connections: 5", "cannot share one connection queue"],
-  ])("refuses %s", (own, problem) => {
+  ])("rejects %s", (own, problem) => {
     expect(problemsOf(`s: { program: load-balancer, calls: t, ${own} }\nt: { replicas: 2 }`)[0]).toContain(
       problem,
     );

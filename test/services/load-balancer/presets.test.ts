@@ -9,21 +9,22 @@ import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 
 /*
- * Expected times and shares are those of HAProxy 2.6.12 and nginx 1.22.1 on one machine, whose servers were killed, or answered slowly.
+ * The expected times and percentages were measured with HAProxy 2.6.12 and nginx 1.22.1 on one machine, with servers
+ * that were killed or responded slowly.
  */
 
 const complete = (preset: string): unknown =>
   resolveBalancerOptions(balancerOptions.parse({ calls: "s", preset }));
 
-describe("presets of balancers", () => {
+describe("load balancer presets", () => {
   it.each(Object.entries(BALANCER_PRESETS))(
-    "%s is complete, by its name and each version",
+    "%s resolves to the same options by name and by each version",
     (name, { versions }) => {
       for (const version of versions) expect(complete(`${name}@${version}`)).toEqual(complete(name));
     },
   );
 
-  it("stand in docs/services.md with their versions", () => {
+  it("are listed in docs/services.md with their versions", () => {
     const rows = readFileSync("docs/services.md", "utf8").matchAll(
       /^\| `([a-z]+)` +\| .* \| (\d[\d., ]+)\|$/gm,
     );
@@ -32,7 +33,10 @@ describe("presets of balancers", () => {
   });
 });
 
-/** Requests at these times to servers of which some are dead, and when each was answered, ms later. */
+/**
+ * Sends requests at the given times while some servers are down. Returns each latency in milliseconds, with the error
+ * if the request failed.
+ */
 function waits(front: string, servers: string, atMs: readonly number[], faults: string): (number | string)[] {
   const script = atMs.map((at) => `{ at: ${at}ms, client: c, read: k${at} }`).join(", ");
   const answers = answersOf(
@@ -49,18 +53,18 @@ function waits(front: string, servers: string, atMs: readonly number[], faults: 
 describe("haproxy", () => {
   const dead = "{ at: 1s, crash: s1 }";
 
-  it("asks a dead server four times in 3 s; with redispatch it asks another one at once", () => {
+  it("tries a dead server four times in 3 s, or another server immediately with redispatch", () => {
     const at = [5_000, 5_010];
     expect(waits("preset: haproxy", "replicas: 2", at, dead)).toEqual([0, "rejected after 3000"]);
     expect(waits("preset: haproxy, retries: { to: algorithm }", "replicas: 2", at, dead)).toEqual([0, 0]);
   });
 
-  it("with redispatch and a hash asks the same server for 2 s", () => {
+  it("retries the same server for 2 s with redispatch and hashing", () => {
     const front = "preset: haproxy, algorithm: hash, retries: { to: same-then-algorithm }";
     expect(waits(front, "replicas: 1", [5_000], dead)).toEqual(["rejected after 2000"]);
   });
 
-  it("takes a server out after 4 to 6 s and has it back after 2 to 4", () => {
+  it("marks a server down after 4 to 6 s and up again after 2 to 4 s", () => {
     for (const at of [10.1, 11, 11.9]) {
       const run = runOf(
         "front: { program: load-balancer, calls: s, preset: haproxy, healthCheck: {} }\ns: { replicas: 2, serviceTime: 0 }",
@@ -76,7 +80,7 @@ describe("haproxy", () => {
     }
   });
 
-  it("gives a server that comes back 2.4% in the 1st second, 16% in the 5th, and a third after ten", () => {
+  it("sends a recovered server 2.4% in the first second, 16% in the fifth, and a third after 10 s", () => {
     const run = runOf(
       "front: { program: load-balancer, calls: s, preset: haproxy, healthCheck: {}, slowStart: 10s }\ns: { replicas: 3, concurrency: 100, serviceTime: 0 }",
       "people: { calls: front, count: 10, rate: 400/s, retry: false }",
@@ -88,7 +92,7 @@ describe("haproxy", () => {
     expect(Math.max(...differences.map(Math.abs))).toBeLessThan(4);
   });
 
-  it("queues what is over maxconn, first come, first served, and refuses it after 5 s", () => {
+  it("queues requests beyond maxconn in FIFO order and rejects them after 5 s", () => {
     const script = Array.from("abcd", (key, index) => `{ at: ${1000 + index}ms, client: c, read: ${key} }`);
     const answers = answersOf(
       "front: { program: load-balancer, calls: s, preset: haproxy, connections: 1 }\ns: { concurrency: 9, serviceTime: 2s }",
@@ -139,7 +143,8 @@ describe("dead servers without health checks", () => {
     expectServed(run, measured);
   });
 
-  // The dead servers dropped connection attempts, and `timeout connect` set the time to fail. In the model, that time is one round trip.
+  // In the measurement, the dead servers dropped connection attempts, and `timeout connect` set the time to fail. In
+  // the model, that time is one round trip.
   it.each([
     [5, 89.7],
     [20, 88.2],
@@ -169,7 +174,7 @@ run: { until: 45s }`),
   }
 });
 
-describe("a server whose every answer is an error", () => {
+describe("a server that fails every request", () => {
   const share = (front: string): number => {
     const run = runOf(
       `front: { program: load-balancer, calls: s, serviceTime: exponential(10ms), preset: haproxy, algorithm: least-connections${front} }
@@ -182,14 +187,14 @@ s: { replicas: 3, concurrency: 100, serviceTime: 100ms, nodeOptions: { s3: { rat
     return fail / (ok + fail);
   };
 
-  it("is loved by least connections, unless its errors are tried at another one", () => {
+  it("attracts most traffic with least-connections, so most requests fail unless they are retried elsewhere", () => {
     expect(share("")).toBeGreaterThan(0.85);
     expect(share(", retries: { to: another, on: [throttled] }")).toBeLessThan(0.05);
   });
 });
 
 describe("nginx", () => {
-  it("answers all requests while one of two servers is dead, and tries it each 11 s", () => {
+  it("serves all requests while one of two servers is dead, and tries that server every 11 s", () => {
     const run = runOf(
       "front: { program: load-balancer, calls: s, preset: nginx }\ns: { replicas: 2, concurrency: 100, serviceTime: 0 }",
       "people: { calls: front, rate: 20/s, retry: false }",
@@ -203,17 +208,17 @@ describe("nginx", () => {
     for (const gap of gaps) expect(Math.abs(gap - 11)).toBeLessThan(0.3);
   });
 
-  it("asks nobody for 10 s after all servers were dead, but a single one at once", () => {
+  it("rejects all requests for 10 s after all servers failed, unless there is only one server", () => {
     const blip = "{ at: 5s, crash: s, for: 800ms }";
     const each100ms = Array.from({ length: 150 }, (_, index) => 5_050 + index * 100);
     const failed = (servers: string): number =>
       waits("preset: nginx", servers, each100ms, blip).filter((wait) => wait !== 0).length;
-    // 0.8 s of death, and 10.2 s of health.
+    // The servers are down for 0.8 s, and stay ejected for another 10.2 s although they are healthy.
     expect(failed("replicas: 2")).toBe(110);
     expect(failed("replicas: 1")).toBe(8);
   });
 
-  it("sends a write of a value again that may have arrived, and nothing else but reads", () => {
+  it("retries reads and writes that may have arrived, but not a compare-and-set", () => {
     const outcome = (operation: string): string => {
       const run = runOf(
         "front: { program: load-balancer, calls: s, preset: nginx }\ns: { replicas: 2, serviceTime: 1s }",
@@ -238,13 +243,13 @@ it.each([
   ["weights: { t1: 0, t2: 0 }", "at least one node must have a weight greater than 0"],
   ["weights: { t1: 1, t3: 2 }", 'unknown node "t3" (t1?)'],
   ["retries: { to: nowhere }", "nowhere"],
-])("refuses %s", (options, problem) => {
+])("rejects %s", (options, problem) => {
   expect(problemsOf(`s: { program: load-balancer, calls: t, ${options} }\nt: { replicas: 2 }`)[0]).toContain(
     problem,
   );
 });
 
-it("drains a node: requests under way go on, and no others come until it is ready", () => {
+it("lets a draining node finish its in-flight requests and sends it no more until it is ready", () => {
   const asks =
     "faults: [{ at: 10s, admin: front1, command: drain, target: s1 }, { at: 20s, admin: front1, command: ready, target: s1 }]";
   const run = runOf(

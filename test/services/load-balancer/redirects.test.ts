@@ -21,7 +21,7 @@ it.each(["single-node", "raft", "primary-backup", "redis"])(
   },
 );
 
-it("warns that the spares of a store are not shards", () => {
+it("warns that the standbys of a store are not shards", () => {
   expect(warningsOf(behindBalancer("single-node"))).toEqual([
     expect.stringContaining('The nodes of "db" are not shards'),
   ]);

@@ -10,7 +10,7 @@ const programs = { ...protocols, ...services };
 const BACKEND = "b: { program: single-node, nodes: 1 }";
 const QUEUE = "{ program: queue, consumer: w }";
 
-/** Returns the system `w`, and the backend that it needs. */
+/** Returns the system `w` and the backend that it needs. */
 function systemOf(program: string): string {
   if (program === "stream") return "w: { program: stream }";
   if (program === "queue") return `w: { program: queue, consumer: b }, ${BACKEND}`;
@@ -18,7 +18,7 @@ function systemOf(program: string): string {
   return `w: { program: ${program}, nodes: ${program === "single-node" ? 1 : 4} }`;
 }
 
-/** The producer sends one message every 100 ms. The first fault is at 3.05 s. */
+/** Returns a scenario in which the producer sends one message every 100 ms. Callers put the first fault at 3.05 s. */
 function scenarioOf(system: string, faults: string, broker = QUEUE): string {
   return `lightcone: 2
 title: Consumer faults
@@ -30,7 +30,10 @@ metrics: [messages-processed of q to 3s, messages-processed of q from 3s to 7s, 
 run: { until: 40s }`;
 }
 
-/** Expects the queue to catch up by 7 s, except for the messages that were in flight, which follow after their lease. */
+/**
+ * Asserts that the queue catches up by 7 s, except for the messages that were in flight, which follow after their
+ * visibility timeout.
+ */
 function expectRecovery(system: string, faults: string, inFlight = 1): void {
   const [before, after, beforeLease, total] = Object.values(
     resultOf(open(scenarioOf(system, faults))).metrics,
@@ -40,7 +43,7 @@ function expectRecovery(system: string, faults: string, inFlight = 1): void {
   expect(total).toBe(99);
 }
 
-/** Returns the numbers of dead letters and of processed messages when each message has only one delivery. */
+/** Returns the numbers of dead letters and processed messages with `maxDeliveries: 1`. */
 function outage(system: string, faults: string, network = ""): number[] {
   const source = scenarioOf(
     system,
@@ -63,14 +66,14 @@ it("covers every program that can be a consumer", () => {
     "sentinel",
     "two-phase-commit",
   ]);
-  // The restart of a stream's consumer is tested in outages.test.ts.
+  // Restarts of a stream's consumer are tested in outages.test.ts.
   expect(consumersOf("{ program: stream, consumerGroups: { g: { consumer: w } } }")).toEqual(["service"]);
 });
 
-describe.each(consumers)("a queue that calls %s", (program) => {
+describe.each(consumers)("a queue consumed by %s", (program) => {
   const system = systemOf(program);
   const isReplicated = system.includes("nodes: 4");
-  // Each node of a store without roles is a consumer.
+  // In a leaderless store, each node is a consumer.
   const inFlight = isReplicated && programs[program]!.program.roleOf === undefined ? 4 : 1;
 
   const targets = isReplicated ? ["w", "w1", "w2", "w3", "w4"] : ["w"];
@@ -96,7 +99,7 @@ describe.each(consumers)("a queue that calls %s", (program) => {
 });
 
 describe.each(consumers.filter((program) => systemOf(program).includes("nodes: 4")))(
-  "a queue that calls %s",
+  "a queue consumed by replicated %s",
   (program) => {
     it.each(["w1", "w2", "w3", "w4"])("resumes when %s restarts before its peers", (first) => {
       const faults = ["w1", "w2", "w3", "w4"].map(
@@ -145,9 +148,9 @@ it("sends to the head of a chain", () => {
   expect(Object.values(resultOf(open(source)).metrics).slice(0, 2)).toEqual([29, 1]);
 });
 
-describe("a queue moves on to a live node", () => {
+describe("a queue fails over to a live node", () => {
   const FAULTS = ["crash", "isolate", "pause"];
-  // These have no replicas, or no failover of their own.
+  // These programs have no replicas or no built-in failover.
   const NO_FAILOVER = ["redis", "single-node", "spanner", "transactional"];
   const stores = consumers.filter((program) => program in protocols && !NO_FAILOVER.includes(program));
 
@@ -184,7 +187,7 @@ it.each([
   ["redis", "crash: w1"],
   ["raft", "pause: w, for: 10s"],
   ["single-node", "pause: w, for: 10s"],
-])("keeps to its prefetch limit while %s is unavailable after %s", (program, fault) => {
+])("respects its prefetch limit while %s is unavailable after %s", (program, fault) => {
   const source = scenarioOf(
     systemOf(program),
     `{ at: 3050ms, ${fault} }`,
@@ -197,8 +200,8 @@ it.each([
   expect(Object.values(metrics)).toEqual([68]);
 });
 
-it.each(["crash", "isolate"])("gives up only one message of a chain after a %s of its master", (fault) => {
-  // The head still responds to heartbeats as the leader, but redirects writes until the master is back.
+it.each(["crash", "isolate"])("dead-letters only one message after a %s of a chain's master", (fault) => {
+  // The head still responds to heartbeats as the leader, but redirects writes until the master recovers.
   const source = scenarioOf(
     systemOf("chain"),
     `{ at: 3050ms, ${fault}: w1, for: 10s }`,
@@ -211,9 +214,10 @@ it.each(["crash", "isolate"])("gives up only one message of a chain after a %s o
 });
 
 it.each([2, 4])(
-  "keeps to a prefetch limit of %i after a chain has forwarded writes to its head",
+  "respects a prefetch limit of %i after a chain has forwarded writes to its head",
   (prefetch) => {
-    // After a redirect, the queue delivers to another node, which forwards the writes. Their success is no sign of a failover.
+    // After a redirect, the queue delivers to another node, which forwards the writes. Their success does not indicate
+    // a failover.
     const source = scenarioOf(
       systemOf("chain"),
       "{ at: 3350ms, crash: w1, for: 10s }",
@@ -245,7 +249,7 @@ faults:
 checks: []
 metrics: [messages-processed of q to 25s, messages-processed of q]
 run: { until: 40s }`;
-  // Of 249 messages, only the one that was sent to w2 waits for its lease.
+  // Of 249 messages, only the one that was sent to w2 waits for its visibility timeout.
   expect(Object.values(resultOf(open(source)).metrics)).toEqual([248, 249]);
 });
 

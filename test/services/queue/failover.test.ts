@@ -6,7 +6,7 @@ import type { QueueState } from "../../../src/services/queue/state.ts";
 import { open } from "../../scenario/open.ts";
 
 // No built-in store both sends leader hints and redirects writes while it leads, so this test calls the handlers directly.
-it("forgets a leader hint once a heartbeat has confirmed the leader", () => {
+it("discards a leader hint once a heartbeat has confirmed the leader", () => {
   const run = createRun(
     open(`lightcone: 2
 title: Failover
@@ -32,7 +32,7 @@ run: { until: 1s }`),
   expect(consumer.node).not.toBe(leader);
   confirmLeader();
 
-  // That was no failover, so the delivery in flight keeps its prefetch slot.
+  // No failover occurred, so the delivery in flight keeps its prefetch slot.
   expect(consumer.node).toBe(leader);
   expect(state.deliveries.at.flatMap((delivery) => delivery?.isOrphaned ?? [])).toEqual([false]);
 });

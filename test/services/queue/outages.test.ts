@@ -31,7 +31,7 @@ faults: [${faults}]
 run: { until: 20s }`,
       ["messages-redelivered", "requests of w"],
     );
-    // 100 messages: every further request at the consumer is a redelivery.
+    // There are 100 messages, so every additional request at the consumer is a redelivery.
     expect(redelivered).toBe(requests! - 100);
   });
 
@@ -47,7 +47,7 @@ run: { until: 10s }`,
     expect([processed, served, backlog]).toEqual([50, 50, 49]);
   });
 
-  it("back off while the store has no leader", () => {
+  it("show that deliveries back off while the store has no leader", () => {
     const [attempts] = metricsOf(
       `services:
   q: ${broker.replace("queue, consumer: w", "queue, consumer: db")}
@@ -109,15 +109,15 @@ run: { until: 120s }`,
   });
 
   it("is ignored with lateAck: rejected", () => {
-    // One delivery per lease from 1 s on; those that start by 105 s finish.
+    // There is one delivery per visibility timeout from 1 s on. Those that start by 105 s finish.
     expect(deliveries("rejected", 15)).toEqual([12, 11, 11]);
   });
 });
 
-describe("a stream consumer that exceeds maxPoll", () => {
+describe("a stream consumer that exceeds maxPollInterval", () => {
   it.each([
     ["55s", [1, 1]],
-    // It rejoins at 61 s, receives the uncommitted message again and leaves once more.
+    // The consumer rejoins at 61 s, receives the uncommitted message again, and leaves again.
     ["100s", [3, 2]],
   ])("stays out of its group until it is done (run of %s)", (until, expected) => {
     const found = metricsOf(
@@ -169,7 +169,7 @@ run: { until: 40s }`,
     expect(restart(broker, ["requests of w from 15s to 25s"])).toEqual([100]);
   });
 
-  it.each([1, 3])("gets the %i messages that it lost only after their lease", (prefetch) => {
+  it.each([1, 3])("receives the %i messages that it lost only after their visibility timeout", (prefetch) => {
     expect(
       restart(`{ program: queue, consumer: w, prefetch: ${prefetch} }`, [
         "messages-redelivered to 32s",
@@ -178,7 +178,7 @@ run: { until: 40s }`,
     ).toEqual([0, prefetch]);
   });
 
-  it("gets no more than its prefetch limit if it was idle when it crashed", () => {
+  it("receives no more than its prefetch limit if it was idle when it crashed", () => {
     expect(
       metricsOf(
         `services: { q: ${BROKERS.queue}, w: { serviceTime: 10s, concurrency: 5 } }
@@ -191,7 +191,7 @@ run: { until: 12s }`,
   });
 });
 
-it("oldest message covers unacknowledged messages, whether or not they are prefetched", () => {
+it("includes unacknowledged messages in queue-age max, whether or not they are prefetched", () => {
   const oldestMs = (prefetch: number): number | null | undefined =>
     metricsOf(
       `services: { q: { program: queue, consumer: w, prefetch: ${prefetch} }, w: { serviceTime: 1ms } }
@@ -204,7 +204,7 @@ run: { until: 10s }`,
   expect([1, 2].map((prefetch) => Math.round(oldestMs(prefetch)! / 1000))).toEqual([4, 4]);
 });
 
-it("needs a bounded number of events per message, however long its delivery takes", () => {
+it("needs a bounded number of events per message, regardless of delivery time", () => {
   const eventsUntil = (until: string): number =>
     resultOf(
       open(`lightcone: 2
@@ -240,7 +240,7 @@ run: { until: 60s }`,
     expect(run(broker, ["updates-duplicated", "messages-redelivered"])).toEqual([0, 0]);
   });
 
-  it.each(["at-least-once", "at-most-once"])("do not count a message as dropped again: acknowledges %s", (mode) => {
+  it.each(["at-least-once", "at-most-once"])("do not count a message as dropped again, with delivery: %s", (mode) => {
     const [dropped, delivered, redelivered] = run(
       `program: queue, consumer: w, ttl: 1500ms, delivery: ${mode}`,
       ["messages-dropped", "requests of w", "messages-redelivered"],
@@ -309,7 +309,7 @@ run: { until: 10s }`,
   });
 
   it.each(["2900ms", "3500ms"])(
-    "does not count a message that it still retransmits as lost at %s",
+    "does not count a message as lost at %s while it is still being retransmitted",
     (until) => {
       const body = `services: { q: { program: stream, consumerGroups: { g: { consumer: w, commit: before, maxPollInterval: 2s } } }, w: { serviceTime: 5ms, calls: db }, ${DB} }
 ${ONE_MESSAGE}
@@ -327,7 +327,7 @@ run: { until: ${until} }`;
 it.each([
   "program: queue, consumer: w, delivery: at-most-once",
   "program: stream, consumerGroups: { g: { consumer: w, commit: before } }",
-])("does not take a dropped response for a certain loss when its consumer restarts: %s", (broker) => {
+])("does not treat a dropped response as a definite loss when its consumer restarts: %s", (broker) => {
   const { summary, metrics } = resultOf(
     open(`lightcone: 2
 title: T
@@ -357,13 +357,13 @@ metrics: [messages-lost]
 run: { until: 25s }`),
     );
 
-  it("are certain losses despite dropped messages in another system", () => {
+  it("are definite losses despite dropped messages in another system", () => {
     const [alone, withCut] = ["", "{ at: 15s, cut: [db1, db2], for: 1s }"].map(resultWith);
     expect(alone!.summary.title).toBe(`${alone!.metrics["messages-lost"]} messages lost`);
     expect([withCut!.summary.title, withCut!.metricBounds]).toEqual([alone!.summary.title, undefined]);
   });
 
-  it("are certain losses, unlike a message whose response was dropped before the crash", () => {
+  it("are definite losses, unlike a message whose response was dropped before the crash", () => {
     const { metrics, metricBounds, metricNotes, summary } = resultWith(
       "{ at: 3500ms, cut: [w1, q1], for: 500ms }",
     );
@@ -378,7 +378,7 @@ run: { until: 25s }`),
 it.each([
   ["is dropped on its way", "1ms", "{ at: 500ms, cut: [q1, w1], for: 1s }", "1 delivery unconfirmed"],
   ["is still being processed", "1h", "", "1 message pending at the end"],
-])("reports an at-most-once delivery that %s before its lease expires", (_, work, faults, title) => {
+])("reports an at-most-once delivery that %s before its visibility timeout expires", (_, work, faults, title) => {
   const { summary } = resultOf(
     open(`lightcone: 2
 title: T
@@ -391,7 +391,7 @@ run: { until: 20s }`),
   expect(JSON.stringify(summary).match(/unconfirmed|pending/g)).toHaveLength(1);
 });
 
-it("does not take another queue's delivery for one that was dropped", () => {
+it("does not confuse another queue's delivery with a dropped one", () => {
   const queue = "program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1min";
   const scenario = `services: { q: { ${queue} }, r: { ${queue} }, w: { serviceTime: 1h } }
 clients:

@@ -11,7 +11,10 @@ import { tries } from "../../thorough.ts";
 
 const BANK = "bank: { nodes: 1, program: single-node }";
 
-/** Messages with the values 1, 2, 3, …, one every 10 ms from 1 s on; `x` is one that the bank never accepts. */
+/**
+ * Returns a client that sends messages with the values 1, 2, 3, …, one every 10 ms from 1 s on. Message number `bad` is
+ * a compare-and-set that always fails at the bank.
+ */
 function messages(count: number, bad = 0, more = ""): string {
   const steps = Array.from({ length: count }, (_, index) => {
     const what = index + 1 === bad ? "cas: [k, 777, 1]" : `write: [k${index % 2}, ${index + 1}]`;
@@ -25,7 +28,7 @@ const RETRYING_CLIENT =
   "people: { calls: s, count: [c], timeout: 5s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
 const LOST_RESPONSE = "{ at: 500ms, cut: [s, c], for: 1s }";
 
-/** What the bank has carried out, in order; a message that it refused is `x`. */
+/** Returns the values that the bank applied, in order, with `x` for each failed compare-and-set. */
 function carriedOut(run: Run): string {
   const bank = run.cluster.nodes.find(({ spec }) => spec.group === "bank")!;
   return bank.program.commands!(bank.state)!
@@ -41,8 +44,8 @@ const orderWith = (
 ): string =>
   carriedOut(runOf(`s: { program: queue, consumer: w, ${queue} }\n${workers}\n${BANK}`, clients, more));
 
-describe("a queue before one worker", () => {
-  it("answers when a message is stored, and hands one after another to the worker", () => {
+describe("a queue with one worker", () => {
+  it("acknowledges a message once it is stored and delivers messages in order", () => {
     expect(orderWith("", messages(5))).toBe("12345");
     const at = answersOf("s: { program: queue, consumer: w }\nw: { serviceTime: 10s }", messages(2)).map(
       ([, ms]) => ms,
@@ -50,25 +53,25 @@ describe("a queue before one worker", () => {
     expect(at[1]).toBeLessThan(1100);
   });
 
-  it("puts a rejected message back where it is told to, until the limit", () => {
+  it("requeues a rejected message at the configured position, up to maxDeliveries", () => {
     expect(orderWith("maxDeliveries: 3, requeue: head", messages(4, 2))).toBe("1xxx34");
     expect(orderWith("maxDeliveries: 3, requeue: original", messages(4, 2))).toBe("1xxx34");
     expect(orderWith("maxDeliveries: 3, requeue: tail", messages(4, 2))).toBe("1x34xx");
   });
 
-  it("keeps dead letters until somebody has them delivered again", () => {
+  it("keeps dead letters until a redrive", () => {
     const redrive = "faults: [{ at: 5s, admin: s, command: redrive }]";
     expect(orderWith("maxDeliveries: 2", messages(3, 2), redrive)).toBe("1xx3xx");
   });
 
-  it("takes urgent messages first, or those that are old enough", () => {
+  it("delivers higher-priority messages first only with order: priority", () => {
     const urgent = messages(3).replace("people", "usual");
     const late = `${urgent}\nvip: { calls: s, count: [v], priority: 0, script: [{ at: 1030ms, client: v, write: [v, 9] }] }`;
     expect(orderWith("order: priority", late)).toBe("1923");
     expect(orderWith("", late)).toBe("1239");
   });
 
-  it("drops, refuses or delays what it has no room for", () => {
+  it("drops, rejects or blocks on overflow according to its policy", () => {
     expect(orderWith("maxLength: 2, overflow: drop-oldest", messages(5))).toBe("145");
     expect(orderWith("maxLength: 2, overflow: drop-newest", messages(5))).toBe("123");
     expect(orderWith("maxLength: 2, overflow: reject", messages(5))).toBe("123");
@@ -76,14 +79,14 @@ describe("a queue before one worker", () => {
     expect(orderWith("maxLength: 2, overflow: drop-oldest, deliveryDelay: 1s", messages(5))).toBe("45");
   });
 
-  it("forgets what has waited too long, and what came before", () => {
+  it("drops expired messages, and duplicates within the deduplication window", () => {
     expect(orderWith("ttl: 150ms", messages(4))).toBe("12");
     const faults = `faults: [${LOST_RESPONSE}]`;
     expect(orderWith("deduplicationWindow: 10s", RETRYING_CLIENT, faults)).toBe("1");
     expect(orderWith("deduplicationWindow: 1s", RETRYING_CLIENT, faults)).toBe("11");
   });
 
-  it("keeps the order of each key with several workers, if it is to", () => {
+  it("preserves per-key order across several workers with orderByKey", () => {
     const workers = "w: { replicas: 2, serviceTime: 100ms, calls: bank }";
     const pause = "faults: [{ at: 1050ms, pause: w1, for: 300ms }]";
     const isInOrder = (done: string): boolean => [/1.*3.*5/, /2.*4.*6/].every((order) => order.test(done));
@@ -94,11 +97,11 @@ describe("a queue before one worker", () => {
   });
 });
 
-describe("a consumer that dies with messages in its hands", () => {
+describe("a consumer that crashes with messages in flight", () => {
   const workers = "w: { replicas: 2, serviceTime: 100ms, calls: bank }";
   const crash = "faults: [{ at: 1020ms, crash: w1, for: 20s }]";
 
-  it("is noticed when the lease is over, or at once where there are connections", () => {
+  it("is detected after the visibility timeout, or immediately with connections", () => {
     expect(orderWith("visibilityTimeout: 3s", messages(4), crash, workers)).toBe("2341");
     expect(orderWith("visibilityTimeout: 3s", messages(4), `${crash} ${WITH_CONNECTIONS}`, workers)).toBe(
       "2134",
@@ -108,19 +111,19 @@ describe("a consumer that dies with messages in its hands", () => {
     );
   });
 
-  it("gets messages again when it is back", () => {
+  it("receives messages again after it restarts", () => {
     const back = "faults: [{ at: 1020ms, crash: w, for: 5s }]";
     expect(orderWith("visibilityTimeout: 3s", messages(4), back)).toBe("1234");
   });
 });
 
-it("a consumer that is slower than its lease gets no further messages, and is done in the end", () => {
+it("sends no further messages to a consumer that exceeds the visibility timeout until it finishes", () => {
   expect(orderWith("visibilityTimeout: 1s", messages(3), "", "w: { serviceTime: 3s, calls: bank }")).toBe(
     "123",
   );
 });
 
-it("a store with a leader is one consumer, which gets each message once", () => {
+it("treats a store with a leader as one consumer that receives each message once", () => {
   const run = runOf(
     "s: { program: queue, consumer: store, maxDeliveries: 2 }\nstore: { nodes: 3, program: raft }",
     messages(9),
@@ -132,7 +135,7 @@ it("a store with a leader is one consumer, which gets each message once", () => 
   expect([counts.acknowledged, dead.length]).toEqual([9, 0]);
 });
 
-it("a slow consumer's answer still counts, or does not", () => {
+it("accepts or rejects a late acknowledgment according to lateAck", () => {
   const slow = "w: { replicas: 1, concurrency: 2, serviceTime: 2s, calls: bank }";
   const acknowledged = (late: string): number => {
     const run = runOf(
@@ -145,13 +148,13 @@ it("a slow consumer's answer still counts, or does not", () => {
   expect(acknowledged("rejected")).toBe(0);
 });
 
-it("what was acknowledged survives a crash of the queue, if it is durable", () => {
+it("preserves acknowledged messages across a crash only if the queue is durable", () => {
   const crash = "faults: [{ at: 1045ms, crash: s, for: 1s }]";
   expect(orderWith("visibilityTimeout: 3s", messages(5), crash)).toMatch(/^1+2345$/);
   expect(orderWith("visibilityTimeout: 3s, durable: false", messages(5), crash)).toMatch(/^1+$/);
 });
 
-it("dead letters, the deduplication window, delays and acknowledgements survive a crash, too", () => {
+it("preserves dead letters, the deduplication window, delays and acknowledgments across a crash", () => {
   const at = (ms: number): string => `{ at: ${ms}ms, crash: s, for: 100ms }`;
   const redrive = `faults: [${at(4000)}, { at: 5s, admin: s, command: redrive }]`;
   expect(orderWith("maxDeliveries: 2", messages(3, 2), redrive)).toBe("1xx3xx");
@@ -168,7 +171,7 @@ it("dead letters, the deduplication window, delays and acknowledgements survive 
   expect(orderWith("", messages(2), `faults: [${at(9000)}]`)).toBe("12");
 });
 
-it("a sender that asks again while it waits for room has sent one message", () => {
+it("deduplicates the retries of a producer that is blocked by a full queue", () => {
   const impatient =
     "people: { calls: s, count: 6, rate: 8/s, until: 2s, keys: 100, mix: { read: 0, write: 100 } }";
   const run = runOf(
@@ -179,9 +182,9 @@ it("a sender that asks again while it waits for room has sent one message", () =
   expect(run.result().checks.map(({ verdict }) => verdict)).toEqual(["valid", "valid"]);
 });
 
-/** What RabbitMQ's quorum queue was seen to do, and the others: where a message comes again. */
+/** The expected requeue positions were observed on RabbitMQ's quorum queue and the other brokers. */
 describe("presets", () => {
-  it("stand in the documentation with their versions", () => {
+  it("are listed in the documentation with their versions", () => {
     const text = readFileSync("docs/caches-and-queues.md", "utf8");
     for (const [name, { versions }] of Object.entries(QUEUE_PRESETS)) {
       const row = text.split("\n").find((line) => line.startsWith(`| \`${name}\``));
@@ -191,7 +194,7 @@ describe("presets", () => {
 
   const orders = (like: string): string => orderWith(`preset: ${like}, maxDeliveries: 3`, messages(4, 2));
 
-  it("put a rejected message where the server puts it", () => {
+  it("requeue a rejected message at the same position as the real broker", () => {
     expect(orders("rabbitmq")).toBe("1x34xx");
     expect(orders("bullmq")).toBe("1x34xx");
     expect(orders("beanstalkd")).toBe("1xxx34");
@@ -206,7 +209,7 @@ describe("presets", () => {
   });
 });
 
-describe("whatever dies and stands still", () => {
+describe("under random crashes and pauses", () => {
   const play = (seed: number, acknowledges: string) => {
     const run = createRun(
       open(`lightcone: 2
@@ -227,7 +230,7 @@ checks: [at-least-once, at-most-once]
     return run.result().checks.map(({ verdict, why }) => `${verdict} ${why}`);
   };
 
-  it("no acknowledged message is lost that is acknowledged after its consumer", () => {
+  it("loses no acknowledged message with at-least-once delivery", () => {
     fc.assert(
       fc.property(fc.nat(1_000_000), (seed) => {
         expect(play(seed, "at-least-once")[0]).toMatch(/^valid/);
@@ -237,7 +240,7 @@ checks: [at-least-once, at-most-once]
   });
 });
 
-it("settings that contradict each other are refused, with what they need", () => {
+it("rejects conflicting settings and names what they require", () => {
   const problems = (settings: string): string[] =>
     problemsOf(`s: { program: queue, consumer: t, ${settings} }\nt: {}`);
   expect(problems("overflow: block")[0]).toContain("a queue without `maxLength` never overflows");
@@ -252,7 +255,7 @@ it("settings that contradict each other are refused, with what they need", () =>
   expect(problems("preset: rabbit")[0]).toContain('unknown preset "rabbit" (rabbitmq?)');
 });
 
-it("a lease that is over before any consumer can answer is named before the run", () => {
+it("warns if the visibility timeout expires before any consumer can respond", () => {
   const warnings = (queue: string): readonly string[] =>
     warningsOf(
       open(`lightcone: 2

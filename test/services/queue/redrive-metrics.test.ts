@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { open, resultOf } from "../../scenario/open.ts";
 
-/** The only message is a dead letter at 3 s. It is redriven at 10 s, and due again at 12 s. */
+/** Runs a scenario whose only message is dead-lettered at 3 s, redriven at 10 s, and due again at 12 s. */
 function metricsWith(fault: string) {
   return resultOf(
     open(`lightcone: 2

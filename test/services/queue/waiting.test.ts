@@ -14,7 +14,7 @@ function metricsOf(body: string, metrics: readonly string[]): (number | null)[] 
   return metrics.map((name) => found[name]!);
 }
 
-/** One client for each write, so that none waits for another. */
+/** Returns one client per write, so that no write waits for another. */
 function writes(...all: readonly (readonly [atMs: number, key: string])[]): string {
   const steps = all.map(
     ([atMs, key], index) => `{ at: ${atMs}ms, client: p${index + 1}, write: [${key}, ${index}] }`,
@@ -37,7 +37,7 @@ run: { until: 10s }`,
     expect(ageMs! / 1000).toBeCloseTo(6, 1);
   });
 
-  it("includes a message that higher priorities starve", () => {
+  it("includes a message that is starved by higher priorities", () => {
     const [ageMs] = metricsOf(
       `services: { q: { program: queue, consumer: w, order: priority }, w: { serviceTime: 100ms } }
 clients:
@@ -104,8 +104,8 @@ it("measures the same backlog as a scan of all messages, for any combination of 
   );
 });
 
-describe("perKey", () => {
-  it("keeps the delay of a message that waited behind its key", () => {
+describe("orderByKey", () => {
+  it("preserves the delivery delay of a message that waited behind its key", () => {
     const processed = metricsOf(
       `services: { q: { program: queue, consumer: w, orderByKey: true, deliveryDelay: 5s }, w: { serviceTime: 1ms } }
 ${writes([1000, "x"], [4000, "x"])}
@@ -150,7 +150,7 @@ run: { until: 2100ms }`,
   });
 });
 
-describe("messages lost with at-most-once delivery", () => {
+describe("the count of messages lost with at-most-once delivery", () => {
   it.each([
     ["unknown if the consumer never responds", "", null],
     ["exact once the consumer has restarted", ", for: 5s", 2],

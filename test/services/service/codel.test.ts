@@ -6,7 +6,9 @@ import { runOf } from "../answers-of.ts";
 
 const policy = { targetUs: 5_000, intervalUs: 100_000 };
 
-/** The routines of RFC 8289, sections 5.5 and 5.6, over a list of arrival times; a packet is a request. */
+/**
+ * Reference implementation of RFC 8289, sections 5.5 and 5.6, over a list of arrival times. Each packet is a request.
+ */
 class Rfc8289 {
   readonly packets: number[] = [];
   readonly dropped: number[] = [];
@@ -57,7 +59,7 @@ class Rfc8289 {
 }
 
 describe("CoDel", () => {
-  it("sheds the same requests as the routines of RFC 8289", () => {
+  it("sheds the same requests as the pseudocode of RFC 8289", () => {
     let shed = 0;
     for (let run = 0; run < 10; run++) {
       const drawn = new Drawn(`codel ${run}`);
@@ -87,13 +89,13 @@ describe("CoDel", () => {
     expect(shed).toBeGreaterThan(300);
   });
 
-  it("sheds at 100, 170.7, 228.4, 278.5, 323.2 ms after the first while waits stay too long", () => {
+  it("sheds 100, 170.7, 228.4, 278.5 and 323.2 ms after the first drop while the delay stays above the target", () => {
     const clients = "people: { calls: s, rate: 12000/s, retry: false, mix: { read: 100 } }";
     const { cluster } = runOf("s: { serviceTime: 200us, loadShedding: codel }", clients, "", "700ms");
     const [first, ...others] = valuesOf(cluster.history)
       .filter(({ error }) => error === "rejected")
       .map(({ timeUs }) => timeUs);
-    // The first request that leaves the queue from then on: there is one in 200 µs.
+    // Each drop occurs at the next dequeue, and there is one every 200 µs.
     const laws = [100, 170.7, 228.4, 278.5, 323.2].map((ms) => Math.ceil((first! + ms * 1_000) / 200) * 200);
     const nearest = others.slice(0, laws.length).map((us, index) => Math.abs(us - laws[index]!));
     expect(Math.max(...nearest)).toBeLessThanOrEqual(200);

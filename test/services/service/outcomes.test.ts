@@ -68,7 +68,7 @@ describe("a write is indeterminate", () => {
     ["a client without one", "", "timeout: 300ms"],
     ["a balancer", "s: { program: load-balancer, calls: app, timeout: 300ms, retries: 1 }", "policy: {}"],
   ])("if %s retries a cas that then fails because of its own first attempt", (_, front, settings) => {
-    // The first attempt of the cas reaches the store at once, and then spends 2 s in `mail`.
+    // The first attempt of the cas reaches the store immediately and then spends 2 s in `mail`.
     const app = `${front === "" ? "s" : "app"}: { serviceTime: 0, concurrency: 9, calls: [db, mail], policy: {} }`;
     const services = `${front}\n${app}\n${DB}\nmail: { serviceTime: 2s }`;
     const writer = "w: { calls: db, count: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
@@ -79,7 +79,10 @@ describe("a write is indeterminate", () => {
   });
 });
 
-/** Outcome and error of each response that `s` sends. The caller has left by then, so its history does not show them. */
+/**
+ * Returns the outcome and error of each response that `s` sends. The caller has timed out by then, so its history does
+ * not show them.
+ */
 function responsesOf(services: string, clients: string): string[] {
   const respond = vi.spyOn(Cluster.prototype, "send");
   runOf(services, clients);
@@ -104,7 +107,7 @@ describe("a propagated deadline", () => {
     ]);
   });
 
-  it("is reduced by the time that a request spends in a balancer", () => {
+  it("is reduced by the time that a request spends in a load balancer", () => {
     const services = (work: string): string =>
       `s: { program: load-balancer, serviceTime: 300ms, calls: app }\napp: { serviceTime: ${work}, calls: db }\ndb: { serviceTime: 0 }`;
     const reached = (work: string) =>
@@ -159,7 +162,7 @@ it.each([
   ["10ms", [1, 0]],
   ["200ms", [0, 1]],
 ])(
-  "attributes a drop to the shorter of a patience of %s and a shedding interval of 100ms",
+  "attributes a drop to the shorter of a queueTimeout of %s and a shedding interval of 100ms",
   (patience, expected) => {
     const clients =
       "p: { calls: s, count: 2, policy: {}, script: [{ at: 1s, client: p1, read: a }, { at: 1s, client: p2, read: b }] }";
@@ -169,12 +172,12 @@ it.each([
 );
 
 it("warms up after a cold start while a request is running", () => {
-  // The start takes 1 s, and the 1 s warm-up does 550 ms of the work.
+  // The cold start takes 1 s, and 550 ms of the work is done during the 1 s warm-up.
   const service = "s: { serviceTime: 1s, coldStart: 1s, warmUp: { duration: 1s, initialSpeed: 10% } }";
   expect(answersOf(service, script(["read: a"]))).toEqual([["a", 3450]]);
 });
 
-it("never draws a negative part of a sum", () => {
+it("never samples a negative term in a sum of distributions", () => {
   const clients = "p: { calls: s, thinkTime: 100ms }";
   expect(
     metricsOf(["latency min"], "s: { serviceTime: '5ms + normal(1ms, 10ms)' }", clients, "", "5s"),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { answersOf, runOf } from "../answers-of.ts";
 
-/** Clients who ask at 1 s, 1.01 s, … for the keys a, b, …: all before the first is answered. */
+/** Returns a client that reads the keys a, b, … at 1 s, 1.01 s, …, all before the first response. */
 function burst(keys: string, settings = "timeout: 50s, deadline: 50s"): string {
   const steps = Array.from(keys, (key, index) => `{ at: ${1000 + index * 10}ms, client: c, read: ${key} }`);
   return `people: { calls: s, count: [c], ${settings}, script: [${steps.join(", ")}] }`;
@@ -10,8 +10,8 @@ function burst(keys: string, settings = "timeout: 50s, deadline: 50s"): string {
 const order = (answers: readonly (readonly [string, number, string?])[]): string =>
   answers.map(([key]) => key).join("");
 
-describe("a service with one slot and constant work", () => {
-  it("takes the oldest first, or the newest", () => {
+describe("a service with concurrency 1 and a constant service time", () => {
+  it("serves requests in FIFO or LIFO order", () => {
     expect(answersOf("s: { serviceTime: 1s }", burst("abcd"))).toEqual([
       ["a", 2000],
       ["b", 3000],
@@ -21,7 +21,7 @@ describe("a service with one slot and constant work", () => {
     expect(order(answersOf("s: { serviceTime: 1s, queueDiscipline: lifo }", burst("abcd")))).toBe("adcb");
   });
 
-  it("refuses whom it has no room for, and whom it lets wait too long", () => {
+  it("rejects requests that exceed maxInFlight or queueTimeout", () => {
     expect(answersOf("s: { serviceTime: 1s, maxInFlight: 2 }", burst("abcd"))).toEqual([
       ["c", 1020, "rejected"],
       ["d", 1030, "rejected"],
@@ -36,7 +36,7 @@ describe("a service with one slot and constant work", () => {
     ]);
   });
 
-  it("forgets those who have left a queue whose newest come first", () => {
+  it("frees expired requests in a LIFO queue", () => {
     const run = runOf(
       "s: { serviceTime: 10ms, queueDiscipline: lifo, queueTimeout: 50ms }",
       "people: { calls: s, rate: 300/s, timeout: 10s, deadline: 20s }",
@@ -49,7 +49,7 @@ describe("a service with one slot and constant work", () => {
     expect(jobs.at.length).toBeLessThan(300);
   });
 
-  it("goes round the tenants, or by priority", () => {
+  it("serves tenants round-robin or by priority", () => {
     const clients = ["many: { calls: s, count: [m], CLASS, timeout: 50s, deadline: 50s, script: [STEPS] }"];
     const many = Array.from("abcd", (key) => `{ at: 1s, client: m, read: ${key} }`).join(", ");
     const few =
@@ -68,8 +68,8 @@ describe("a service with one slot and constant work", () => {
   });
 });
 
-describe("calls of a service", () => {
-  it("are new to a store after a restart", () => {
+describe("a service's downstream calls", () => {
+  it("are not deduplicated against calls from before a restart", () => {
     const steps =
       "[{ at: 1s, client: c, write: [a, 1] }, { at: 1500ms, client: c, write: [a, 2] }, { at: 3s, client: c, write: [b, 2] }]";
     const faults = "faults: [{ at: 2s, crash: s, for: 500ms }]";
@@ -89,14 +89,14 @@ describe("calls of a service", () => {
   const called = "fast: { serviceTime: 1s, concurrency: 9 }\nslow: { serviceTime: 3s, concurrency: 9 }";
   const patient = "policy: { timeout: 50s }";
 
-  it("are made one after another or side by side, after its own work", () => {
+  it("run sequentially or in parallel, after the service time", () => {
     const inLine = `s: { serviceTime: 1s, calls: [fast, slow], ${patient} }\n${called}`;
     expect(answersOf(inLine, burst("a"))).toEqual([["a", 6000]]);
     const beside = `s: { serviceTime: 1s, calls: [[fast, slow]], ${patient} }\n${called}`;
     expect(answersOf(beside, burst("a"))).toEqual([["a", 5000]]);
   });
 
-  it("hold its slot, unless it does something else meanwhile", () => {
+  it("hold the request's slot unless the service is nonblocking", () => {
     const holding = `s: { serviceTime: 1s, calls: slow, ${patient} }\nslow: { serviceTime: 3s, concurrency: 9 }`;
     expect(answersOf(holding, burst("ab"))).toEqual([
       ["a", 5000],
@@ -108,7 +108,7 @@ describe("calls of a service", () => {
     ]);
   });
 
-  it("fail it at once when one of them fails", () => {
+  it("fail the request immediately when one of them fails", () => {
     const full = `s: { serviceTime: 1s, concurrency: 2, calls: [[slow, one]], policy: { timeout: 50s, retry: { maxAttempts: 1 } } }
 slow: { serviceTime: 3s, concurrency: 9 }
 one: { serviceTime: 1s, maxInFlight: 1 }`;
@@ -119,16 +119,16 @@ one: { serviceTime: 1s, maxInFlight: 1 }`;
   });
 });
 
-describe("work whose speed changes", () => {
-  it("is shared by processors", () => {
-    // Both at half speed, from 1.01 s on.
+describe("work at a variable speed", () => {
+  it("shares the cores with other requests", () => {
+    // Both requests run at half speed from 1.01 s on.
     expect(answersOf("s: { serviceTime: 1s, concurrency: 2, cores: 1 }", burst("ab"))).toEqual([
       ["a", 2990],
       ["b", 3000],
     ]);
   });
 
-  it("slows down with their number", () => {
+  it("slows down under contention", () => {
     expect(
       answersOf(
         "s: { serviceTime: 1s, concurrency: 2, contention: { halfSpeedAt: 2, exponent: 1 } }",
@@ -137,13 +137,13 @@ describe("work whose speed changes", () => {
     ).toEqual([["a", 2500]]);
   });
 
-  it("stands still in pauses", () => {
+  it("stops during pauses", () => {
     expect(
       answersOf("s: { serviceTime: 3500ms, pauses: { interval: 4s, duration: 3s } }", burst("a")),
     ).toEqual([["a", 7500]]);
   });
 
-  it("waits for a node that is switched off to start", () => {
+  it("waits for a cold start", () => {
     expect(answersOf("s: { serviceTime: 1s, coldStart: 5s }", burst("ab"))).toEqual([
       ["a", 7000],
       ["b", 8000],
@@ -151,7 +151,7 @@ describe("work whose speed changes", () => {
   });
 });
 
-it("goes on with what nobody waits for, unless it is told", () => {
+it("keeps processing abandoned requests unless it is cancellable", () => {
   const impatient = burst(
     "ab",
     "policy: { timeout: 100ms, propagateCancellation: true, retry: { maxAttempts: 1 } }",
@@ -164,7 +164,7 @@ it("goes on with what nobody waits for, unless it is told", () => {
   expect(served(", cancellable: true")).toBe(0);
 });
 
-it("keeps Little's law, and notices where it does not hold", () => {
+it("satisfies Little's law and detects a violation of it", () => {
   const run = runOf(
     "s: { concurrency: 3, serviceTime: exponential(10ms), maxInFlight: 12 }",
     "people: { calls: s, rate: 250/s }",
@@ -178,7 +178,7 @@ it("keeps Little's law, and notices where it does not hold", () => {
   expect(law!.check(null, state, id, String)).toMatch(/requests spent/);
 });
 
-it("makes a call for the share of requests that need it", () => {
+it("makes a call with the configured probability", () => {
   const { cluster } = runOf(
     "s: { concurrency: 50, serviceTime: 1ms, calls: [{ to: cache, probability: 25% }, store] }\ncache: { concurrency: 50, serviceTime: 1ms }\nstore: { concurrency: 50, serviceTime: 1ms }",
     "people: { calls: s, rate: 100/s, mix: { read: 100 } }",

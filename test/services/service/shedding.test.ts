@@ -8,10 +8,10 @@ import {
 import { runOf } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 
-/** Five times as much as the service can do, for 3 s. */
+/** A load of five times the service's capacity. */
 const flood = "people: { calls: s, rate: 5000/s, retry: false, mix: { read: 100 } }";
 
-/** Times inside of those who were served after a while, ms, sorted. */
+/** Returns the sorted latencies, in milliseconds, of the requests that succeeded after `fromS` seconds. */
 function timesInside(service: string, clients = flood, fromS = 1, untilS = 3): number[] {
   const begun = new Map<number, number>();
   const times: number[] = [];
@@ -24,8 +24,8 @@ function timesInside(service: string, clients = flood, fromS = 1, untilS = 3): n
   return times.sort((a, b) => a - b);
 }
 
-describe("a queue that sheds by CoDel", () => {
-  it("keeps waits near the target when a twentieth is too much; they would be half a second by then", () => {
+describe("load shedding with CoDel", () => {
+  it("keeps the queueing delay near the target at 5% overload instead of growing to 500 ms", () => {
     const clients =
       "people: { calls: s, rate: 1050/s, arrivals: constant, retry: false, mix: { read: 100 } }";
     const times = timesInside("s: { serviceTime: 1ms, loadShedding: codel }", clients, 5, 10);
@@ -34,15 +34,15 @@ describe("a queue that sheds by CoDel", () => {
   });
 });
 
-describe("a queue that sheds by time-outs", () => {
-  it("serves what has waited for the target at most, and never stands idle", () => {
+describe("load shedding by timeout", () => {
+  it("serves only requests that waited at most the target, and is never idle", () => {
     const times = timesInside("s: { serviceTime: 1ms, loadShedding: timeout }");
     expect(times.length).toBeGreaterThan(1_990);
     expect(times.at(-1)).toBeLessThanOrEqual(6);
     expect(times[0]).toBeGreaterThan(4);
   });
 
-  it("serves the newest at once if it says so", () => {
+  it("serves the newest request first with adaptiveLifo", () => {
     const times = timesInside(
       "s: { serviceTime: 1ms, loadShedding: { algorithm: timeout, adaptiveLifo: true } }",
     );
@@ -50,14 +50,14 @@ describe("a queue that sheds by time-outs", () => {
     expect(times[Math.floor(times.length * 0.99)]).toBeLessThan(3);
   });
 
-  it("lets a short burst wait", () => {
+  it("lets a short burst queue", () => {
     const steps = Array.from({ length: 50 }, () => "{ at: 1s, client: c, read: x }").join(", ");
     const burst = `people: { calls: s, count: [c], retry: false, script: [${steps}] }`;
     expect(timesInside("s: { serviceTime: 1ms, loadShedding: timeout }", burst).at(-1)).toBe(50);
   });
 });
 
-describe("a room that adapts", () => {
+describe("an adaptive concurrency limit", () => {
   const netflix: AdaptiveLimitPolicy = {
     algorithm: "gradient",
     initialLimit: 20,
@@ -66,26 +66,27 @@ describe("a room that adapts", () => {
     latencyThresholdUs: 5_000_000,
   };
 
-  it("by aimd keeps the time inside below twice the time-out, and never stands idle", () => {
+  it("with aimd keeps latency near twice the latency threshold and is never idle", () => {
     const times = timesInside(
       "s: { serviceTime: 1ms, maxInFlight: { algorithm: aimd, latencyThreshold: 20ms, initialLimit: 1, minLimit: 1 } }",
     );
     expect(times.length).toBeGreaterThan(1_990);
-    // The first request that is late leaves when the room has already doubled again.
+    // By the time the first slow request completes, the limit has already doubled again.
     expect(times.at(-1)! / 40).toBeCloseTo(1, 0);
   });
 
-  it("by gradient grows by a fifth of four a request, and shrinks when requests take longer than lately", () => {
+  it("with gradient grows by 0.8 per request and shrinks when latency exceeds the recent mean", () => {
     const room = createAdaptiveLimit(netflix);
     const sizes = [10, 10, 10, 100, 10].map((ms) => {
       updateAdaptiveLimit(room, netflix, ms * 1_000, 20, false);
       return Math.round(room.size * 100) / 100;
     });
-    // Mean 32.5 ms after the fourth: 22.4 · (0.8 + 0.2 · 1.5 · 32.5 / 100 → 0.5) + 0.8.
+    // After the fourth request, the mean is 32.5 ms and the gradient 1.5 × 32.5 / 100 is clamped to 0.5: 22.4 × (0.8 +
+    // 0.2 × 0.5) + 0.8.
     expect(sizes).toEqual([20.8, 21.6, 22.4, 20.96, 21.76]);
   });
 
-  it("does not grow while less than half of it is used, nor beyond its bounds", () => {
+  it("does not grow while less than half used, and stays within its bounds", () => {
     const room = createAdaptiveLimit(netflix);
     updateAdaptiveLimit(room, netflix, 10_000, 9, false);
     expect(room.size).toBe(20);
@@ -109,7 +110,7 @@ it.each([
   ],
   ["maxInFlight: 0", "expected a whole number of at least 1, found 0"],
   ["maxInFlight: { algorithm: aimd, initialLimit: 5 }", "`initialLimit` (5) must be between"],
-])("refuses %s", (options, problem) => {
+])("rejects %s", (options, problem) => {
   const [found] = problemsOf(`s: { ${options} }`);
   expect(found).toContain(problem);
   expect(found).toMatch(/^4:/);

@@ -2,7 +2,10 @@ import { expect, it } from "vitest";
 import { answersOf, runOf } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 
-/** Two tenants whose requests all arrive at 1 s: a, b, c, … of gold, and A, B, C, … of the others. */
+/**
+ * Returns two tenants whose requests all arrive at 1 s. Tenant `gold` reads a, b, c, … and tenant `free` reads A, B, C,
+ * ….
+ */
 function both(keys: string, settings = ""): string {
   return ["gold", "free"]
     .map((tenant) => {
@@ -18,10 +21,10 @@ const order = (services: string): string =>
     .map(([key]) => key)
     .join("");
 
-it("a fair queue takes a tenant's requests in proportion to its weight", () => {
+it("serves tenants in proportion to their weights with a fair queue", () => {
   expect(order("s: { serviceTime: 1s, queueDiscipline: fair }")).toBe("abAcBdCeDfEF");
   expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 2 } }")).toBe("abcAdeBfCDEF");
-  // Twice as much means the same whatever the others' weight is, and a fraction counts from turn to turn.
+  // Only the ratio of the weights matters, and fractional credit carries over to the next round.
   expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 1, free: 0.5 } }")).toBe(
     "abcAdeBfCDEF",
   );
@@ -31,21 +34,21 @@ it("a fair queue takes a tenant's requests in proportion to its weight", () => {
   expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 1.5 } }")).toBe("abAcdBeCfDEF");
 });
 
-it("tenants share processors by weight, and none has more than one for a request", () => {
+it("shares cores among tenants by weight, with at most one core per request", () => {
   const end = (service: string): number[] =>
     answersOf(`s: { serviceTime: 1s, concurrency: 9, ${service} }`, both("a")).map(([, ms]) => ms);
-  // A third and two thirds; then the other has the whole.
+  // The requests get one third and two thirds of the core. After the first completes, the other gets all of it.
   expect(end("cores: 1, tenantWeights: { gold: 2 }")).toEqual([2500, 3000]);
   expect(end("cores: 2, tenantWeights: { gold: 2 }")).toEqual([2000, 2000]);
   const three = answersOf(
     "s: { serviceTime: 1s, concurrency: 9, cores: 2, tenantWeights: { gold: 4 } }",
     both("a").replace("read: A }", "read: A }, { at: 1s, client: f, read: B }"),
   );
-  // One processor for the one, and a half for each of the others until it is done.
+  // The gold request gets one core, and the other two get half a core each until it completes.
   expect(three.map(([, ms]) => ms)).toEqual([2000, 2500, 2500]);
 });
 
-it("a service goes on with the tenant and the priority of a request", () => {
+it("propagates the tenant and priority of a request to downstream calls", () => {
   const services =
     "s: { serviceTime: 0, concurrency: 99, calls: t, policy: { timeout: 50s } }\nt: { serviceTime: 1s, queueDiscipline: fair }";
   expect(order(services)).toBe("abAcBdCeDfEF");
@@ -57,7 +60,7 @@ it("a service goes on with the tenant and the priority of a request", () => {
   ).toBe("aABb");
 });
 
-it("a process is slow after a restart, and not at the beginning of the run", () => {
+it("warms up after a restart, but not at the start of the run", () => {
   const steps = [1, 11, 16, 41].map((at) => `{ at: ${at}s, client: c, read: x }`).join(", ");
   const clients = `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, script: [${steps}] }`;
   const faults = "faults: [{ at: 10s, crash: s1 }, { at: 11s, restart: s1 }]";
@@ -70,7 +73,7 @@ it("a process is slow after a restart, and not at the beginning of the run", () 
   expect(answers.map(([, ms]) => ms)).toEqual([2000, 14_090, 17_514, 42_000]);
 });
 
-it("a service hands its caller's deadline on, and works for nobody after it", () => {
+it("propagates the caller's deadline and starts no work after it", () => {
   const served = (policy: string): number[] => {
     const run = runOf(
       `s: { serviceTime: 1s, concurrency: 9, calls: [t, u], policy: { timeout: 50s${policy} } }\nt: { serviceTime: 1s, concurrency: 1 }\nu: { serviceTime: 1s, concurrency: 9 }`,
@@ -78,7 +81,7 @@ it("a service hands its caller's deadline on, and works for nobody after it", ()
     );
     return run.cluster.nodes.slice(0, 3).map(({ state }) => (state as { served: number }).served);
   };
-  // Nobody waits after 4.5 s. The calls to t would end at 3, 4, 5 and 6 s, and those of a and b to u at 4 and 5 s.
+  // The deadline is at 4.5 s. The calls to t would end at 3, 4, 5 and 6 s, and the calls of a and b to u at 4 and 5 s.
   expect(served("")).toEqual([2, 4, 2]);
   expect(served(", propagateDeadline: true")).toEqual([1, 3, 2]);
 });
@@ -88,6 +91,6 @@ it.each([
   ["tenantWeights: { gold: 2 }", "`tenantWeights` has no effect"],
   ["warmUp: { duration: 10s, initialSpeed: 0% }", "`initialSpeed` must be greater than 0"],
   ["warmup: { duration: 10s }", 'unknown key "warmup" (warmUp?)'],
-])("refuses %s", (options, problem) => {
+])("rejects %s", (options, problem) => {
   expect(problemsOf(`s: { ${options} }`)[0]).toContain(problem);
 });

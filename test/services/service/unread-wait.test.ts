@@ -1,10 +1,11 @@
-// A request's wait for a paused node or a busy CPU counts toward `patience`, `shed` and its propagated deadline.
+// The time that a request waits for a paused node or a busy CPU counts toward `queueTimeout`, `loadShedding` and its
+// propagated deadline.
 import { describe, expect, it } from "vitest";
 import { warningsOf } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 import { answersOf, metricsOf } from "../answers-of.ts";
 
-/** One client for each key, which reads it at the given time, ms. */
+/** Returns one client per key, which reads the key at the given time in milliseconds. */
 function reads(times: Readonly<Record<string, number>>, policy = "{}"): string {
   const steps = Object.entries(times).map(([key, ms]) => `{ at: ${ms}ms, client: ${key}, read: ${key} }`);
   return `p: { calls: s, count: [${Object.keys(times).join(", ")}], policy: ${policy}, script: [${steps.join(", ")}] }`;
@@ -18,7 +19,7 @@ describe.each([
   ["queueTimeout: 100ms, loadShedding: { algorithm: timeout, interval: 200ms }", "requests-expired"],
   ["queueTimeout: 200ms, loadShedding: timeout", "requests-shed"],
 ])("after a pause, a service with %s", (limit, metric) => {
-  it("refuses the requests that waited too long, although slots are free", () => {
+  it("rejects requests that waited too long, even if slots are free", () => {
     const setup = [
       `s: { concurrency: 9, serviceTime: 10ms, ${limit} }`,
       reads({ a: 2000, b: 5899, c: 5901 }),
@@ -32,7 +33,7 @@ describe.each([
     expect(metricsOf([metric, "requests", "queue-time"], ...setup)).toEqual([2, 3, 99]);
   });
 
-  it("lets a request wait for a slot only for the rest of its time", () => {
+  it("queues a request only for the remainder of its time limit", () => {
     expect(answersOf(`s: { serviceTime: 1s, ${limit} }`, reads({ a: 5950, b: 5970 }), PAUSE)).toEqual([
       ["b", 6070, "rejected"],
       ["a", 7000],
@@ -48,7 +49,7 @@ describe.each([
   });
 });
 
-it("counts the wait during a pause toward a changed patience", () => {
+it("counts the wait during a pause toward a reconfigured queueTimeout", () => {
   const faults =
     "faults: [{ at: 1s, pause: s, for: 5s }, { at: 6100ms, reconfigure: s, to: { queueTimeout: 1s } }]";
   expect(answersOf("s: { serviceTime: 2s }", reads({ a: 5000, b: 5500 }), faults)).toEqual([
@@ -68,7 +69,7 @@ describe("a propagated deadline of 1 s", () => {
   });
 
   it.each(["concurrency: 9, policy: { propagateDeadline: true }", "program: load-balancer"])(
-    "is forwarded without the time that it waited at a paused node with %s",
+    "is reduced by the wait at a paused node with %s",
     (options) => {
       // The first request occupies `db` until 6.3 s. The others expire 10 ms before and after that.
       const services = `s: { serviceTime: 0, calls: db, ${options} }\ndb: { serviceTime: 300ms }`;
@@ -83,7 +84,7 @@ describe("a busy CPU", () => {
   it.each([
     ["99ms", 1],
     ["101ms", 0],
-  ])("with a patience of %s expires %i requests that waited 100 ms for it", (patience, expired) => {
+  ])("with a queueTimeout of %s expires %i requests that waited 100 ms for it", (patience, expired) => {
     const services = `s: { concurrency: 9, serviceTime: 1s, cpuPerEvent: 110ms, queueTimeout: ${patience} }`;
     expect(metricsOf(["requests-expired"], services, reads({ a: 1000, b: 1010 }))).toEqual([expired]);
   });
@@ -91,7 +92,7 @@ describe("a busy CPU", () => {
   it.each([
     [400, false],
     [600, true],
-  ])("that can serve 500 requests per second gets %i: CoDel sheds is %s", (rate, sheds) => {
+  ])("with a capacity of 500 requests per second and a load of %i triggers CoDel: %s", (rate, sheds) => {
     const services = "s: { concurrency: 1000, serviceTime: 0, cpuPerEvent: 1ms, loadShedding: codel }";
     const clients = `p: { calls: s, rate: ${rate}/s, arrivals: constant, policy: {} }`;
     expect(metricsOf(["requests-shed"], services, clients, "", "1s")[0]! > 0).toBe(sheds);
@@ -108,7 +109,7 @@ describe("a busy CPU", () => {
     },
   );
 
-  it("allows the whole interval in bursts that drain, however many follow each other", () => {
+  it("allows the full interval for each of several bursts that drain", () => {
     const services = "s: { concurrency: 9, serviceTime: 0, cpuPerEvent: 10ms, loadShedding: timeout }";
     const clients = reads({ a: 1000, b: 1001, c: 1002, d: 1200, e: 1201, f: 1202 });
     expect(metricsOf(["requests-shed"], services, clients)).toEqual([0]);
@@ -133,7 +134,7 @@ describe("a busy CPU", () => {
 it.each([
   ["", 1],
   [PAUSE, 0],
-])("a patience without space for a queue and with the faults %j has %i warnings", (faults, count) => {
+])("warns about an unusable queueTimeout without queue capacity, with faults %j: %i warnings", (faults, count) => {
   const scenario = open(`lightcone: 2
 title: T
 services: { s: { concurrency: 4, maxInFlight: 4, serviceTime: 10ms, queueTimeout: 100ms } }

@@ -4,7 +4,7 @@ import { assignors } from "../../../src/services/index.ts";
 
 type Assigned = ReadonlyMap<string, readonly { readonly topic: string; readonly partition: number }[]>;
 
-/** Partitions as Kafka's documentation writes them: t0p1. */
+/** Formats partitions as in Kafka's documentation, such as `t0p1`. */
 function written(assigned: Assigned): Record<string, string> {
   return Object.fromEntries(
     Array.from(assigned, ([id, ones]) => [
@@ -25,7 +25,7 @@ function members(
 describe("range", () => {
   const two = members({ C0: everything, C1: everything });
 
-  it("gives each member neighbours of each topic, as the example in RangeAssignor", () => {
+  it("assigns each member a contiguous range of each topic, as in the RangeAssignor example", () => {
     const topics = new Map(Object.entries({ t0: 3, t1: 3 }));
     expect(written(assignors.range(topics, two))).toEqual({
       C0: "t0p0 t0p1 t1p0 t1p1",
@@ -33,7 +33,7 @@ describe("range", () => {
     });
   });
 
-  it("counts only those that subscribe to the topic", () => {
+  it("considers only the members that subscribe to a topic", () => {
     const topics = new Map(Object.entries({ t0: 4, t1: 5 }));
     const three = members({ C2: ["t1"], C1: ["t0", "t1"], C0: ["t1"] });
     expect(written(assignors.range(topics, three))).toEqual({
@@ -44,7 +44,10 @@ describe("range", () => {
   });
 });
 
-/** Three members that subscribe to one, two and three topics, in the second examples of both documentations. */
+/**
+ * The second example in the documentation of both RoundRobinAssignor and StickyAssignor: three members that subscribe
+ * to one, two and three topics.
+ */
 const uneven = {
   topics: new Map(Object.entries({ t0: 1, t1: 2, t2: 3 })),
   C1: ["t0", "t1"],
@@ -52,7 +55,7 @@ const uneven = {
 };
 
 describe("round-robin", () => {
-  it("deals all partitions in turn, as the first example in RoundRobinAssignor", () => {
+  it("assigns all partitions in turn, as in the first RoundRobinAssignor example", () => {
     const topics = new Map(Object.entries({ t0: 3, t1: 3 }));
     expect(written(assignors["round-robin"](topics, members({ C0: everything, C1: everything })))).toEqual({
       C0: "t0p0 t0p2 t1p1",
@@ -60,7 +63,7 @@ describe("round-robin", () => {
     });
   });
 
-  it("skips members that do not subscribe to the topic, as the second one", () => {
+  it("skips members that do not subscribe to a topic, as in the second example", () => {
     const { topics, C1, C2 } = uneven;
     expect(written(assignors["round-robin"](topics, members({ C0: ["t0"], C1, C2 })))).toEqual({
       C0: "t0p0",
@@ -75,7 +78,7 @@ describe("round-robin", () => {
 });
 
 describe("sticky", () => {
-  it("balances what round robin does not, as the second example in StickyAssignor", () => {
+  it("balances uneven subscriptions, as in the second StickyAssignor example", () => {
     const { topics, C1, C2 } = uneven;
     const first = assignors.sticky(topics, members({ C0: ["t0"], C1, C2 }));
     expect(written(first)).toEqual({ C0: "t0p0", C1: "t1p0 t1p1", C2: "t2p0 t2p1 t2p2" });
@@ -85,14 +88,14 @@ describe("sticky", () => {
     });
   });
 
-  it("takes from each no more than a new member needs", () => {
+  it("moves only the partitions that a new member needs", () => {
     const topics = new Map(Object.entries({ t0: 8 }));
     const first = assignors.sticky(topics, members({ C0: ["t0"], C1: ["t0"] }));
     const second = assignors.sticky(topics, members({ C0: ["t0"], C1: ["t0"], C2: ["t0"] }), first);
     expect(written(second)).toEqual({ C0: "t0p0 t0p2 t0p4", C1: "t0p1 t0p3 t0p5", C2: "t0p6 t0p7" });
   });
 
-  it("lets a member keep nothing of a topic that it no longer subscribes to, or that is gone", () => {
+  it("revokes the partitions of unsubscribed and deleted topics", () => {
     const before = new Map(
       Object.entries({
         C0: [
@@ -110,9 +113,9 @@ const topics = fc.array(fc.nat(6), { minLength: 1, maxLength: 4 });
 const subscriptions = fc.array(fc.subarray(everything), { minLength: 1, maxLength: 6 });
 const idsOf = (some: readonly string[][]) => some.map((own, index) => ({ id: `C${index}`, topics: own }));
 
-describe("all of them", () => {
+describe("assignor properties", () => {
   it.each(Object.entries(assignors))(
-    "%s gives each partition to one member that subscribes to it",
+    "%s assigns each partition to exactly one subscribed member",
     (_, assign) => {
       fc.assert(
         fc.property(topics, subscriptions, (sizes, some) => {
@@ -130,7 +133,7 @@ describe("all of them", () => {
     },
   );
 
-  it("sticky is even, whoever had what", () => {
+  it("sticky is balanced regardless of the previous assignment", () => {
     fc.assert(
       fc.property(topics, subscriptions, subscriptions, (sizes, old, some) => {
         const all = new Map(sizes.map((size, index) => [`t${index}`, size]));
@@ -140,7 +143,7 @@ describe("all of them", () => {
     );
   });
 
-  it("sticky moves no more than it must where all subscribe to the same", () => {
+  it("sticky moves the minimum number of partitions if all subscriptions are equal", () => {
     fc.assert(
       fc.property(topics, subscriptions, fc.integer({ min: 1, max: 6 }), (sizes, old, count) => {
         const all = new Map(sizes.map((size, index) => [`t${index}`, size]));
@@ -152,7 +155,7 @@ describe("all of them", () => {
   });
 });
 
-/** Another member has two partitions less, and could have one of these. */
+/** Returns whether another member has at least two fewer partitions and could take one of this member's. */
 function hasTooMany(next: Assigned, { id }: { readonly id: string }, all: ReturnType<typeof idsOf>): boolean {
   const own = next.get(id)!;
   return all.some(
@@ -169,7 +172,10 @@ function keptOf(first: Assigned, next: Assigned): number {
   ).reduce((sum, kept) => sum + kept);
 }
 
-/** Shares as even as can be, the larger ones for those that had most. */
+/**
+ * Returns the maximum number of partitions that a balanced assignment can leave in place. The larger quotas go to the
+ * members that had the most.
+ */
 function mostKept(first: Assigned, next: Assigned): number {
   const total = [...next.values()].flat().length;
   const had = Array.from(next.keys(), (id) => first.get(id)?.length ?? 0).toSorted(

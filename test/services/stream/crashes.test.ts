@@ -9,7 +9,7 @@ import type { StreamState } from "../../../src/services/stream/state.ts";
 import { runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 import { tries } from "../../thorough.ts";
 
-/** Consumers, and the stream itself, that die, stand still or are cut off in the first six seconds. */
+/** Crashes, pauses and isolations of the consumers and the stream, starting in the first 6 s. */
 const faults = fc.array(
   fc.record({
     at: fc.integer({ min: 1_000, max: 6_000 }),
@@ -31,7 +31,7 @@ const after = fc.constantFrom("0", "300ms", "2s").map((interval) => `after, comm
 
 type Written = Readonly<Record<string, string>>;
 
-/** The effects of messages: what consumers have written into their store, in order. */
+/** Runs the stream and returns the writes that its consumers applied to the store, in order. */
 function effectsOf(
   commit: string,
   options: Written,
@@ -55,7 +55,7 @@ bank: { nodes: 1, program: single-node }`,
     "20s",
   );
   const bank = run.cluster.nodes.find(({ name }) => name === "bank1")!;
-  // A call that was repeated is in the store's log twice, and was carried out once.
+  // A retried call appears twice in the store's log but is applied once.
   const calls = new Map(
     bank.program.commands!(bank.state)!.map((command) => [`${command!.session} ${command!.id}`, command!]),
   );
@@ -63,8 +63,8 @@ bank: { nodes: 1, program: single-node }`,
   return { effects, run };
 }
 
-describe("whatever becomes of consumers, and of the stream", () => {
-  it("no message is lost that is committed after it, and the first effects of a key are in order", () => {
+describe("under random faults of the consumers and the stream", () => {
+  it("loses no message with commit: after, and preserves the order of first effects per key", () => {
     fc.assert(
       fc.property(faults, settings, after, fc.boolean(), (plan, options, commit, hasConnections) => {
         const { effects, run } = effectsOf(commit, options, plan, hasConnections);
@@ -79,7 +79,7 @@ describe("whatever becomes of consumers, and of the stream", () => {
         const processed = new Set(effects.map(([, value]) => value));
         expect(messages.filter(({ value }) => !processed.has(value) && !owed.has(value))).toEqual([]);
 
-        // One that fails among several under way is delivered again after the others.
+        // With several messages in flight, a failed one is redelivered after the others.
         if (options.maxPollRecords !== "1") return;
         for (const wanted of new Set(messages.map(({ key }) => key))) {
           const first = new Set(effects.filter(([key]) => key === wanted).map(([, value]) => value));
@@ -111,7 +111,7 @@ describe("whatever becomes of consumers, and of the stream", () => {
     );
   });
 
-  it("no message is doubled that is committed before it", () => {
+  it("duplicates no message with commit: before", () => {
     fc.assert(
       fc.property(faults, settings, fc.boolean(), (plan, options, hasConnections) => {
         const { effects } = effectsOf("before", options, plan, hasConnections);

@@ -24,12 +24,12 @@ it.each([
     `consumerGroups: { ${Array.from({ length: 17 }, (_, n) => `g${n}: { consumer: workers }`).join(", ")} }`,
     "at most 16 consumer groups",
   ],
-])("%s is refused", (options, problem) => {
+])("rejects %s", (options, problem) => {
   const others = "workers: { serviceTime: 1ms }\nbank: { program: single-node, nodes: 1 }";
   expect(problemsOf(`s: { program: stream, ${options} }\n${others}`)[0]).toContain(problem);
 });
 
-it("consumers without a partition or enough time, and partitions without a key, are named before the run", () => {
+it("warns about idle consumers, partitions without a key and a maxPollInterval that is too short", () => {
   const warnings = (partitions: number, keys: string, group = ""): readonly string[] =>
     warningsOf(
       open(`lightcone: 2

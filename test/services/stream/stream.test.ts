@@ -4,7 +4,7 @@ import { measureNode } from "../../../src/runtime/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
 import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 
-/** A stream with one group, and its consumers. */
+/** Returns a stream with one consumer group, and its consumers. */
 function services(group: string, more = "", workers = "replicas: 2, serviceTime: 10ms"): string {
   return `orders: { program: stream${more}, consumerGroups: { billing: { consumer: workers, ${group} } } }\nworkers: { ${workers} }`;
 }
@@ -12,14 +12,14 @@ function services(group: string, more = "", workers = "replicas: 2, serviceTime:
 const writers = (rate: string): string =>
   `people: { calls: orders, rate: ${rate}, arrivals: constant, keys: 50, mix: { write: 100 } }`;
 
-/** Rebalances: the time in ms, and who came or went. */
+/** Returns the time in milliseconds and the cause of each rebalance. */
 function rebalancesOf({ cluster }: Run): (readonly [number, string])[] {
   return valuesOf(cluster.notes)
     .filter(({ kind }) => kind === "rebalance")
     .map(({ timeUs, text }) => [timeUs / 1000, text.replace(/^billing: (.*); .*$/, "$1")]);
 }
 
-/** What the stream measures at the end of a run. */
+/** Returns the stream's measures at the end of a run. */
 function numbersOf({ cluster }: Run): Readonly<Record<string, number>> {
   const node = cluster.nodes[0]!;
   const values = measureNode(node, cluster.nowUs);
@@ -29,7 +29,7 @@ function numbersOf({ cluster }: Run): Readonly<Record<string, number>> {
 describe("a consumer", () => {
   const group = services("sessionTimeout: 6s, rebalanceDuration: 100ms", ", partitions: 4");
 
-  it("that dies is missed when its session ends, and joins with its next heartbeat", () => {
+  it("that crashes is removed at its session timeout and rejoins with its next heartbeat", () => {
     const run = runOf(group, writers("10/s"), "faults: [{ at: 3s, crash: workers1, for: 10s }]", "20050ms");
     expect(rebalancesOf(run)).toEqual([
       [8000, "workers1 timed out"],
@@ -38,7 +38,7 @@ describe("a consumer", () => {
     expect(numbersOf(run)).toMatchObject({ "consumer-lag": 0, lost: 0 });
   });
 
-  it("is missed no sooner where processes have connections", () => {
+  it("that crashes is detected no sooner with connections", () => {
     const faults = `faults: [{ at: 3s, crash: workers1, for: 10s }] ${WITH_CONNECTIONS}`;
     expect(rebalancesOf(runOf(group, writers("10/s"), faults, "20s"))).toEqual([
       [8000, "workers1 timed out"],
@@ -46,13 +46,13 @@ describe("a consumer", () => {
     ]);
   });
 
-  it("that was away for less than its session is known by the start of its process", () => {
+  it("that restarts within its session timeout is detected as restarted", () => {
     const run = runOf(group, writers("10/s"), "faults: [{ at: 3s, crash: workers1, for: 500ms }]", "9050ms");
     expect(rebalancesOf(run)).toEqual([[4000, "workers1 has restarted"]]);
     expect(numbersOf(run)).toMatchObject({ "consumer-lag": 0, lost: 0 });
   });
 
-  it("that is too slow leaves, and joins when it is done, while its message goes to the next one", () => {
+  it("that is too slow leaves the group until it finishes, and its message is redelivered to another", () => {
     const slow = services("maxPollInterval: 2s, rebalanceDuration: 100ms", "", "replicas: 2, serviceTime: 3s");
     const write = "people: { calls: orders, count: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(slow, write, "", "10s");
@@ -70,7 +70,7 @@ describe("a consumer", () => {
 });
 
 describe("offsets", () => {
-  it("are told for each partition and group, with who reads it", () => {
+  it("are reported for each partition and group, with the assigned consumer", () => {
     const run = runOf(services("commitInterval: 1min", ", partitions: 2"), writers("10/s"), "", "3050ms");
     const { program, state } = run.cluster.nodes[0]!;
     const { partitions = [] } = program.describe(state, (id) => run.cluster.nameOf(id), run.cluster.nowUs);
@@ -86,8 +86,9 @@ describe("offsets", () => {
   const one = "replicas: 1, serviceTime: 10ms";
   const crash = "faults: [{ at: 3550ms, crash: workers1, for: 100ms }]";
 
-  it("are committed at an interval: what was processed since is delivered again", () => {
-    // The last commit is at 3.11 s, when the message of 3.1 s is done. That of 3.6 s finds nobody.
+  it("are committed periodically, so messages processed since the last commit are redelivered", () => {
+    // The last commit is at 3.11 s, when the message sent at 3.1 s completes. The message sent at 3.6 s reaches a
+    // crashed consumer.
     const run = runOf(
       services("commitInterval: 1s, sessionTimeout: 3s, rebalanceDuration: 0", "", one),
       writers("10/s"),
@@ -103,10 +104,11 @@ describe("offsets", () => {
     });
   });
 
-  it("are committed by consumers: a dead one commits nothing", () => {
+  it("are not committed on behalf of a crashed consumer", () => {
     const faults = "faults: [{ at: 4950ms, crash: workers1 }]";
     const group = services("commitInterval: 2s, sessionTimeout: 6s, rebalanceDuration: 0", "", "replicas: 2, serviceTime: 10ms");
-    // Between its last commit, at 4.11 s, and its death it has processed eight messages, and one finds nobody.
+    // The consumer processes eight messages between its last commit, at 4.11 s, and its crash. One more is sent to it
+    // after the crash.
     expect(numbersOf(runOf(group, writers("10/s"), faults, "15050ms"))).toMatchObject({
       arrived: 150,
       processed: 158,
@@ -115,34 +117,34 @@ describe("offsets", () => {
     });
   });
 
-  it("that are committed before a message is sent lose the one that is in work", () => {
+  it("that are committed before delivery lose the message in progress at a crash", () => {
     const text = services("commit: before, sessionTimeout: 3s, rebalanceDuration: 0", "", "replicas: 1, serviceTime: 60ms");
     const run = runOf(text, writers("10/s"), crash, "6090ms");
     expect(numbersOf(run)).toMatchObject({ processed: 59, redelivered: 0, lost: 1 });
   });
 
-  it("and messages outlive a crash of the stream", () => {
+  it("and messages survive a crash of the stream", () => {
     const text = services("commitInterval: 1s, sessionTimeout: 3s, rebalanceDuration: 0", ", partitions: 3", one);
     const run = runOf(text, writers("10/s"), "faults: [{ at: 3550ms, crash: orders, for: 10ms }]", "6050ms");
     expect(numbersOf(run)).toMatchObject({ arrived: 60, lost: 0, "consumer-lag": 0 });
   });
 
-  it("stand where they were for a consumer that outlives a crash of the stream, and go back for one that does not", () => {
+  it("are preserved by a consumer that survives a crash of the stream, and rewind if it crashes too", () => {
     const text = services("commitInterval: 1min", "", one);
     const after = (more: string): Readonly<Record<string, number>> =>
       numbersOf(
         runOf(text, writers("10/s"), `faults: [{ at: 3105ms, crash: orders, for: 500ms }${more}]`, "9050ms"),
       );
-    // The message that was under way comes again.
+    // The message that was in flight is redelivered.
     expect(after("")).toMatchObject({ redelivered: 1, "consumer-lag": 0 });
-    // All 31 do, that one twice: first for the process that is gone.
+    // All 31 messages are redelivered. The one in flight is redelivered twice, first to the crashed process.
     expect(after(", { at: 3200ms, crash: workers1, for: 100ms }")).toMatchObject({
       redelivered: 32,
       "consumer-lag": 0,
     });
   });
 
-  it("go back to the first message when an operator asks for a replay", () => {
+  it("rewind to the first message on a replay command", () => {
     const text = services("commit: before", "", one);
     const run = runOf(
       text,
@@ -181,7 +183,7 @@ describe("with `commit: before`, a message has one outcome", () => {
 });
 
 describe("a rebalance", () => {
-  it("stops all partitions, or those that get another consumer", () => {
+  it("stops all partitions if eager, and only the reassigned ones if cooperative", () => {
     const lagWith = (rebalance: string): number => {
       const group = `sessionTimeout: 500ms, commitInterval: 0, assignor: sticky, rebalance: ${rebalance}, rebalanceDuration: 2s`;
       const faults = "faults: [{ at: 3s, crash: workers1 }]";
@@ -196,7 +198,7 @@ describe("a rebalance", () => {
 });
 
 describe("messages", () => {
-  it("that fail come again: in order where a consumer has one at a time, and after the others where it has more", () => {
+  it("that fail are redelivered in order only if a consumer polls one at a time", () => {
     const effectsWith = (inFlight: number): readonly unknown[] => {
       const text = `${services(`maxPollRecords: ${inFlight}`, "", "serviceTime: 5ms, calls: bank, policy: { timeout: 100ms }")}
 bank: { nodes: 1, program: single-node }`;
@@ -211,7 +213,7 @@ bank: { nodes: 1, program: single-node }`;
     expect(others.toSorted((one, other) => Number(one) - Number(other))).not.toEqual(others);
   });
 
-  it("that are lost on their way, or whose answers are, come again, and are processed once", () => {
+  it("are retransmitted and processed once if the delivery or its response is lost", () => {
     const cut = "faults: [{ at: 2990ms, cut: [orders1, workers1], for: 30ms }]";
     for (const work of ["10ms", "25ms", "2500ms"]) {
       const group = services("", "", `replicas: 1, serviceTime: ${work}`);
@@ -223,7 +225,7 @@ bank: { nodes: 1, program: single-node }`;
     }
   });
 
-  it("go to every group, and to one consumer of each", () => {
+  it("are delivered to one consumer in every group", () => {
     const run = runOf(
       `orders: { program: stream, partitions: 2, consumerGroups: { billing: { consumer: a }, mail: { consumer: b } } }
 a: { replicas: 2, serviceTime: 1ms }
@@ -238,7 +240,7 @@ b: { serviceTime: 2ms }`,
     expect(served[2]).toBe(30);
   });
 
-  it("are dropped when there are too many of them, or when they are too old: a late group loses them", () => {
+  it("are dropped by count or age retention, so a late group loses them", () => {
     for (const [retention, lost] of [
       ["{ messages: 5 }", 28],
       ["1s", 23],
@@ -258,14 +260,14 @@ b: { serviceTime: 2ms }`,
     }
   });
 
-  it("are acknowledged before they are on disk, or after", () => {
+  it("are acknowledged after the fsync only if the stream is durable", () => {
     const write = "people: { calls: orders, count: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const disk = ", disk: { fsyncLatency: 20ms }";
     expect(answersOf(services("", disk), write, "", "2s")).toEqual([["a", 1000]]);
     expect(answersOf(services("", `${disk}, durable: true`), write, "", "2s")).toEqual([["a", 1020]]);
   });
 
-  it("are appended once, however often their client asks", () => {
+  it("are appended once even if the client retries", () => {
     const write =
       "people: { calls: orders, count: [c], timeout: 100ms, deadline: 2s, script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(services("", ", disk: { fsyncLatency: 350ms }, durable: true"), write, "", "2s");

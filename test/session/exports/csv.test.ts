@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { csvRows } from "../../../src/session/exports/csv.ts";
 import { factsOf } from "./facts-of.ts";
 
-/** RFC 4180, read strictly. */
+/** Parses CSV strictly according to RFC 4180. */
 function readCsv(text: string): string[][] {
   const rows: string[][] = [[]];
   const field = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n)/y;
@@ -15,16 +15,16 @@ function readCsv(text: string): string[][] {
   }
 }
 
-describe("events as CSV", () => {
+describe("the CSV export", () => {
   const facts = factsOf();
   const [header, ...rows] = readCsv([...csvRows(facts)].join(""));
 
-  it("have a header, and as many fields in every row", () => {
+  it("has a header and the same number of fields in every row", () => {
     expect(header).toEqual(["event", "time_us", "kind", "node", "from", "what", "cause", "text"]);
     expect(new Set(rows.map((row) => row.length))).toEqual(new Set([8]));
   });
 
-  it("have a row an event, with its cause before it", () => {
+  it("has one row per event, after the row of its cause", () => {
     expect(rows).toHaveLength(facts.trace.length + facts.pending.length);
     rows.slice(0, facts.trace.length).forEach(([event, timeUs, , , , , cause], index) => {
       expect(Number(event)).toBe(index);
@@ -33,7 +33,7 @@ describe("events as CSV", () => {
     });
   });
 
-  it("tell messages by sender and receiver, and faults by their words", () => {
+  it("gives the sender and receiver of messages and the description of faults", () => {
     expect(rows.find(([, , kind]) => kind === "fault")![7]).toBe("crash n1 for 300ms");
     const request = rows.find(([, , kind, , , what]) => kind === "deliver" && what === "Request")!;
     expect(request[4]).toMatch(/^c[12]$/);

@@ -4,8 +4,8 @@ import { exportText, factsOf } from "./facts-of.ts";
 
 const facts = factsOf();
 
-describe("a run as a file", () => {
-  it("is named after scenario, seed and format", () => {
+describe("an exported file", () => {
+  it("is named after the scenario, seed and format", () => {
     expect(EXPORT_FORMATS.map((format) => exportedName(format, facts))).toEqual([
       "small.seed-7.perfetto.json",
       "small.seed-7.shiviz.log",
@@ -17,19 +17,19 @@ describe("a run as a file", () => {
     ]);
   });
 
-  it("has a name that every file system takes, whatever the seed", () => {
+  it("has a portable file name for any seed", () => {
     expect(exportedName("run", { ...facts, seed: "../a b\n#7" })).toBe("small.seed-..-a-b-7.run.json");
   });
 
-  it.each(EXPORT_FORMATS)("is the same file for the same run: %s", (format) => {
+  it.each(EXPORT_FORMATS)("is identical for identical runs: %s", (format) => {
     expect(exportText(format, factsOf())).toBe(exportText(format, facts));
   });
 
-  it("as a scenario is its document, with the seed of the run", () => {
+  it("in the scenario format is the scenario text with the run's seed", () => {
     expect(exportText("scenario", facts)).toBe(`${facts.scenario.text}seed: 7\n`);
   });
 
-  it("comes whole, with its type", async () => {
+  it("has its full content and MIME type", async () => {
     const { name, content } = await exportRun("otlp", facts);
     expect([name, content.type]).toEqual(["small.seed-7.otlp.json", "application/json"]);
     expect(await content.text()).toBe(exportText("otlp", facts));

@@ -3,7 +3,7 @@ import { createRun, ENGINE, parseScenario } from "../../../src/scenario/index.ts
 import { exportParts, type ExportInput, type ExportFormat } from "../../../src/session/exports/index.ts";
 import { faultSpansOf } from "../../../src/session/index.ts";
 
-/** Loss, a crash and a partition, in four seconds. */
+/** A 4 s scenario with packet loss, a crash and a partition. */
 export const smallScenario = `lightcone: 2
 title: A small cluster
 concept: consensus
@@ -17,7 +17,7 @@ run: { until: 4s }
 checks: [linearizable]
 `;
 
-/** A small run computed to its end, as an export gets it. */
+/** Runs a scenario to completion and returns the input for an export. */
 export function factsOf(seed = "7", document = smallScenario): ExportInput {
   const parsed = parseScenario(document, "scenarios/small.yaml");
   if (!parsed.ok) throw new Error(parsed.error.map(({ problem }) => problem).join());
@@ -37,7 +37,7 @@ export function factsOf(seed = "7", document = smallScenario): ExportInput {
   };
 }
 
-/** The whole file. */
+/** Returns the full text of an export. */
 export function exportText(format: ExportFormat, facts: ExportInput): string {
   return [...exportParts(format, facts)].join("");
 }

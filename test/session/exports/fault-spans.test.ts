@@ -11,14 +11,14 @@ faults:
 run: { until: 2s }
 `;
 
-it("a fault lasts as long whatever the nodes are called, and one that met nobody does not last", () => {
+it("gives a fault the same span regardless of node names, and no span if it matched no node", () => {
   for (const nodes of ["n1, n2, n3", "a, b, lead"]) {
     const lasting = lastingFaults(factsOf("1", document(nodes)));
     expect(lasting.map(({ startUs, endUs }) => [startUs, endUs])).toEqual([[1_000_000, 1_500_000]]);
   }
 });
 
-it("a load lasts when it has an end", () => {
+it("gives a load change a span only if it has a duration", () => {
   const text = `lightcone: 2
 title: T
 services: { api: { concurrency: 1, serviceTime: 1ms } }

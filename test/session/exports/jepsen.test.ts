@@ -35,8 +35,8 @@ function verdictOf(entries: readonly LocatedEntry[]): string {
   return checkLinearizable(toOperations(entries), models["cas-register"]!).verdict;
 }
 
-describe("a history as Jepsen writes it", () => {
-  it("reads back as the run's own, entry by entry: the nemesis is left out", () => {
+describe("the Jepsen export", () => {
+  it("round-trips the run's history, except for nemesis entries", () => {
     const facts = factsOf();
     const own = valuesOf(facts.cluster.history).map(
       ({ event: _event, spent: _spent, node: _node, ...entry }) => entry,
@@ -45,7 +45,7 @@ describe("a history as Jepsen writes it", () => {
     expect(read).toEqual(own);
   });
 
-  it("has transactions as Elle reads them, and they read back, too", () => {
+  it("writes transactions in Elle's format and round-trips them", () => {
     const facts = factsOf("1", transactionsScenario);
     expect(exportText("jepsen", facts)).toMatch(/:f :txn, :value \[\[:(append|r) "[xyz]" /);
     const own = valuesOf(facts.cluster.history).map(({ event: _event, node: _node, ...entry }) => entry);
@@ -60,7 +60,7 @@ describe("a history as Jepsen writes it", () => {
   it.each([
     ["valid", smallScenario],
     ["invalid", smallScenario.replace("program: raft", "program: raft, options: { reads: local }")],
-  ])("is judged by the checker as the run was: %s", (verdict, text) => {
+  ])("gets the same verdict from the checker as the run: %s", (verdict, text) => {
     const stale = text.replace("keys: 2", "keys: 1, target: random");
     const parsed = parseScenario(stale, "small.yaml");
     if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
@@ -70,7 +70,7 @@ describe("a history as Jepsen writes it", () => {
     expect(verdictOf(readBack(factsOf("7", stale)))).toBe(verdict);
   });
 
-  it("is one that can be checked where a run has several systems: each store has keys of its own, services have none", () => {
+  it("prefixes keys with their store and omits stateless services in a multi-system run", () => {
     const entries = readBack(factsOf("1", twoStores));
     expect(new Set(entries.map(({ key }) => key))).toEqual(new Set(["store/x", "cache/x"]));
     expect(verdictOf(entries)).toBe("valid");
@@ -114,7 +114,7 @@ run: { until: 1s }
     expect(checkHistory(exportText("jepsen", factsOf("1", text))).verdict).toBe("valid");
   });
 
-  it("has no operations if no system keeps data", () => {
+  it("has no operations if no system stores data", () => {
     const text = `lightcone: 2
 title: A service
 services: { web: { program: service } }
@@ -124,7 +124,7 @@ run: { until: 1s }
     expect(exportText("jepsen", factsOf("1", text))).not.toContain(":invoke");
   });
 
-  it("begins with comments of one line each, whatever title and seed are", () => {
+  it("starts with single-line comments for any title and seed", () => {
     const facts = factsOf("7", smallScenario.replace("A small cluster", '"Two\\nlines"'));
     expect(facts.scenario.title).toBe("Two\nlines");
     expect(
@@ -138,7 +138,7 @@ run: { until: 1s }
     ]);
   });
 
-  it("has the faults as a nemesis' entries, two each, in the order of time", () => {
+  it("has two nemesis entries per fault, in time order", () => {
     const lines = exportText("jepsen", factsOf()).split("\n");
     const times = lines.flatMap((line) => /:time (\d+)\}/.exec(line)?.[1] ?? []).map(Number);
     expect(times).toEqual(times.toSorted((a, b) => a - b));

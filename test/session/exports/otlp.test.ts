@@ -41,20 +41,20 @@ function spansOf(of: ExportInput): readonly Span[] {
   return resourcesOf(of).flatMap(({ scopeSpans }) => scopeSpans.flatMap((scope) => scope.spans));
 }
 
-/** Virtual time, µs: 2000-01-01 is 0. */
+/** Converts a Unix timestamp in nanoseconds to virtual time in microseconds, where 0 is 2000-01-01. */
 function timeUs(unixNano: string): number {
   return Number((BigInt(unixNano) - 946_684_800_000_000_000n) / 1000n);
 }
 
-describe("traces as OTLP/JSON", () => {
-  it("have a resource a node, named as a service", () => {
+describe("the OTLP/JSON export", () => {
+  it("has one resource per node, with the node's name as service.name", () => {
     const names = resources.map(
       ({ resource }) => resource.attributes.find(({ key }) => key === "service.name")!.value.stringValue,
     );
     expect(names).toEqual(["lightcone", "n1", "n2", "n3", "c1", "c2"]);
   });
 
-  it("have ids of 16 and 8 bytes in hexadecimal digits, never 0, each once", () => {
+  it("has nonzero hexadecimal IDs of 16 and 8 bytes, and unique span IDs", () => {
     for (const { traceId, spanId } of spans) {
       expect(traceId).toMatch(/^(?!0+$)[0-9a-f]{32}$/);
       expect(spanId).toMatch(/^(?!0+$)[0-9a-f]{16}$/);
@@ -62,7 +62,7 @@ describe("traces as OTLP/JSON", () => {
     expect(new Set(spans.map(({ spanId }) => spanId)).size).toBe(spans.length);
   });
 
-  it("have times in whole nanoseconds as text, none before its parent's beginning", () => {
+  it("has nanosecond timestamps as strings, and no span starts before its parent", () => {
     const byId = new Map(spans.map((span) => [span.spanId, span]));
     for (const { startTimeUnixNano, endTimeUnixNano, parentSpanId, traceId } of spans) {
       expect(startTimeUnixNano).toMatch(/^\d{18}$/);
@@ -74,7 +74,7 @@ describe("traces as OTLP/JSON", () => {
     }
   });
 
-  it("have a span a message, at its sender, from sending to end; a lost one is an error", () => {
+  it("has one span per message at its sender, with an error status if it was dropped", () => {
     const ends = Array.from({ length: trace.length }, (_, index) => index).filter(
       (index) => trace.kind(index) === EventKind.deliver || isDrop(trace.kind(index)),
     );
@@ -95,7 +95,7 @@ describe("traces as OTLP/JSON", () => {
     });
   });
 
-  it("give every operation a trace of its own, with the request under it and the answer under the request", () => {
+  it("gives each operation its own trace, which contains the request and the response", () => {
     const operations = spans.filter(isOperation);
     expect(new Set(operations.map(({ traceId }) => traceId)).size).toBe(operations.length);
     expect(operations.length).toBeGreaterThan(100);
@@ -110,14 +110,14 @@ describe("traces as OTLP/JSON", () => {
     expect(answered).toBeGreaterThan(operations.length / 2);
   });
 
-  it("leave heartbeats out of operations: a leader's timer begins a trace of its own", () => {
+  it("puts heartbeats in traces of their own, outside operations", () => {
     const inOperations = new Set(spans.filter(isOperation).map(({ traceId }) => traceId));
     const timers = spans.filter(({ name }) => name === "timer heartbeat");
     expect(timers.length).toBeGreaterThan(10);
     for (const { traceId } of timers) expect(inOperations.has(traceId)).toBe(false);
   });
 
-  it("mark what failed", () => {
+  it("marks failed operations with an error status", () => {
     const entries = cluster.history.length;
     const failed = spans.filter((span) => isOperation(span) && span.status !== undefined);
     expect(failed.length).toBeGreaterThan(0);
@@ -125,13 +125,13 @@ describe("traces as OTLP/JSON", () => {
     for (const { status } of failed) expect(status!.message).not.toBe("");
   });
 
-  it("have a span a fault, as long as it lasted", () => {
+  it("has one span per fault, with the fault's duration", () => {
     const faults = resources[0]!.scopeSpans[0]!.spans;
     const crash = faults.find(({ name }) => name === "crash n1 for 300ms")!;
     expect([timeUs(crash.startTimeUnixNano), timeUs(crash.endTimeUnixNano)]).toEqual([1_000_000, 1_300_000]);
   });
 
-  it("have one root each, also where a fault issued the operation: the fault is above it", () => {
+  it("has one root per trace, which is the fault if a fault issued the operation", () => {
     const issued = smallScenario.replace(
       "run:",
       "  - { at: 3s, operation: c1, do: { write: [x, 7] } }\nrun:",
@@ -147,7 +147,7 @@ describe("traces as OTLP/JSON", () => {
     ).toBe(true);
   });
 
-  it("of another seed have other ids", () => {
+  it("has different IDs for a different seed", () => {
     const other = exportText("otlp", factsOf("8"));
     expect(other).not.toContain(spans[0]!.traceId.slice(0, 16));
   });

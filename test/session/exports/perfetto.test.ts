@@ -29,15 +29,15 @@ function fileOf(run: ExportInput): {
   return JSON.parse(exportText("perfetto", run)) as ReturnType<typeof fileOf>;
 }
 
-describe("a trace for Perfetto", () => {
-  it("has a process a node, in order, and the cluster before them", () => {
+describe("the Perfetto export", () => {
+  it("has one process for the cluster, followed by one per node", () => {
     const names = of("M").filter(({ name }) => name === "process_name");
     expect(names.map(({ args }) => args!["name"])).toEqual(["A small cluster", "n1", "n2", "n3", "c1", "c2"]);
     const threads = of("M").filter(({ name }) => name === "thread_name");
     expect(new Set(threads.map(({ tid }) => tid)).size).toBe(threads.length);
   });
 
-  it("has every event once, in µs of virtual time, at its node: faults as instants, the rest as slices", () => {
+  it("has each event once at its node and virtual time, with faults as instants and the rest as slices", () => {
     const shown = events.filter(({ ph, args }) => (ph === "X" || ph === "i") && args!["event"] !== undefined);
     expect(shown.map(({ args }) => args!["event"])).toEqual(records);
     for (const { args, ts, pid } of shown) {
@@ -47,7 +47,7 @@ describe("a trace for Perfetto", () => {
     }
   });
 
-  it("has an arrow a message, from the slice of its sending to the slice of its end, alike in name and category", () => {
+  it("has one flow per message, from send to arrival, with the same name and category at both ends", () => {
     const messages = records.filter(
       (index) => trace.kind(index) === EventKind.deliver || isDrop(trace.kind(index)),
     );
@@ -64,7 +64,7 @@ describe("a trace for Perfetto", () => {
     }
   });
 
-  it("keeps each end of an arrow right behind the slice that it belongs to, for readers bind it to the open slice", () => {
+  it("emits each flow event right after its slice, because readers bind it to the enclosing slice", () => {
     let slice: TraceEvent | undefined;
     for (const event of events) {
       if (event.ph === "X") slice = event;
@@ -75,7 +75,7 @@ describe("a trace for Perfetto", () => {
     }
   });
 
-  it("opens and closes each operation at its client, by one id", () => {
+  it("begins and ends each operation with the same ID", () => {
     const begun = of("b").filter(({ cat }) => cat === "operation");
     const ended = of("e").filter(({ cat }) => cat === "operation");
     expect(begun.length).toBeGreaterThan(100);
@@ -88,7 +88,7 @@ describe("a trace for Perfetto", () => {
     expect(ended.length).toBe(cluster.history.length - begun.length);
   });
 
-  it("shows a fault that lasted from its beginning to its end", () => {
+  it("shows a temporary fault from its start to its end", () => {
     const edges = events.filter(({ ph, cat }) => cat === "fault" && ph !== "i");
     expect(edges.map(({ ph, ts, name }) => `${ph} ${ts} ${name}`)).toEqual([
       "b 1000000 crash n1 for 300ms",
@@ -98,7 +98,7 @@ describe("a trace for Perfetto", () => {
     ]);
   });
 
-  it("ends a fault that was healed before its time when it was healed, once", () => {
+  it("ends a fault once, at the heal, if it is healed early", () => {
     const healed = factsOf(
       "7",
       smallScenario.replace("- { at: 2s,", "- { at: 2100ms, heal: all }\n  - { at: 2s,"),
@@ -130,7 +130,7 @@ describe("a trace for Perfetto", () => {
       "disk-stall n2 for 123.457ms",
       3_123_457,
     ],
-  ])("shows a fault as long as it lasted: %s", (_which, entry, name, endUs) => {
+  ])("shows the actual duration of a fault: %s", (_which, entry, name, endUs) => {
     const lasting = factsOf("7", smallScenario.replace("run:", `  ${entry}\nrun:`));
     const slices = fileOf(lasting).traceEvents.filter(
       ({ cat, ph, ts }) => cat === "fault" && ph !== "i" && ts! >= 3_000_000,
@@ -145,7 +145,7 @@ describe("a trace for Perfetto", () => {
     expect(times).toEqual(times.toSorted((a, b) => a - b));
   });
 
-  it("shows as an instant alone what does not last, or found no node", () => {
+  it("shows only an instant for a fault that has no duration or matched no node", () => {
     const entries = "- { at: 1ms, crash: leader }\n  - { at: 3s, clock-step: n2, by: 1ms }";
     const brief = factsOf("7", smallScenario.replace("run:", `  ${entries}\nrun:`));
     const names = fileOf(brief).traceEvents.flatMap(({ cat, ph, name }) =>
@@ -154,14 +154,14 @@ describe("a trace for Perfetto", () => {
     expect(names).toEqual(["crash n1 for 300ms", "partition n1 | n2 n3 for 400ms"]);
   });
 
-  it("shows the crashed node as down, and every role slice closed", () => {
+  it("shows the crashed node as down and closes every role slice", () => {
     const down = of("B").find(({ name }) => name === "down")!;
     expect(down).toMatchObject({ pid: 2, ts: 1_000_000 });
     expect(of("B").length).toBe(of("E").length);
     expect(of("B").some(({ name }) => /^leader, term \d+$/.test(name!))).toBe(true);
   });
 
-  it("counts messages under way from none to none or what the end cut off, never below", () => {
+  it("has a nonnegative in-flight message counter that ends at the number of pending messages", () => {
     const counts = of("C").flatMap(({ args }) =>
       args!["messages"] === undefined ? [] : [args!["messages"]],
     );
@@ -169,12 +169,12 @@ describe("a trace for Perfetto", () => {
     expect(counts.at(-1)).toBe(facts.pending.length);
   });
 
-  it("is in the order of time", () => {
+  it("is in time order", () => {
     const times = events.flatMap(({ ts, ph }) => (ts === undefined || ph === "C" ? [] : [ts]));
     expect(times).toEqual(times.toSorted((a, b) => a - b));
   });
 
-  it("says what it is of", () => {
+  it("identifies the run in its metadata", () => {
     expect(file.otherData).toMatchObject({
       seed: "7",
       engine: facts.engine,

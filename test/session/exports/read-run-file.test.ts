@@ -8,14 +8,14 @@ import { savedRun } from "./saved-runs.ts";
 const facts = factsOf();
 const write = (saved: SavedRun): string => exportText("run", { ...facts, saved });
 
-/** The problems of a file, each with its place. */
+/** Returns the errors in a run file, each with its source location. */
 function problemsOf(text: string): string[] {
   const read = readRunFile(text, "a.run.json");
   if (read.ok) throw new Error("it was read");
   return read.error.map(({ line, column, problem }) => `${line}:${column} ${problem}`);
 }
 
-/** A saved run as JSON with one thing changed. */
+/** Returns the sample run as JSON after applying `change`. */
 function spoilt(change: (json: Record<string, unknown>) => void): string {
   const json = JSON.parse(write(sample)) as Record<string, unknown>;
   change(json);
@@ -36,8 +36,8 @@ const sample: SavedRun = {
   shown: 1,
 };
 
-describe("a saved run as a file", () => {
-  it("reads back as it was, whatever words are in it", () => {
+describe("a run file", () => {
+  it("round-trips arbitrary text", () => {
     fc.assert(
       fc.property(savedRun, (saved) => {
         const text = write(saved);
@@ -47,14 +47,14 @@ describe("a saved run as a file", () => {
     );
   });
 
-  it("of a run without branches is the run alone", () => {
+  it("contains only the main run if there are no branches", () => {
     expect(readRunFile(exportText("run", facts), "a")).toMatchObject({
       ok: true,
       value: { text: facts.scenario.text, seed: "7", branches: [], shown: 0, fingerprint: facts.fingerprint },
     });
   });
 
-  it("may carry what the page adds", () => {
+  it("can contain extra data from the web app", () => {
     expect(
       readRunFile(
         spoilt((json) => (json["page"] = { place: 1 })),
@@ -63,7 +63,7 @@ describe("a saved run as a file", () => {
     ).toEqual({ ok: true, value: sample });
   });
 
-  it("of a newer version names both", () => {
+  it("from a newer version is rejected with both version numbers", () => {
     expect(problemsOf(spoilt((json) => (json["version"] = 7)))).toEqual([
       "3:14 this run was saved by a newer Lightcone: its file has version 7, this Lightcone reads up to version 1",
     ]);
@@ -97,11 +97,11 @@ describe("a saved run as a file", () => {
       /^\d+:\d+ branches\.0\.changes\.0\.do: /,
     ],
     ["another thing", (json) => (json["lightcone"] = 1), /not a run that Lightcone saved/],
-  ])("with %s says where and what", (_what, change, says) => {
+  ])("with %s is rejected with the location and the reason", (_what, change, says) => {
     expect(problemsOf(spoilt(change))[0]).toMatch(says);
   });
 
-  it("cut off anywhere, or with anything in the place of a character, never throws", () => {
+  it("never causes an exception when truncated or corrupted", () => {
     const text = write(sample);
     fc.assert(
       fc.property(fc.nat(text.trimEnd().length - 1), fc.string({ maxLength: 3 }), (at, instead) => {
@@ -112,14 +112,14 @@ describe("a saved run as a file", () => {
     );
   });
 
-  it("is told from a scenario, which may be JSON too", () => {
+  it("is distinguished from a JSON scenario", () => {
     expect(isRunFile('{ "lightcone": 2, "title": "run" }')).toBe(false);
     expect(isRunFile(facts.scenario.text)).toBe(false);
     expect(isRunFile('{"lightcone":"run","broken')).toBe(true);
     expect(isRunFile('{ "lightcone": 2, "params": { "lightcone": "run" } }')).toBe(false);
   });
 
-  it("is one with its keys in another order, as a tool for JSON sorts them", () => {
+  it("is recognized if a JSON tool has reordered its keys", () => {
     const { branches, engine, ...rest } = sample;
     const sorted = JSON.stringify({ branches, engine, ...rest }, undefined, 2);
     expect(isRunFile(sorted)).toBe(true);

@@ -19,8 +19,8 @@ function problemOf(text: string, file = "a.json"): string {
   return read.error[0]!.problem;
 }
 
-describe("a trace that Lightcone wrote", () => {
-  it.each(CARRIERS)("carries what reopens its run, whatever words are in it: %s", (format) => {
+describe("a trace exported by Lightcone", () => {
+  it.each(CARRIERS)("embeds a saved run that round-trips arbitrary text: %s", (format) => {
     fc.assert(
       fc.property(savedRun, (saved) => {
         const text = exportText(format, { ...facts, saved });
@@ -31,7 +31,7 @@ describe("a trace that Lightcone wrote", () => {
   });
 
   it.each(["perfetto", "otlp"] as const)(
-    "still does when another tool has laid it out anew: %s",
+    "can be reopened after another tool has reformatted it: %s",
     (format) => {
       const json: unknown = JSON.parse(exportText(format, facts));
       for (const text of [JSON.stringify(json), JSON.stringify(json, undefined, 4)])
@@ -39,7 +39,7 @@ describe("a trace that Lightcone wrote", () => {
     },
   );
 
-  it.each(CARRIERS)("is not taken for another tool's if it ends before those data: %s", (format) => {
+  it.each(CARRIERS)("is not mistaken for another tool's trace if it ends before the saved run: %s", (format) => {
     const text = exportText(format, facts);
     const problems = Array.from({ length: text.indexOf("lightcone.run") + 60 }, (_, end) =>
       text.slice(0, end),
@@ -66,11 +66,11 @@ describe("a trace that Lightcone wrote", () => {
     },
   );
 
-  it("is not truncated because of a brace after an escaped quote", () => {
+  it("is not considered truncated because of a brace after an escaped quote", () => {
     expect(isTraceTruncated(JSON.stringify({ title: 'a "{" b' }))).toBe(false);
   });
 
-  it.each(CARRIERS)("cut off or changed anywhere, never throws: %s", (format) => {
+  it.each(CARRIERS)("never causes an exception when truncated or corrupted: %s", (format) => {
     const text = exportText(format, facts).slice(0, 4_000);
     fc.assert(
       fc.property(fc.nat(text.length), fc.string({ maxLength: 3 }), (at, instead) => {
@@ -80,7 +80,7 @@ describe("a trace that Lightcone wrote", () => {
     );
   });
 
-  it("says what is damaged in it", () => {
+  it("is reported as damaged if its embedded run is invalid", () => {
     const text = exportText("shiviz", facts).replace('"lightcone":"run",', '"lightcone":"run",,');
     expect(problemOf(text)).toMatch(/^the embedded scenario is damaged: /);
     const newer = exportText("perfetto", facts).replace('\\"version\\":1', '\\"version\\":9');
@@ -103,12 +103,12 @@ describe("a trace that Lightcone wrote", () => {
     });
   });
 
-  it("as CSV says that a CSV export does not include the data for it", () => {
+  it("cannot be reopened from CSV, and the error explains why", () => {
     expect(problemOf(exportText("csv", facts))).toContain("a CSV export does not include the data");
   });
 });
 
-describe("a trace that others wrote", () => {
+describe("a trace from another tool", () => {
   it.each([
     ["a trace for Perfetto", '{"displayTimeUnit":"ns","traceEvents":[{"ph":"X","ts":1}]}'],
     ["a trace for Perfetto", '[{"name":"a","ph":"B","pid":1,"tid":1,"ts":0},'],
@@ -118,26 +118,26 @@ describe("a trace that others wrote", () => {
     ["a Jepsen history", "[{:index 0, :type :invoke}]"],
     ["a Jepsen history", "#jepsen.history.Op{:process 0}"],
     ["a history in JSON lines", writeJsonLines(valuesOf(factsOf().cluster.history))],
-  ])("is named: %s", (what, text) => {
+  ])("is identified as %s", (what, text) => {
     expect(problemOf(text)).toContain(`this is ${what}`);
     expect(problemOf(text)).toContain("Lightcone did not write");
   });
 
-  // A search that is not linear in the text never ends here.
+  // A search that is not linear in the text length would time out here.
   it.each(["", "; a comment\n", "[", "{", "(?<", "[{"])(
-    "is no trace however long it goes on: %j",
+    "is not accepted when followed by a long filler: %j",
     (start) => {
       for (const filler of [" ", "\n", ";\n", '"type":', "{ ", "#"])
         expect(readTraceFile(start + filler.repeat(100_000), "a")?.ok).not.toBe(true);
     },
   );
 
-  it("leads a history to the checker", () => {
+  it("suggests `lightcone check` if it is a history", () => {
     const history = "{:process 0, :type :invoke, :f :read, :value nil}\n";
     expect(problemOf(history, "my run.edn")).toContain("lightcone check 'my run.edn' --model");
   });
 
-  it("is told from scenarios and everything else, which are no business of this reader", () => {
+  it("is distinguished from scenarios and other files, which the reader ignores", () => {
     const json = JSON.stringify({ lightcone: 2, title: "T", workload: { type: "x", process: 1 } });
     for (const text of [facts.scenario.text, json, "", "# lesson", "\u0000"])
       expect(readTraceFile(text, "a")).toBeUndefined();

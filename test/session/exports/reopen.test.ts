@@ -19,7 +19,7 @@ async function reopened(saved: SavedRun): Promise<string | undefined> {
 }
 
 describe("an exported run", () => {
-  it("opens again as the branch that was exported, shown or not", async () => {
+  it("reopens as the exported branch, whether or not it was the selected one", async () => {
     const session = await openWithBranch();
     const fingerprints = (await session.show(1)).branches.map(({ fingerprint }) => fingerprint);
     expect(new Set(fingerprints).size).toBe(2);
@@ -32,7 +32,7 @@ describe("an exported run", () => {
     }
   });
 
-  it("is the run as it stood when it was asked for, whatever is computed meanwhile", async () => {
+  it("is a snapshot of the run at the time of the request", async () => {
     const { session } = await openSmall();
     expect((await session.advance(1)).done).toBe(false);
     const before = session.exportRun("csv");
@@ -43,7 +43,7 @@ describe("an exported run", () => {
     expect(whole.startsWith(half)).toBe(true);
   });
 
-  it("as a run file is the tree that was saved", async () => {
+  it("in the run format equals the saved branch tree", async () => {
     const session = await openWithBranch();
     const { content } = await session.exportRun("run");
     expect(readRunFile(await content.text(), "a.run.json")).toEqual({

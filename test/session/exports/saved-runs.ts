@@ -19,7 +19,7 @@ const change: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ do: fc.constant("text" as const), text }),
 );
 
-/** Any tree of branches that a session could have saved, with any words in it. */
+/** An arbitrary for any branch tree that a session could save, with arbitrary text. */
 export const savedRun: fc.Arbitrary<SavedRun> = fc
   .array(fc.record({ name: text, up: fc.nat(), changes: fc.array(change, { maxLength: 3 }) }), {
     maxLength: 5,

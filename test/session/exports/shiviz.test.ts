@@ -12,7 +12,7 @@ interface Logged {
   readonly clock: Readonly<Record<string, number>>;
 }
 
-/** As ShiViz reads a file: pattern, delimiter, then every match of the pattern in the rest. */
+/** Parses the log as ShiViz does: the pattern, the delimiter, and then every match of the pattern in the rest. */
 function readLog(): Logged[] {
   const pattern = new RegExp(`^${lines[0]!}$`, "gm");
   return [...lines.slice(2).join("\n").matchAll(pattern)].map(({ groups }) => ({
@@ -25,25 +25,25 @@ function readLog(): Logged[] {
 describe("a ShiViz log", () => {
   const log = readLog();
 
-  it("begins with the pattern, and has no delimiter of executions", () => {
+  it("starts with the pattern and an empty execution delimiter", () => {
     expect(lines.slice(0, 2)).toEqual(["(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})", ""]);
   });
 
-  it("holds every event but losses, each in two lines, and nothing else that the pattern finds", () => {
+  it("has exactly one two-line match per event, except for dropped messages", () => {
     const { trace } = facts;
     const events = Array.from({ length: trace.length }, (_, index) => index);
     expect(log).toHaveLength(events.filter((index) => !isDrop(trace.kind(index))).length);
     expect(log.map(({ host }) => host)).not.toContain("");
   });
 
-  it("has nothing in its head that the pattern finds, whatever the document's words", () => {
+  it("has no match in its header, regardless of the scenario text", () => {
     const saved = { ...savedRunOf(facts), text: ' {"n1":1}\nn1 {"n1":1}' };
     const head = exportText("shiviz", { ...facts, saved }).split("\nn1 starts", 1)[0]!;
     expect(head).toContain("lightcone.run=");
     expect(head).not.toMatch(new RegExp(lines[0]!, "m"));
   });
 
-  it("counts each host's own entry up from 1, one by one, as ShiViz demands", () => {
+  it("increments each host's own clock entry by one from 1, as ShiViz requires", () => {
     const own = new Map<string, number>();
     for (const { host, clock } of log) {
       expect(clock[host]).toBe((own.get(host) ?? 0) + 1);
@@ -52,7 +52,7 @@ describe("a ShiViz log", () => {
     expect([...own.keys()].sort()).toEqual(["c1", "c2", "faults", "n1", "n2", "n3"]);
   });
 
-  it("knows of every message's sender what the sender knew", () => {
+  it("advances the receiver's clock to at least the sender's entry", () => {
     const { trace, cluster } = facts;
     const places = Array.from({ length: trace.length }, (_, index) => index).filter(
       (index) => !isDrop(trace.kind(index)),
@@ -65,7 +65,7 @@ describe("a ShiViz log", () => {
     });
   });
 
-  it("tells a loss where the message was sent", () => {
+  it("reports a dropped message at its send event", () => {
     const losses = log.flatMap(({ event }) => event.match(/ is lost/g) ?? []);
     const { trace } = facts;
     const dropped = Array.from({ length: trace.length }, (_, index) => trace.kind(index)).filter(isDrop);

@@ -9,7 +9,7 @@ const NODES = 4;
 interface Happened {
   readonly kind: number;
   readonly node: number;
-  /** How far back its cause lies; 0: it has none. */
+  /** Distance back to the event's cause, or 0 if it has none. */
   readonly back: number;
 }
 
@@ -29,14 +29,14 @@ function traceOf(list: readonly Happened[]): Trace {
   const trace = new Trace("summary");
   list.forEach(({ kind, node, back }, index) => {
     let cause = back === 0 || back > index ? NO_CAUSE : index - back;
-    // A lost message was heard by nobody, who could have caused something.
+    // A dropped message has no receiver, so it cannot cause an event.
     if (cause !== NO_CAUSE && isDrop(trace.kind(cause))) cause = NO_CAUSE;
     trace.append(index, kind, kind === EventKind.fault ? NO_NODE : node, 0, 0, cause, undefined);
   });
   return trace;
 }
 
-/** Everything that happened before each record, itself included, by following both kinds of edges. */
+/** Returns the causal past of each record, including the record itself, by following causal and program-order edges. */
 function pasts(trace: Trace): Set<number>[] {
   const all: Set<number>[] = [];
   for (let index = 0; index < trace.length; index++) {
@@ -54,7 +54,7 @@ function pasts(trace: Trace): Set<number>[] {
 }
 
 describe("vector clocks", () => {
-  it("count, for every process, its events in the causal past: as by following all edges", () => {
+  it("count each process's events in the causal past, matching a naive traversal", () => {
     fc.assert(
       fc.property(fc.array(happened, { maxLength: 60 }), (list) => {
         const trace = traceOf(list);

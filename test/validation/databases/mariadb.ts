@@ -3,7 +3,10 @@ import { createConnection } from "mariadb";
 import type { DatabasePaths } from "../../setup/programs.ts";
 import { ServerProcess, type Database, type Session } from "./server.ts";
 
-/** `snapshots`: whether a transaction that would write over what it has not seen is refused. Off unless asked for in MariaDB 10. */
+/**
+ * Starts a MariaDB server. With `snapshots`, it rejects a transaction that would overwrite a version that it has not
+ * seen. MariaDB 10 disables this by default.
+ */
 export async function startMariadb(
   paths: DatabasePaths,
   { snapshots }: { snapshots: boolean },

@@ -2,13 +2,13 @@ import type { RecordedEntry } from "../../../src/checkers/report/index.ts";
 import { RandomStreams } from "../../../src/kernel/index.ts";
 import type { Database, Isolation, Session } from "./server.ts";
 
-/** What one transaction asks one row: to read it, to write a value, or to append one to its list. */
+/** One operation of a transaction on a row: a read, a write or a list append. */
 type Step = readonly ["r", string, null] | readonly ["w" | "append", string, number];
 
-/** Whether a row is a register or a list. */
+/** The write operation, which determines whether a row is a register or a list. */
 export type Kind = "w" | "append";
 
-/** Records what clients ask one table of a database, and what they are told. */
+/** Records the history of transactions on one database table. */
 export class Recording {
   readonly entries: RecordedEntry[] = [];
   readonly #begin: readonly string[];
@@ -27,14 +27,14 @@ export class Recording {
     return ["r", row, null];
   }
 
-  /** With a value that nobody else writes. */
+  /** Returns a write of a unique value. */
   write(row: string): Step {
     return [this.#kind, row, ++this.#lastValue];
   }
 
   /**
-   * Carries out one transaction, of which each call of `next` does one step; the last one commits. Once the server has refused
-   * a step, the rest do nothing.
+   * Executes one transaction. Each call of `next` performs one step, and the last call commits. If the server rejects a
+   * step, the transaction is rolled back and later calls do nothing.
    */
   async *transact(process: string, session: Session, steps: readonly Step[]): AsyncGenerator<undefined> {
     const note = (type: RecordedEntry["type"], value: unknown): void =>
@@ -70,7 +70,7 @@ export class Recording {
 const ROWS = ["a", "b", "c", "d", "e", "f"];
 const MORE = ["v", "w", "x", "y", "z"];
 
-/** A table with empty rows: some for the load, and some for what is interleaved by hand. */
+/** Creates a table with empty rows, some for the random load and some for the manual interleavings. */
 export async function setUp(database: Database): Promise<void> {
   const session = await database.connect();
   await session.ask("drop table if exists tested");
@@ -79,7 +79,7 @@ export async function setUp(database: Database): Promise<void> {
   await session.end();
 }
 
-/** Ten clients at once, each with 40 transactions of one to four steps. */
+/** Runs ten concurrent clients, each with 40 transactions of one to four steps. */
 export async function load(database: Database, recording: Recording): Promise<void> {
   const draw = new RandomStreams("1").get("load");
   const below = (count: number): number => Math.floor(draw() * count);
@@ -98,7 +98,10 @@ export async function load(database: Database, recording: Recording): Promise<vo
   await Promise.all(Array.from({ length: 10 }, client));
 }
 
-/** `order`: whose turn it is, by the number of the transaction. Each has one turn more than steps, in which it commits. */
+/**
+ * Interleaves transactions. Each digit of `order` is the 1-based number of the transaction that runs next. A
+ * transaction takes one turn per step and one more to commit.
+ */
 export async function interleave(
   database: Database,
   recording: Recording,

@@ -5,24 +5,24 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { databaseUser } from "../../setup/programs.ts";
 
-/** The levels of isolation that SQL names. */
+/** A SQL isolation level. */
 export type Isolation = "read committed" | "repeatable read" | "serializable";
 
-/** One connection: answers the rows of a statement, or throws what the server refuses. */
+/** A database connection. `ask` returns the rows of a statement, and throws if the server rejects it. */
 export interface Session {
   ask(sql: string): Promise<readonly Record<string, unknown>[]>;
   end(): Promise<void>;
 }
 
-/** A real server that keeps its data in a folder of its own, and listens on a socket in it. */
+/** A real database server with its own directory, which holds its data and its socket. */
 export interface Database {
   connect(): Promise<Session>;
-  /** The statements that begin a transaction. */
+  /** Returns the statements that begin a transaction. */
   begin(isolation: Isolation): readonly string[];
   stop(): Promise<void>;
 }
 
-/** A folder of root's may be closed to others. */
+/** The parent of the data directory. Root's temporary directory may not be accessible to the database user. */
 const base = databaseUser === undefined ? tmpdir() : "/tmp";
 
 export class ServerProcess {
@@ -39,7 +39,7 @@ export class ServerProcess {
     execFileSync(program, words, { ...databaseUser, env: this.#env, cwd: this.folder, stdio: "ignore" });
   }
 
-  /** Returns when a connection succeeds. */
+  /** Starts the server and resolves once it accepts a connection. */
   async start(program: string, words: readonly string[], connect: () => Promise<Session>): Promise<void> {
     const server = spawn(program, words, {
       ...databaseUser,

@@ -23,18 +23,18 @@ interface CacheOptions {
   readonly json?: boolean;
 }
 
-/** The hits of one policy, by size of the cache. */
+/** Hit counts of one eviction policy, by cache capacity. */
 interface Row {
   readonly policy: PolicyName;
   readonly hits: readonly number[];
 }
 
-/** A cache with more entries than this holds every trace that can be read. */
+/** Maximum cache capacity. A cache of this size holds all keys of any trace that can be read. */
 const MOST_ENTRIES = 100_000_000;
 const MOST_COLUMNS = 1_000;
-/** Sizes of caches when none are given, each half of the next one. */
+/** Number of capacities to replay by default. Each is half of the next. */
 const SIZES = 8;
-/** Numbers of hits stand beside the ratios for so many sizes at most. */
+/** Maximum number of capacities for which the table shows hit counts in addition to ratios. */
 const SIZES_WITH_HITS = 3;
 
 export function defineCacheReplay(command: Command, exit: (code: ExitCode) => void): void {
@@ -92,7 +92,7 @@ async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
   return EXIT.unknown;
 }
 
-/** What counts as a request in a table, and what does not. */
+/** Returns warnings about a possible header row and about skipped lines in a tabular trace. */
 function remarksOn({ first, passedOver }: KeyTrace, column: string | number = 0): readonly string[] {
   const remarks: string[] = [];
   if (typeof column === "number" && column > 0)
@@ -104,13 +104,13 @@ function remarksOn({ first, passedOver }: KeyTrace, column: string | number = 0)
   return remarks;
 }
 
-/** The number of keys, its half, and so on. */
+/** Returns the default capacities in ascending order, obtained by repeatedly halving the number of distinct keys. */
 function sizesUpTo(distinct: number): readonly number[] {
   const sizes = Array.from({ length: SIZES }, (_, index) => Math.ceil(distinct / 2 ** (SIZES - 1 - index)));
   return [...new Set(sizes)];
 }
 
-/** After Ctrl+C, a row has the hits of only the first sizes, or none. */
+/** Replays the trace for every policy and capacity. After Ctrl+C, rows may be incomplete or empty. */
 async function replayAll(
   trace: KeyTrace,
   capacity: readonly number[],

@@ -2,20 +2,23 @@ import { basename } from "node:path";
 import { element, escapeText, formatPercent, shorten, svgDocument } from "../../../base/index.ts";
 import { thousands } from "../../output/print.ts";
 
-/** One line of the chart: the share of requests that were hits, 0 to 1, for each size. */
+/** One series of the chart: the hit ratio, from 0 to 1, for each capacity. */
 export interface HitRatios {
   readonly name: string;
   readonly ratios: readonly number[];
 }
 
-/** The plot, and the room around it for its texts, px. */
+/** Position and size of the plot area, in pixels. The margins hold the labels. */
 const PLOT = { left: 56, top: 56, width: 560, height: 360 };
 const SIZE = { width: 820, height: 470 };
 const LABEL_WIDTH = 60;
-/** A row of the legend, and the length of the line in it, px. */
+/** Height of a legend row and length of its line sample, in pixels. */
 const LEGEND = { height: 18, line: 24 };
 
-/** Colours on light and on dark paper, each at least 4.5 : 1. After the last one they begin anew, dashed. */
+/**
+ * Series colors for light and dark backgrounds, each with a contrast ratio of at least 4.5:1. Additional series reuse
+ * the colors with dashed lines.
+ */
 const COLOURS = [
   ["#0072b2", "#56a8e4"],
   ["#a84300", "#f59a62"],
@@ -25,7 +28,10 @@ const COLOURS = [
   ["#6b6200", "#e6dc62"],
 ] as const;
 
-/** Hit ratio over cache size, on a logarithmic axis: an SVG document that follows the reader's light or dark scheme. */
+/**
+ * Renders hit ratio by cache capacity, on a logarithmic axis, as an SVG document that follows the viewer's light or
+ * dark color scheme.
+ */
 export function hitRatioChart(file: string, entries: readonly number[], lines: readonly HitRatios[]): string {
   const name = shorten(basename(file));
   const highest = Math.max(0.1, Math.ceil(10 * Math.max(...lines.flatMap(({ ratios }) => ratios))) / 10);
@@ -57,7 +63,7 @@ export function hitRatioChart(file: string, entries: readonly number[], lines: r
   );
 }
 
-/** What the picture shows, for those who do not see it: the best one of each size. */
+/** Returns alternative text for the chart, naming the best policy for each capacity. */
 function summary(entries: readonly number[], lines: readonly HitRatios[]): string {
   const best = entries.map((size, at) => {
     const top = lines.reduce((one, other) => (other.ratios[at]! > one.ratios[at]! ? other : one));
@@ -66,7 +72,7 @@ function summary(entries: readonly number[], lines: readonly HitRatios[]): strin
   return `The best policy by number of entries: ${best.join("; ")}.`;
 }
 
-/** Sizes under the axis, but for those that the one before leaves no room for. */
+/** Returns the x-axis labels, omitting any that would overlap the previous one. */
 function sizeLabels(entries: readonly number[], x: readonly number[]): string[] {
   let free = -Infinity;
   return entries.flatMap((size, at) => {
@@ -85,7 +91,7 @@ function gridLines(highest: number, y: (ratio: number) => number): string[] {
   ]);
 }
 
-/** The line's row in the legend: the one with the highest ratios comes first. */
+/** Returns the legend row of a series. Series with higher hit ratios come first. */
 function rankOf(line: HitRatios, lines: readonly HitRatios[]): number {
   const height = ({ ratios }: HitRatios): number => ratios.reduce((sum, ratio) => sum + ratio, 0);
   return lines.toSorted((one, other) => height(other) - height(one)).indexOf(line);

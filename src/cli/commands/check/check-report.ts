@@ -4,7 +4,7 @@ import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { fileProblem } from "../../io-error.ts";
 import { printInputErrors } from "../../output/print.ts";
 
-/** Writes the page that shows these judgements by itself. */
+/** Writes the check results as a self-contained HTML report. */
 export async function writeReportFile(
   file: string,
   judgements: readonly CheckReport[],

@@ -9,7 +9,7 @@ import type { StalenessBound } from "../../../checkers/index.ts";
 import type { StalenessReport } from "../../../checkers/report/index.ts";
 import { thousands } from "../../output/print.ts";
 
-/** For people: one line. */
+/** Formats a staleness report as one line. */
 export function describeStaleness({ reads, stale, versions, us }: StalenessReport): string {
   if (stale === 0) return `  staleness: none of ${pluralize(reads, "read")} certainly stale`;
   const late = us === undefined ? "" : ` and ${formatDuration(Math.round(us.max))}`;
@@ -17,7 +17,7 @@ export function describeStaleness({ reads, stale, versions, us }: StalenessRepor
   return `  staleness: ${thousands(stale)} of ${pluralize(reads, "read")} certainly stale, by up to ${behind}${late}`;
 }
 
-/** `2` is versions, `50ms` time. */
+/** Parses a staleness bound: a number of versions, such as `2`, or a duration, such as `50ms`. */
 export function readBound(text: string): Result<StalenessBound, InputError> {
   if (/^\d{1,9}$/.test(text)) return { ok: true, value: { versions: Number(text) } };
   const us = parseDuration(text);

@@ -34,7 +34,7 @@ interface CheckOptions {
   readonly report?: string;
 }
 
-/** Operations in all drawings of a report. */
+/** Maximum number of operations drawn in an HTML report, across all histories. */
 const MOST_DRAWN = 20_000;
 
 const PROGRESS_MS = 250;
@@ -70,10 +70,10 @@ export function defineCheck(command: Command, exit: (code: ExitCode) => void): v
     );
 }
 
-/** Checks one history. Resolves to undefined after a termination signal, unless a violation has been found by then. */
+/** Checks one history. Resolves to undefined after a termination signal, unless a violation has already been found. */
 type Checker = (file: string, question: HistoryCheckOptions) => Promise<CheckResult | undefined>;
 
-/** Calls `work` with a checker that runs in a worker thread, which a termination signal stops at any point. */
+/** Calls `work` with a checker that runs in a worker thread, so that a termination signal can stop it at any point. */
 function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitCode> {
   return withTaskThread((runTask, ending) => {
     const { stopFlag } = ending;
@@ -156,7 +156,7 @@ function reportSkipped(files: readonly string[], json: boolean): void {
     tell(`${verdictMark("unknown")}  ${pluralize(files.length, "more file")} ${why}`, false);
 }
 
-/** A report draws its histories: each has a share of what a browser opens quickly. */
+/** Limits the operations drawn per history so that a browser can open the report quickly. */
 function drawn(question: HistoryCheckOptions, files: number): HistoryCheckOptions {
   return { ...question, operations: Math.floor(MOST_DRAWN / Math.max(4, files)) };
 }
@@ -187,7 +187,7 @@ function readQuestion({
   return errors.length > 0 ? { ok: false, error: errors } : { ok: true, value: question };
 }
 
-/** `all` gains the judgement, for a report. Returns undefined after Ctrl+C. */
+/** Checks one file, prints the result and appends it to `all` for the HTML report. Returns undefined after Ctrl+C. */
 async function checkFile(
   file: string,
   question: HistoryCheckOptions,
@@ -204,7 +204,7 @@ async function checkFile(
   return exitCodeOf(judged.value.verdict);
 }
 
-/** After Ctrl+C, reports the verdict of the file as unknown and returns undefined. */
+/** Runs the checker on one file. After Ctrl+C, reports the verdict as unknown and returns undefined. */
 async function judge(
   file: string,
   question: HistoryCheckOptions,
@@ -219,7 +219,10 @@ async function judge(
   return undefined;
 }
 
-/** With linearizability asked for alone, what was found of it stands on top. The list of operations is for reports. */
+/**
+ * Converts a report to its JSON form. If only linearizability was checked, its details move to the top level. The
+ * operation list is omitted because only HTML reports use it.
+ */
 function toJson({ linearization, ...judgement }: CheckReport): object {
   return { ...linearization, ...judgement, operations: linearization?.operations };
 }
@@ -249,7 +252,7 @@ async function compare(
   return { same: EXIT.valid, different: EXIT.invalid, unknown: EXIT.unknown }[comparison.verdict];
 }
 
-/** In a terminal no line is longer than it is wide; elsewhere lines stay whole, for `grep`. */
+/** Prints text wrapped to the terminal width. Redirected output is not wrapped, so that it works with `grep`. */
 function tellPeople(text: string): void {
   const { isTTY, columns } = process.stdout;
   tell(isTTY && columns > 0 ? wrap(text, columns) : text, false);

@@ -11,12 +11,15 @@ import { placeOf, type StartUs } from "./describe-location.ts";
 import { describeReading } from "./describe-reading.ts";
 import { verdictMark } from "../../output/print.ts";
 
-/** Operations of a witness that are shown to people, the last ones; JSON has them all. */
+/** Number of operations printed from the end of a witness. JSON output includes all of them. */
 const MOST_SHOWN = 12;
-/** Right answers that are shown for a read; JSON has them all. */
+/** Maximum number of expected results printed for a read. JSON output includes all of them. */
 const MOST_ANSWERS = 3;
 
-/** For people: the verdict, the reading of the file, a line for each level, and a witness for each that does not hold. */
+/**
+ * Formats a check report: the verdict, a parse summary, one line per consistency model, and a witness for each
+ * violation.
+ */
 export function describeCheck(judgement: CheckReport): string {
   const { file, verdict, levels, guess, hints, read } = judgement;
   const results = Object.entries(levels);
@@ -38,7 +41,10 @@ function listLevels(results: readonly [string, ReportedLevel][]): string[] {
   });
 }
 
-/** The levels that have a reason of their own not to be valid; those with the same one together. */
+/**
+ * Groups the consistency models that are not valid by reason. Omits those whose verdict follows from another listed
+ * model.
+ */
 function groupByReason(levels: CheckReport["levels"]): (readonly [names: string[], result: ReportedLevel])[] {
   const groups = new Map<string, readonly [names: string[], result: ReportedLevel]>();
   for (const [name, result] of Object.entries(levels)) {
@@ -74,7 +80,7 @@ function describeWitness({ operations, pattern }: ReportedWitness, startUs: Star
   return lines;
 }
 
-/** A read whose own answer was possible is not what went wrong. */
+/** Formats the results that a read could have returned. Returns nothing if its actual result is among them. */
 function describeAnswers({ expected = [] }: WitnessOperation): string[] {
   if (expected.some(({ isGiven }) => isGiven)) return [];
   const lines = expected.slice(0, MOST_ANSWERS).map(describeAnswer);

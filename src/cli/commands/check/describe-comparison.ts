@@ -6,7 +6,7 @@ const VERDICTS: Readonly<Record<Comparison["verdict"], string>> = {
   unknown: "? unknown",
 };
 
-/** For people: whether two histories violate the same, and what only one of them violates. */
+/** Formats a comparison of two histories: whether their violations match, and which occur in only one of them. */
 export function describeComparison(
   [a, b]: readonly [CheckReport, CheckReport],
   { verdict, levels, anomalies }: Comparison,

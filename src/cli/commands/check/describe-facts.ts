@@ -11,10 +11,13 @@ import { describeStaleness } from "./check-staleness.ts";
 import { endOf, lineAt, type StartUs } from "./describe-location.ts";
 import { thousands } from "../../output/print.ts";
 
-/** Lines on each kind of fact at most; JSON has more. */
+/** Maximum number of lines printed per kind of detail. JSON output has more. */
 const MOST_LINES = 5;
 
-/** For people: how often something went wrong and since when, what became of elements, and the faults meanwhile. */
+/**
+ * Formats the details of a report: anomaly counts and times, staleness, element outcomes, convergence and concurrent
+ * faults.
+ */
 export function describeFacts(judgement: CheckReport): string[] {
   const { anomalies = [], occurrences, staleness, elements, convergence, read } = judgement;
   const { startUs } = read;
@@ -96,7 +99,7 @@ function describeConvergence({ keys, agreeing, disagreements }: ConvergenceRepor
   ];
 }
 
-/** The faults that were there while the first witness was made. */
+/** Formats the faults that overlap the first witness. */
 function describeFaults({ levels, faults }: CheckReport, startUs: StartUs): string[] {
   const witness = Object.values(levels).find((level) => level.witness !== undefined)?.witness;
   if (witness === undefined) return [];

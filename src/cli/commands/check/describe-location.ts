@@ -1,9 +1,9 @@
 import type { ReportedOperation } from "../../../checkers/report/index.ts";
 
-/** Operations are shown with their places in the file, and with times since its first entry, at `startUs`. */
+/** The time of the first entry in a history. Operation times are printed relative to it. */
 export type StartUs = number | undefined;
 
-/** The lines on which an operation begins and ends, the numbers of its entries, and its times. */
+/** Formats the invocation and completion lines, entry indices and times of an operation. */
 export function placeOf(
   { invokeLine, completeLine, invokeIndex, completeIndex, invokeUs, completeUs }: ReportedOperation,
   startUs: StartUs,
@@ -21,7 +21,7 @@ export function placeOf(
   return places.join(", ");
 }
 
-/** Where an operation ends, in few words: `line 12 (1.203s)`. */
+/** Formats the line and time at which an operation completes, such as `line 12 (1.203s)`. */
 export function endOf(
   { invokeLine, completeLine, invokeUs, completeUs }: ReportedOperation,
   startUs: StartUs,
@@ -35,7 +35,7 @@ export function lineAt(line: number, us: number | undefined, startUs: StartUs): 
     : `line ${line} (${timeText(us - startUs)})`;
 }
 
-/** `0.25us`, `3.4ms`, `1.203s`: as exact as it takes to tell neighbours apart. */
+/** Formats a time precisely enough to distinguish adjacent operations, such as `0.25us`, `3.4ms` or `1.203s`. */
 function timeText(us: number): string {
   const size = Math.abs(us);
   if (size < 1_000) return us === 0 ? "0" : `${Number(us.toFixed(3))}us`;

@@ -3,7 +3,7 @@ import { FORMAT_TITLES } from "../../../history/index.ts";
 import type { ParseSummary } from "../../../checkers/report/index.ts";
 import { thousands } from "../../output/print.ts";
 
-/** For people: one line, then one for each note. */
+/** Formats a parse summary as one line, followed by one line per note. */
 export function describeReading(report: ParseSummary): string[] {
   const { format, model, operations, ok, fail, unknown, processes, keys, notes } = report;
   const on = keys > 1 ? ` on ${thousands(keys)} keys` : "";

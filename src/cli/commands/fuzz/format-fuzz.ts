@@ -58,7 +58,7 @@ export function describeFailure({ properties, why, atUs, data, isSmallest }: Fai
   ];
 }
 
-/** What the search has met: without it, that nothing was found says nothing. */
+/** Formats the coverage of the search, which shows how much confidence to put in a search that found no failure. */
 function describeTried({ tried, meetings, states }: FuzzResult): string[] {
   const { faults, leaders, operations } = tried;
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a);

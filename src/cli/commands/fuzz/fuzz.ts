@@ -36,7 +36,7 @@ interface FuzzOptions extends Invoked {
   readonly json?: boolean;
 }
 
-/** Wall time of a search that is given neither a time nor a number of runs. */
+/** Wall-clock limit when neither `--time-limit` nor `--max-runs` is set. */
 const USUAL_TIME = "60s";
 
 export function defineFuzz(command: Command, exit: (code: ExitCode) => void): void {

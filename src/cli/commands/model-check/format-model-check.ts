@@ -18,7 +18,7 @@ const ENDS: Readonly<Record<ModelCheckEnd, string>> = {
   interrupted: "the search was interrupted",
 };
 
-/** An exploration for people. */
+/** Formats a model-checking result for the terminal. */
 export function describeExploration(
   { title }: Scenario,
   result: ModelCheckResult,

@@ -91,7 +91,7 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
   return exitCodeOf(modelCheckVerdict(result));
 }
 
-/** Steps after which orders are not counted any further: some seconds. */
+/** Maximum number of steps for counting interleavings. Reaching it takes a few seconds. */
 const MOST_STEPS = 2_000_000;
 
 async function printOrders(
@@ -135,7 +135,7 @@ function countAllOrders(scenario: Scenario): {
     : { interleavings };
 }
 
-/** Explores until there is nothing left or something runs out. */
+/** Explores states until the search ends, reaches a limit or is interrupted. */
 async function goOn(
   exploration: ModelChecker,
   most: { readonly states: number; readonly bytes: number },
@@ -151,7 +151,7 @@ async function goOn(
       progress.say(
         `${thousands(table.count)} states, ${thousands(table.count - expanded)} of them unexplored`,
       );
-      // Timers and signals are heard between two slices only.
+      // Yield between slices so that timers and signal listeners can run.
       await new Promise((resolve) => {
         setImmediate(resolve);
       });

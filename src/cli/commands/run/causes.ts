@@ -1,14 +1,14 @@
 import { createRun, type CheckResult, type Run } from "../../../scenario/index.ts";
 import { storyOf } from "../../../session/index.ts";
 
-/** The causes of a violated check, a line each, in order of time. The run must have a full trace. */
+/** Formats the events that led to a violation, one per line in chronological order. The run must have a full trace. */
 export function causesOf({ cluster, scenario, seed }: Run, { event, witness }: CheckResult): string[] {
   const lines = storyOf(
     { ...(event === undefined ? {} : { event }), ...(witness === undefined ? {} : { witness }) },
     {
       cluster,
       trace: cluster.kernel.trace,
-      // Nothing is kept of the past: it is computed again.
+      // Past states are not stored, so replay the run up to this event.
       at: (events) => {
         const again = createRun(scenario, { seed });
         again.advance({ maxEvents: events });

@@ -43,7 +43,7 @@ export interface RepeatOptions extends Invoked {
   readonly json?: boolean;
 }
 
-/** Runs a scenario with one seed after another, and tells the mean of each metric with its interval. */
+/** Runs a scenario with consecutive seeds and prints the mean and confidence interval of each metric. */
 export async function repeatRun(name: string, options: RepeatOptions): Promise<ExitCode> {
   const {
     seeds,

@@ -77,9 +77,9 @@ interface RunOptions extends RunFlags {
   readonly workers: number;
 }
 
-/** Events between two checks for a signal. */
+/** Number of events between checks for a signal. */
 const SLICE = 4_000;
-/** Wall time after which a slice ends early, ms. */
+/** Wall-clock limit for one slice of events, in milliseconds. */
 const SLICE_MS = 50;
 
 /** The `budget` of a result whose run was stopped by a signal. */
@@ -152,7 +152,7 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   const { scenario, limits, record, saved } = opened.value;
   const traceProblem = options.trace === undefined ? undefined : checkTraceFile(options.trace);
   if (traceProblem !== undefined) return printInputErrors([traceProblem], json);
-  // The warnings of a large scenario take too long to compute after a signal.
+  // Compute the warnings first, because for a large scenario they take too long to compute after a signal.
   const { warnings, simulation } = await ending.startUp(() => ({
     warnings: warningsOf(scenario),
     simulation: createRun(scenario, {
@@ -162,7 +162,7 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
     }),
   }));
   const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
-  // An analysis that `--time-limit` cuts short need not affect any check or claim.
+  // Track this separately, because `--time-limit` may stop an analysis without affecting any check or claim.
   let isCutShort = false;
   const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
   const evaluationStartMs = performance.now();
@@ -216,7 +216,7 @@ function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunRe
   const reachedUs = isSimulated ? cluster.spec.untilUs : cluster.nowUs;
   const hint = isSimulated ? "" : `; --until ${formatDuration(reachedUs)} reproduces the run`;
   const why = `not evaluated after the interruption${hint}`;
-  // A run without events lists the checks, claims and metrics of the scenario.
+  // Evaluate an empty run to list the scenario's checks, claims and metrics.
   const empty = createRun(scenario, { seed, untilUs: cluster.spec.untilUs }).result({
     shouldStop: () => true,
   });
@@ -258,17 +258,17 @@ function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunRe
   };
 }
 
-/** What is printed, and nothing else, decides how much the run has to keep. */
+/** Returns the minimum recording level that the requested output needs. */
 function recordingFor(
   scenario: Scenario,
   { trace, steadyState }: RunOptions,
 ): Pick<RunSettings, "record" | "analyzesRecovery"> {
-  // A trace file and a steady mean are made of single operations.
+  // Trace files and steady-state estimates need individual operations.
   if (trace !== undefined || steadyState === true) return { record: "full" };
   return singleRunRecording(scenario);
 }
 
-/** The run as `--record` has it, with the metrics of `--metric` beside its own. */
+/** Opens a run with the `--record` level applied and the `--metric` metrics added. */
 function openMeasured(name: string, { record, ...others }: RunOptions): ReturnType<typeof openRun> {
   const options =
     record === undefined ? others : { ...others, set: [...others.set, ["run.record", record] as const] };
@@ -279,7 +279,8 @@ function openMeasured(name: string, { record, ...others }: RunOptions): ReturnTy
 }
 
 /**
- * Runs to the end, the end of its budget or a signal, and shows progress. `wallMs` is the wall time that it took.
+ * Runs the simulation until it ends, exhausts its budget or is interrupted, and displays progress. `wallMs` is the
+ * elapsed wall-clock time.
  *
  * @throws HeapLimitError if the run does not fit in the heap.
  */
@@ -318,7 +319,10 @@ function wallMsSince(startMs: number): number {
   return Math.round((performance.now() - startMs) * 10) / 10;
 }
 
-/** Computes a run's checks and metrics. After a signal, costly checks are `unknown`; undefined if even that takes too long. */
+/**
+ * Computes a run's checks and metrics. After a signal, expensive checks are `unknown`. Returns undefined if even that
+ * partial evaluation takes too long.
+ */
 export async function evaluate(
   simulation: Run,
   options: EvaluateOptions,
@@ -343,7 +347,7 @@ export async function evaluate(
   return partial && { ...partial, budget: INTERRUPTED };
 }
 
-/** `! a.yaml:7: crash leader for 3s, at 1ms: nobody leads` */
+/** Formats a skipped fault, such as `! a.yaml:7: crash leader for 3s, at 1ms: REASON`. */
 function describeMissed({ line, text, timeUs, why, count }: SkippedFault, file: string): string {
   const times = count === 1 ? "" : ` (${count} times)`;
   return `! ${file}:${line}: ${text}, at ${formatDuration(timeUs)}: ${why}${times}`;
@@ -425,7 +429,7 @@ function describeResult(
   ].join("\n");
 }
 
-/** Says which budget or signal stopped a run. */
+/** Describes the limit or signal that stopped a run. */
 export function stoppedText(budget: string): string {
   if (budget === INTERRUPTED) return ENDED_TEXT.interrupted;
   if (budget === LIVELOCK_LIMIT)
@@ -433,7 +437,9 @@ export function stoppedText(budget: string): string {
   return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time-limit" : "run.limits"})`;
 }
 
-/** A replayed outage whose claims hold is a regression test as soon as its document expects the violation. */
+/**
+ * Suggests marking a violation as expected if all claims hold. This turns a reproduced outage into a regression test.
+ */
 function hintAtExpectation({ checks, claims }: RunResult): string[] {
   const violated = checks.find(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
   if (violated === undefined || claims.length === 0 || claims.some(({ verdict }) => verdict !== "valid"))
@@ -447,7 +453,7 @@ export function metricText(name: string, value: number): string {
   const short = /^availability\b/.test(name)
     ? Math.round(10 * toPercent(value, 1, Math.floor)) / 1000
     : rounded;
-  // An availability of 0.9999 is not 1, and 0.00078 is not 0.001.
+  // Print more digits where rounding would mislead, such as 0.9999 to 1 or 0.00078 to 0.001.
   const text =
     (Number.isInteger(rounded) || Math.abs(value) < 0.01) && rounded !== value ? digits(value, 0) : short;
   return `${text} ${unitOfMetric(name)}`.trimEnd();

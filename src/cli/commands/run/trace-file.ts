@@ -8,7 +8,7 @@ import { writeExport, type ExportedRun } from "../../output/write-export.ts";
 
 const KIND_NAMES = new Map<number, string>(Object.entries(EventKind).map(([name, kind]) => [kind, name]));
 
-/** Why a trace cannot be written under this name, by its ending or for want of a folder; undefined when it can. */
+/** Returns an error if the trace file has an unsupported extension or cannot be written. */
 export function checkTraceFile(file: string): InputError | undefined {
   if (file.endsWith(".json") || file.endsWith(".ndjson")) return Target.check("--trace", file);
   const accepted = [
@@ -25,7 +25,7 @@ export function checkTraceFile(file: string): InputError | undefined {
   };
 }
 
-/** Writes every event of a run; the file appears only when it is valid. */
+/** Writes every event of a run to a trace file. The file is created atomically. */
 export async function writeTrace(
   file: string,
   exported: ExportedRun,

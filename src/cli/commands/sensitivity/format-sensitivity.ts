@@ -48,7 +48,7 @@ function describeMetric(
   const ranked = rankFactors(factors, result, metric, format);
   const effects = ranked.map(({ name, size, finding }) => {
     if (size === undefined) return [name, "–", "", finding];
-    // Floating-point error is not worth digits.
+    // Do not print extra digits for a width that is only floating-point error.
     const half = halfWidth(size) > 1e-9 * size.value ? halfWidth(size) : 0;
     return [name, withUnit(digits(size.value, half)), endsText(size.low, size.high), finding];
   });

@@ -10,12 +10,15 @@ import { dataOf, decodeScenarioFile } from "../../../scenario/index.ts";
 import { readInput, readLessonBeside } from "../../files.ts";
 
 const LOOPBACK = "127.0.0.1";
-/** Any other name may be a DNS rebinding attack. The port is not checked, so that port forwarding works. */
+/**
+ * Allowed `Host` headers. Any other name may be a DNS rebinding attack. The port is not checked, so that port
+ * forwarding works.
+ */
 const ALLOWED_HOST = /^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d+)?$/i;
 const POLL_INTERVAL_MS = 200;
 
 interface ServerOptions {
-  /** The folder of the built web app. */
+  /** The directory of the built web app. */
   readonly root: string;
   readonly port: number;
   /** The scenario file to open and watch. */

@@ -24,11 +24,11 @@ import {
 } from "../../output/format-interval.ts";
 import { thousands } from "../../output/print.ts";
 
-/** How a sweep went; without `wallMs` where others computed it. */
+/** The outcome of a sweep. `wallMs` is absent when the result was merged from shards. */
 export type SweepCourse = Pick<Conducted, "code" | "ended" | "missedFaultRuns"> &
   Partial<Pick<Conducted, "wallMs">>;
 
-/** Every combination of values with its means: one table a metric, in which the combinations stand below each other. */
+/** Formats a sweep result as one table of means per metric, with one row per parameter combination. */
 export function describeSweep(
   { title, untilUs }: Pick<ReadySweep, "title" | "untilUs">,
   options: SweepQuestion,
@@ -86,7 +86,7 @@ export function describeSweep(
   ].join("\n");
 }
 
-/** Warns about each metric that leaves out many requests because they were still in flight. */
+/** Returns a warning for each metric that omits many requests because they were still in flight. */
 function describeCensoring(cells: readonly CellResult[]): string[] {
   return Object.keys(cells[0]!.metrics).flatMap((name) => {
     const censored = cells.map(({ metrics }) => metrics[name]!).filter(({ isCensored }) => isCensored);
@@ -99,12 +99,12 @@ function describeCensoring(cells: readonly CellResult[]): string[] {
   });
 }
 
-/** The value that a metric has in every run of all combinations. */
+/** Returns the value of a metric if it is the same in every run of every combination. */
 function onlyValue(name: string, cells: readonly CellResult[]): number | undefined {
   const first = cells[0]!.metrics[name]!.value;
   const isSame = cells.every(({ metrics, runs }) => {
     const mean = metrics[name]!;
-    // A metric with a coverage or bounds needs one line per combination to show them.
+    // Coverage and bounds can only be shown with one row per combination.
     return (
       mean.coverage === undefined &&
       mean.bounded === undefined &&
@@ -140,7 +140,10 @@ function cellText(name: string, { metrics, runs, difference }: CellResult): read
   return found === undefined ? cells : [...cells, differenceText(name, found, runs)];
 }
 
-/** `+15.9 ms, +10.1 to +21.7`; one whose interval has both signs is not clear. */
+/**
+ * Formats a difference from the baseline, such as `+15.9 ms, +10.1 to +21.7`. An interval that includes zero is
+ * reported as "no clear difference".
+ */
 function differenceText(
   name: string,
   { value, low, high, pairs, isCensored, bounded }: MeanDifference,
@@ -181,7 +184,10 @@ function precisionText(precision: number, cells: readonly CellResult[]): string 
   return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${unattainableText(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;
 }
 
-/** Explains the exit codes that the tables do not: an expected violation that did not occur, and runs that had nothing to check. */
+/**
+ * Explains causes of the exit code that the tables do not show: an expected violation that did not occur, and runs with
+ * nothing to check.
+ */
 export function explainExitCode(
   expected: readonly string[],
   cells: readonly Pick<CellResult, "checks" | "runs" | "vacuous">[],
@@ -204,7 +210,10 @@ function sharesOf({ checks, claims }: CellResult): Readonly<Record<string, Propo
   return { ...checks, ...claims };
 }
 
-/** Checks and claims that hold in every run, those that no run can decide, and those that are told for each combination. */
+/**
+ * Partitions checks and claims into those that pass in every run, those that no run can decide, and those that are
+ * reported per combination.
+ */
 function divideShares(
   cells: readonly CellResult[],
 ): Readonly<Record<"steady" | "undecided" | "varied", readonly string[]>> {

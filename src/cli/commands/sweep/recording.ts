@@ -10,8 +10,8 @@ import { OutsideError, unwritable } from "../../io-error.ts";
 import { Target } from "../../output/atomic-file.ts";
 
 /**
- * The rows of a sweep while it runs, in `NAME.resume` beside the file that it shall write. Whatever ends the sweep, they stay, and
- * `--resume` goes on after them.
+ * Stores the rows of a running sweep in `NAME.resume`, next to its output file. The rows survive any interruption, and
+ * `--resume` continues after the last one.
  */
 export class Recording {
   readonly #out: string;
@@ -25,7 +25,10 @@ export class Recording {
     this.#before = before;
   }
 
-  /** `resume`: to go on where an earlier sweep ended, if one did. */
+  /**
+   * Opens the checkpoint for the output file `out`. With `resume`, continues from an existing checkpoint if there is
+   * one.
+   */
   static open(out: string, head: RowsHead, resume: boolean): Result<Recording, readonly InputError[]> {
     const problem = Target.check("--out", out);
     if (problem !== undefined) return err([problem]);
@@ -42,7 +45,7 @@ export class Recording {
     return ok(new Recording(out, head, before.value));
   }
 
-  /** The rows of the earlier sweep. */
+  /** The rows of the sweep that is being resumed. */
   get known(): RowsReader | undefined {
     return this.#before;
   }
@@ -51,7 +54,7 @@ export class Recording {
     this.#try(() => this.#open().write(rows));
   }
 
-  /** All rows that were asked for are there: the file itself is a shard's result. */
+  /** Completes the checkpoint and renames it to the output file, which is the result format for a shard. */
   finish(): void {
     this.#try(() => {
       this.#open().close(true);
@@ -59,7 +62,10 @@ export class Recording {
     });
   }
 
-  /** The sweep had no more time, as was asked: its rows are there for --resume, and in nobody's way. */
+  /**
+   * Closes the checkpoint after the sweep reaches its time limit. `--resume` can continue from it, and a new sweep may
+   * overwrite it.
+   */
   end(): void {
     if (this.runs > 0) this.#try(() => this.#open().close(true));
   }
@@ -81,10 +87,10 @@ export class Recording {
   }
 
   /**
-   * Writes the rows of an unfinished sweep as a table, and marks it with `NAME.incomplete`. An existing file is replaced only if it
-   * has that mark, because any other may be a complete result.
+   * Writes the rows of an unfinished sweep as a table and marks it with `NAME.incomplete`. Replaces an existing file
+   * only if it has that marker, because any other file may be a complete result.
    *
-   * @returns A message that says what the file holds.
+   * @returns A message that describes the contents of the file.
    */
   async tabulatePartial(sweep: ReadySweep): Promise<string> {
     const out = this.#out;
@@ -95,21 +101,24 @@ export class Recording {
     return `${out} has the rows of the ${pluralize(this.runs, "run")} that finished.`;
   }
 
-  /** Removes the recorded rows. Files that this sweep has neither written nor resumed belong to another one, and stay. */
+  /**
+   * Deletes the checkpoint, unless this sweep has neither written nor resumed it. In that case it belongs to another
+   * sweep.
+   */
   remove(): void {
     if (this.#writer === undefined && this.#before === undefined) return;
     rmSync(fileOf(this.#out), { force: true });
     unmarkPartial(this.#out);
   }
 
-  /** Says what there is to go on with after a sweep that ended early. */
+  /** A message that explains how to resume the sweep, or undefined if no rows are stored. */
   get left(): string | undefined {
     const rows = this.runs;
     if (rows === 0) return undefined;
     return `${fileOf(this.#out)} contains ${pluralize(rows, "run")}; repeat the command with --resume to continue`;
   }
 
-  /** The number of rows that are there. */
+  /** The number of stored rows. */
   get runs(): number {
     return this.#writer?.rows ?? this.#before?.rows ?? 0;
   }

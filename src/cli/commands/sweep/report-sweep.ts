@@ -11,7 +11,7 @@ import { EXIT, worse, type ExitCode } from "../../exit-code.ts";
 import { printJson, tell } from "../../output/print.ts";
 import { explainExitCode, describeSweep, type SweepCourse } from "./format-sweep.ts";
 
-/** Tells what a sweep found: for people, as JSON, or not at all where its rows were printed; and gives its exit code. */
+/** Prints the sweep result as text or JSON, unless its rows were already printed, and returns the exit code. */
 export function reportSweep(
   { title, untilUs, violations, cells, columns }: ReadySweep,
   question: SweepQuestion,

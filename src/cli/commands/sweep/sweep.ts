@@ -92,7 +92,7 @@ interface SweepOptions extends SweepQuestion, Invoked {
   readonly resume?: boolean;
 }
 
-/** `vary` as it was written: what its words mean depends on `sample`. */
+/** Sweep options with `vary` still unparsed, because its syntax depends on `sample`. */
 type SweepFlags = Omit<SweepOptions, "vary"> & VariedText;
 
 async function sweep(name: string, flags: SweepFlags, command: Command): Promise<ExitCode> {
@@ -185,7 +185,10 @@ async function carryOut(
   );
 }
 
-/** The exit code of a shard says whether it is complete; `merge` gives that of the runs. */
+/**
+ * Finishes a shard and prints its status. The exit code reports only whether the shard is complete; `merge` reports the
+ * verdict of the runs.
+ */
 function endShard(
   { shard, out, json = false }: SweepOptions,
   { ended, wallMs }: Conducted,
@@ -201,7 +204,7 @@ function endShard(
   return EXIT.unknown;
 }
 
-/** What the name of --out must be for the other options. */
+/** Validates `--out` against `--shard` and `--resume`. */
 function checkOut({ out, shard, resume }: SweepOptions): InputError | undefined {
   const place = { file: "--out", line: 0, column: 0 };
   if (out === undefined && (shard !== undefined || resume === true)) {

@@ -22,7 +22,7 @@ import { thousands } from "../../output/print.ts";
 
 interface Circumstances {
   readonly scenario: Pick<Scenario, "title">;
-  /** True if the parameter takes whole numbers only. */
+  /** Whether the parameter takes only integers. */
   readonly isWhole: boolean;
   readonly ended: Ended | undefined;
   readonly wallMs: number;
@@ -106,7 +106,7 @@ function backlogWarning(
 }
 
 function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: ThresholdResult): string[] {
-  // Of several rejected safe values, the one nearest to the safe side says the most.
+  // Of several rejected safe values, the one nearest to the safe side is the most informative.
   const fromSafeSide = result.holds === "up-to" ? result.contradictions : result.contradictions.toReversed();
   const shown = ["fails-later", "fails-early"].flatMap(
     (kind) => fromSafeSide.find(({ contradiction }) => contradiction === kind) ?? [],
@@ -114,7 +114,7 @@ function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: T
   return shown.map((one) => formatContradiction(`${parameter} = ${rangeValue(range, one.at)}`, one));
 }
 
-/** The answer, in a sentence or two. */
+/** Formats the conclusion of the search in a few sentences. */
 function findings(
   { vary, probability = DEFAULT_THRESHOLD_PROBABILITY, precision }: BoundaryOptions,
   result: ThresholdResult,
@@ -154,7 +154,7 @@ function findings(
       const to = high === undefined ? undefined : rounded(high, Math.ceil);
       const fraction = `${formatPercent(1 - probability)} of runs`;
       const interval = `${formatBounds(from, to)} with ${formatPercent(confidence)} confidence`;
-      // No run has a value between two whole numbers.
+      // Omit the point estimate for an integer parameter, because it may fall between two valid values.
       const place = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
       const isOpen = low === undefined || high === undefined;
       const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${place}`;

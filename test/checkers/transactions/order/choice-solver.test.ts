@@ -10,7 +10,7 @@ function drawEdges(nodes: number, count: number, draw: Draw): Edge[] {
   return Array.from({ length: count }, () => [draw(nodes), draw(nodes)] as const).filter(([a, b]) => a !== b);
 }
 
-/** Removes nodes that nothing leads to until none is left, or only cycles are. */
+/** Detects a cycle by repeatedly removing nodes that have no incoming edge. */
 function hasCycle(nodes: number, edges: readonly Edge[]): boolean {
   let left = Array.from({ length: nodes }, (_, node) => node);
   for (;;) {
@@ -31,7 +31,7 @@ function solve(nodes: number, known: readonly Edge[], choices: readonly Choice[]
   }
 }
 
-it("choices are made exactly when some leave the graph without a cycle", () => {
+it("finds a solution exactly when some set of choices leaves the graph acyclic", () => {
   const counts = { solved: 0, unsolved: 0 };
   for (let seed = 0; seed < tries(150); seed++) {
     const draw = createDraw(seed);
@@ -59,7 +59,7 @@ it("choices are made exactly when some leave the graph without a cycle", () => {
   expect(Math.min(counts.solved, counts.unsolved)).toBeGreaterThan(tries(15));
 });
 
-it("an order that was hidden in thousands of choices is found, or another", () => {
+it("finds a solution when an order is planted among thousands of choices", () => {
   for (let seed = 0; seed < (isThorough ? 5 : 2); seed++) {
     const draw = createDraw(seed);
     const nodes = 60;

@@ -28,7 +28,7 @@ const cases = Array.from({ length: Math.max(30, tries(150)) }, (_, seed) => {
   return { seed, operations: toOperations(randomTransactions(shape, draw)) };
 }).filter(({ operations }) => inferRegisters(operations).findings.length === 0);
 
-describe("an order of registers' transactions", () => {
+describe("an order of register transactions", () => {
   it.each([
     ["serializable", wholeLayout, false, "none"],
     ["strong-session-serializable", wholeLayout, false, "sessions"],
@@ -38,7 +38,7 @@ describe("an order of registers' transactions", () => {
     ["strong-session-snapshot-isolation", splitLayout, true, "sessions"],
     ["strong-snapshot-isolation", splitLayout, true, "real-time"],
   ] as const)(
-    "that is %s is found exactly when there is one, and else the fewest without one",
+    "that is %s is found exactly when one exists, and a minimal core is reported otherwise",
     (level, layout, isExclusive, time) => {
       const counts = { found: 0, impossible: 0 };
       for (const { seed, operations } of cases) {

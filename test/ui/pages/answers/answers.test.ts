@@ -25,7 +25,7 @@ const answersOf = (id: string, choice: number, reason = ""): Answers => ({
 
 beforeEach(clearSubmissions);
 
-test("answers come back from their text, out of a whole chat", async () => {
+test("extracts and decodes submissions from a chat log", async () => {
   const [a, b] = [answersOf("a", 1, "n1 reads its disk, „alles“"), answersOf("b", 2)];
   const chat = `10:02 here: ${await encodeAnswers(a)}.\n10:03 mine\n${await encodeAnswers(b)}\nthanks`;
   const read = await Promise.all(findSubmissionCodes(chat).map(decodeFirstValid));
@@ -35,7 +35,7 @@ test("answers come back from their text, out of a whole chat", async () => {
   ]);
 });
 
-test("only a question from the gallery has a link", () => {
+test("links only to questions from the gallery", () => {
   const answer = { lesson: LESSON, choice: 1, reason: "" };
   const question = { question: "Why?", choices: ["a", "b"], answer: 1 };
   expect(resolveAnswer(answer).hash).toContain(LESSON);
@@ -43,7 +43,7 @@ test("only a question from the gallery has a link", () => {
   expect(resolveAnswer({ ...answer, question })).toMatchObject({ title: LESSON, hash: undefined });
 });
 
-test("a text that was cut in half is told, and the rest is counted", async () => {
+test("reports a truncated submission and imports the others", async () => {
   const whole = await encodeAnswers(answersOf("a", 1));
   const taken = await importSubmissions(
     `${whole.slice(0, whole.length / 2)}\n${await encodeAnswers(answersOf("b", 2))}`,
@@ -55,7 +55,7 @@ test("a text that was cut in half is told, and the rest is counted", async () =>
   expect(useClass.getState().all.map(({ id }) => id)).toEqual(["b"]);
 });
 
-test("a mail program may break a text into lines, and quote it", async () => {
+test("accepts a submission that an email client has wrapped and quoted", async () => {
   const answers = answersOf(
     "a",
     1,
@@ -68,14 +68,14 @@ test("a mail program may break a text into lines, and quote it", async () => {
   expect(useClass.getState().all).toEqual([answers]);
 });
 
-test("two students of one browser are two", async () => {
+test("keeps two students who share a browser separate", async () => {
   await importSubmissions(
     `${await encodeAnswers(answersOf("a", 1))} ${await encodeAnswers({ ...answersOf("a", 2), student: "Lee" })}`,
   );
   expect(useClass.getState().all).toHaveLength(2);
 });
 
-test("a student's answers replace the former ones", async () => {
+test("replaces a student's earlier submission", async () => {
   await importSubmissions(await encodeAnswers(answersOf("a", 1)));
   await importSubmissions(
     `${await encodeAnswers(answersOf("b", 1))} ${await encodeAnswers(answersOf("a", 3, "second thoughts"))}`,
@@ -89,16 +89,16 @@ test("a student's answers replace the former ones", async () => {
   ]);
 });
 
-test("the first answer to a question counts", () => {
+test("records only the first answer to a question", () => {
   for (const choice of [3, 1]) recordAnswer({ lesson: LESSON, choice, reason: "" });
   expect(useAnswers.getState().given).toEqual([{ lesson: LESSON, choice: 3, reason: "" }]);
 });
 
-test("a name that begins like a formula stays a name", () => {
+test("escapes a name that a spreadsheet would treat as a formula", () => {
   expect(toCsv([{ ...answersOf("a", 1), student: "=1+1" }])).toContain("7b,'=1+1,");
 });
 
-test("a table has a row for each answer, in words", () => {
+test("exports one CSV row per answer, with the text of the question and the choice", () => {
   const [head, row] = toCsv([answersOf("a", 1, 'it says "no"')]).split("\r\n");
   expect(head).toBe("class,student,lesson,question,answer,right,reason");
   expect(row).toMatch(/^7b,Student a,Single point of failure,.*,1,yes,"it says ""no"""$/);
@@ -106,7 +106,7 @@ test("a table has a row for each answer, in words", () => {
   expect(unknown.split("\r\n")[1]).toBe("7b,Student a,no/such,,answer 2,,");
 });
 
-test("answers to a teacher's own question carry its choices, including one that nobody picked", async () => {
+test("includes all choices of a custom question, even those that no student picked", async () => {
   const question = { question: "Does it recover?", choices: ["At once", "Slowly", "Never"], answer: 3 };
   const revised = { ...question, choices: ["Yes", "No"], answer: 1 };
   const given = [question, revised].map((one) => ({ lesson: "Exam", question: one, choice: 1, reason: "" }));

@@ -15,7 +15,7 @@ test("finds a different history for each pair of models", () => {
   expect(new Set(histories).size).toBe(EXAM_PAIRS.length);
 });
 
-test("a sheet asks nothing twice, and the next one begins elsewhere", () => {
+test("repeats no question within a sheet and starts the next sheet with a different one", () => {
   for (const sheet of [0, 1, 7])
     expect(new Set(examSheet(sheet, EXAM_PAIRS.length)).size).toBe(EXAM_PAIRS.length);
   expect(examSheet(1, 1)).not.toEqual(examSheet(0, 1));

@@ -11,7 +11,10 @@ const source = (name: string): { file: string; text: string } => {
   return { file, text: readFileSync(file, "utf8") };
 };
 
-/** The first call that ended otherwise in the second run, by the pair's title. Commit wait answers the same, only later. */
+/**
+ * The first operation whose outcome differs between the two runs, by pair title. Commit wait changes only the latency,
+ * so it has no entry.
+ */
 const outcomes: Readonly<Record<string, { a: string; b: string }>> = {
   CAP: { a: "write x 2 gets no response", b: "write x 2 succeeds" },
   Fencing: { a: "write x 3 succeeds", b: "write x 3 gets no response" },
@@ -21,7 +24,7 @@ const outcomes: Readonly<Record<string, { a: string; b: string }>> = {
 };
 
 test.each(pairs.map((pair) => [pair.title, pair] as const))(
-  "%s: both runs are named, and by the moment that is shown clients have been told different things",
+  "%s: names both runs, and clients have seen different results by the initial time shown",
   async (title, pair) => {
     const session = createSession(() => performance.now());
     const [first, second] = pair.sides.map(({ scenario }) => source(scenario));
@@ -48,13 +51,13 @@ test.each(pairs.map((pair) => [pair.title, pair] as const))(
   },
 );
 
-/** What each client has been told until then. */
+/** Returns the results that clients have received by `timeUs`. */
 function toldUntil(timeUs: number, { operations }: RunData): unknown[] {
   const ended = operations.all.filter(({ completeUs }) => completeUs <= timeUs);
   return ended.map(({ node, outcome, output }) => [node, outcome, output]);
 }
 
-test("pairs are found by what they compare", () => {
+test("finds pairs by the concept that they compare", () => {
   expect(findPairs("cap").map(({ title }) => title)).toEqual(["CAP"]);
   expect(findPairs("prevote")).toHaveLength(1);
   expect(findPairs("no such thing")).toEqual([]);

@@ -3,7 +3,7 @@ import { matches, shownEntries } from "../../../../src/ui/views/scenario-list/en
 import { findPairs } from "../../../../src/ui/pages/gallery/pairs.ts";
 import { matchesSearch } from "../../../../src/ui/views/scenario-list/search.ts";
 
-test("a search finds texts that have all of its words, in any order and form", () => {
+test("matches texts that contain all search words, in any order or inflection", () => {
   const texts = ["Known bad: a vote is forgotten in a crash", undefined, "Linearizable"];
   for (const search of ["", "vote is forgotten", "CRASH vote", "linearizability", "linear"])
     expect(matchesSearch(texts, search), search).toBe(true);
@@ -16,7 +16,7 @@ test.each(
     "CAP, PACELC, Dynamo, DynamoDB, Cassandra, etcd, Consul, Kubernetes, CockroachDB, Redis, Postgres, MongoDB, ZooKeeper, Spanner, " +
     "eventual, sequential, linearizable, strong consistency, split-brain, split brain, stale read, retry, outage, two-phase commit"
   ).split(", "),
-)("“%s” finds something", (search) => {
+)("has a result for \"%s\"", (search) => {
   const found = shownEntries.filter((entry) => matches(entry, search)).length + findPairs(search).length;
   expect(found).toBeGreaterThan(0);
 });

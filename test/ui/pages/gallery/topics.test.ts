@@ -4,7 +4,7 @@ import { compareScenarios } from "../../../../src/ui/views/scenario-list/topics.
 
 const UNKNOWN = "no/such-scenario";
 
-test("every scenario with a lesson has a place in its topic, and a problem stands before its remedy", () => {
+test("orders every lesson within its topic, with each problem before its mitigation", () => {
   const names = readdirSync("scenarios", { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".md"))
     .map((file) => file.slice(0, -".md".length));

@@ -20,10 +20,10 @@ const others = {
   "a trace for Perfetto": '{"traceEvents":[]}',
 };
 
-test.each(Object.entries(histories))("%s is a recorded history", (_, text) => {
+test.each(Object.entries(histories))("recognizes %s as a recorded history", (_, text) => {
   expect(looksLikeHistory(text)).toBe(true);
 });
 
-test.each(Object.entries(others))("%s is none", (_, text) => {
+test.each(Object.entries(others))("does not treat %s as a recorded history", (_, text) => {
   expect(looksLikeHistory(text)).toBe(false);
 });

@@ -2,12 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseRoute, runHash } from "../../../../src/ui/shared/navigation/route.ts";
 
-test("no address is the first scenario", () => {
+test("routes an empty URL to the first scenario", () => {
   expect(parseRoute("", "a/b")).toEqual({ page: "lab", isFirst: true, name: "a/b" });
   expect(parseRoute("#/", "a/b")).toEqual({ page: "lab", isFirst: true, name: "a/b" });
 });
 
-test("a run's address survives the way there and back, whatever its values are", () => {
+test("round-trips a run URL with special characters", () => {
   const set = [
     ["network.loss", "0.1"],
     ["latency", "lognormal(5ms, 0.4) & more=less"],
@@ -26,21 +26,21 @@ test("a run's address survives the way there and back, whatever its values are",
   expect(parseRoute(runHash(address), "")).toEqual({ page: "lab", isFirst: false, ...address });
 });
 
-test("packed links and kept runs are addresses", () => {
+test("routes packed links and saved runs", () => {
   expect(parseRoute("#/x/abc-_9", "a/b")).toEqual({ page: "link", packed: "abc-_9" });
-  // Damage is told by whoever unpacks it.
+  // A corrupted link is reported when it is unpacked.
   expect(parseRoute("#/x/", "a/b")).toEqual({ page: "link", packed: "" });
   expect(parseRoute("#/kept/run-1", "a/b")).toEqual({ page: "kept", id: "run-1" });
 });
 
-test("whatever else is an unknown page, never a blank one", () => {
+test("routes any other URL to the unknown page", () => {
   expect(parseRoute("#/gallery", "a/b")).toEqual({ page: "gallery" });
   for (const hash of ["#/run/", "#/run/../../etc", "#/nowhere", "#/run/a b", "#/kept/"]) {
     expect(parseRoute(hash, "a/b").page).toBe("unknown");
   }
 });
 
-test("every address that is written in the page's code leads somewhere", () => {
+test("resolves every URL that appears in the UI source", () => {
   const files = readdirSync("src/ui", { recursive: true, encoding: "utf8" }).filter((file) =>
     /\.tsx?$/.test(file),
   );

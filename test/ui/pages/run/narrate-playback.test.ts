@@ -40,7 +40,7 @@ afterEach(() => {
   useRun.setState({ info: undefined, data: undefined });
 });
 
-test("what happens while the run plays is told in order, and the rest when it stops", () => {
+test("announces events in order during playback and the remaining ones when it stops", () => {
   const lines = heard();
   usePlayhead.setState({ isPlaying: true });
   usePlayhead.setState({ event: 5 });
@@ -58,7 +58,7 @@ test("what happens while the run plays is told in order, and the rest when it st
   ]);
 });
 
-test("steps, jumps and another run are not told a second time", () => {
+test("does not announce steps, seeks or a switch to another run", () => {
   const lines = heard();
   usePlayhead.setState({ event: 6 });
   usePlayhead.setState({ isPlaying: true });

@@ -1,7 +1,7 @@
 import { createExperimentWorker } from "../../../../src/experiments/index.ts";
 import type { WorkerPool } from "../../../../src/ui/run/worker-pool/worker-pool.ts";
 
-/** Does the work of a page's workers in the test itself. */
+/** Creates a worker pool that runs its jobs sequentially in the test's own thread. */
 export function crewOfOne(): WorkerPool {
   const api = createExperimentWorker(() => 0) as unknown as Parameters<Parameters<WorkerPool["doAll"]>[1]>[0];
   return {

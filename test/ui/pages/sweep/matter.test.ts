@@ -8,7 +8,7 @@ const vary = [
   ["order", "fifo, lifo"],
 ] as const;
 
-test("the values of a sweep are ranges to whoever asks which settings matter", () => {
+test("converts sweep values to ranges for sensitivity analysis", () => {
   const texts = toFactorTexts(vary);
   expect(texts.map(([, text]) => text)).toEqual(["0..0.3", "log(1ms..1s)", "fifo, lifo"]);
   expect(texts.every(([name, text]) => parseFactorValues(name, text).ok)).toBe(true);

@@ -11,7 +11,7 @@ import {
   axisPositions,
 } from "../../../../src/ui/pages/sweep/charts/layout.ts";
 
-it("a heat map's steps are equal factors, or equal shares of all", () => {
+it("uses geometric or linear steps in a heat map scale", () => {
   const scale = heatScale([53, 679, 100], false);
   expect(scale.bounds.map(Math.round)).toEqual([53, 73, 100, 138, 190, 261, 359, 494, 679]);
   expect([53, 101, 679].map(scale.stepOf)).toEqual([0, 2, 7]);
@@ -20,7 +20,7 @@ it("a heat map's steps are equal factors, or equal shares of all", () => {
   expect(heatScale([3, 3], false).stepOf(3)).toBe(4);
 });
 
-it("a combination is found by its values, and they by it", () => {
+it("converts between a cell and its value indices", () => {
   const vary = [
     ["a", ["1", "2"]],
     ["b", ["x", "y", "z"]],
@@ -33,7 +33,7 @@ it("a combination is found by its values, and they by it", () => {
   ]);
 });
 
-it("values lie on an axis as numbers, by their logarithm over decades, and else side by side", () => {
+it("positions axis values linearly, logarithmically or as categories", () => {
   expect(axisPositions(["0", "1", "4"])).toEqual([0, 0.25, 1]);
   expect(axisPositions(["1ms", "100ms", "10s"])).toEqual([0, 0.5, 1]);
   expect(axisPositions(["1ms", "51ms", "101ms"], false)).toEqual([0, 0.5, 1]);
@@ -41,7 +41,7 @@ it("values lie on an axis as numbers, by their logarithm over decades, and else 
   expect(axisPositions(["3", "1"])).toEqual([0.25, 0.75]);
 });
 
-describe("the worst run comes first", () => {
+describe("sorts the worst run first", () => {
   const rows = [4, null, 7].map((value, index) => {
     const metrics = { "time-to-leader": value, goodput: value };
     return {
@@ -59,7 +59,7 @@ describe("the worst run comes first", () => {
   });
 });
 
-describe("the front of a trade-off", () => {
+describe("the Pareto front", () => {
   const points = [
     { cell: 0, x: 1, y: 9 },
     { cell: 1, x: 2, y: 4 },
@@ -71,12 +71,12 @@ describe("the front of a trade-off", () => {
     [{ x: false, y: false }, [0, 1, 3]],
     [{ x: true, y: false }, [3]],
     [{ x: true, y: true }, [0, 2, 4]],
-  ])("has what no other beats in both, with more being better in %j", (isMore, cells) => {
+  ])("contains the nondominated points if higher is better for %j", (isMore, cells) => {
     expect(paretoFront(points, isMore).map(({ cell }) => cell)).toEqual(cells);
   });
 });
 
-it("the worst tenth of the runs is told from ten runs on", () => {
+it("computes the worst decile only from ten or more complete runs", () => {
   const rows = Array.from({ length: 20 }, (_, index) => ({ index, metrics: { elections: index } }) as never);
   const measure = { kind: "metric", name: "elections" } as const;
   expect(worstDecile(rows, measure)).toBe(17);
@@ -85,11 +85,11 @@ it("the worst tenth of the runs is told from ten runs on", () => {
   expect(worstDecile([...rows, stoppedEarly], measure)).toBe(17);
 });
 
-describe("few runs, or runs without a number", () => {
+describe("few runs, or runs without a value", () => {
   const measure = { kind: "metric", name: "time-to-leader" } as const;
   const units = { "time-to-leader": "ms" } as const;
 
-  it("make a combination worse than any mean does", () => {
+  it("rank a combination as worse than any mean", () => {
     const cells = [{ runs: 20, value: 200 }, { runs: 1, value: 150 }, { runs: 0 }, { runs: 20, value: 700 }];
     const summaries = cells.map((cell): CellSummary => ({
       runs: 20,
@@ -108,7 +108,7 @@ describe("few runs, or runs without a number", () => {
     expect([worst(0, 1, 2, 3), worst(0, 1, 3), worst(0, 3)]).toEqual([2, 1, 3]);
   });
 
-  it("leave an interval that begins at 0 at the earliest", () => {
+  it("give an interval whose lower bound is clamped to 0", () => {
     const few = { runs: 2, value: 288, low: -738, high: 1_310 };
     expect(formatCellEstimate(few, measure, units, 2)).toBe("288 ms, between 0 ms and 1.31 s");
   });
@@ -125,7 +125,7 @@ describe("few runs, or runs without a number", () => {
     );
   });
 
-  it("are told beside the mean of the others", () => {
+  it("are reported next to the mean of the other runs", () => {
     const told = (runs: number, all: number): string =>
       formatCellEstimate(runs === 0 ? { runs } : { runs, value: 940 }, measure, units, all);
     expect([told(20, 20), told(1, 20), told(0, 20), told(0, 0)]).toEqual([

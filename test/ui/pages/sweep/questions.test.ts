@@ -22,7 +22,7 @@ metrics: [messages, time-to-leader]
 `;
 const source = { file: "small.yaml", text, set: [] };
 
-it("warns about faults without effect after each kind of search", async () => {
+it("warns about skipped faults after each kind of search", async () => {
   // No election ends before 150 ms.
   const missed = { ...source, text: `${text}faults: [{ at: 1ms, crash: leader }]\n` };
   const question = {
@@ -44,7 +44,7 @@ it("warns about faults without effect after each kind of search", async () => {
     expect(warnings).toEqual([expect.stringContaining(`no fault had an effect in ${runs} of ${runs} runs`)]);
 });
 
-describe("the cheapest combination", () => {
+describe("optimization", () => {
   const vary = [["cluster.nodes", ["3", "5", "7"]]] as const;
 
   async function ask(keep: string, cost: string): Promise<OptimizationState | string> {
@@ -55,7 +55,7 @@ describe("the cheapest combination", () => {
     return error ?? found;
   }
 
-  it("is the first that keeps the objective; none may do", async () => {
+  it("returns the lowest-cost combination that meets the constraint, if any", async () => {
     const kept = (await ask("metric(messages) > 0", "2*cluster.nodes")) as OptimizationState;
     expect(formatOptimizeResult(kept.result!, formatCombination)).toMatch(
       /^The cheapest for runs of \w+: nodes 3, at a cost of 6\./,
@@ -68,7 +68,7 @@ describe("the cheapest combination", () => {
     expect(none.failed.size).toBe(3);
   });
 
-  it("needs a condition and a cost", async () => {
+  it("requires a valid constraint and cost", async () => {
     expect(await ask("messages", "cluster.nodes")).toBe(
       '"messages" is a metric, not a condition: compare it, as in "metric(messages) < 50".',
     );
@@ -76,7 +76,7 @@ describe("the cheapest combination", () => {
   });
 });
 
-it("settings that do nothing have no effect, and those that do are found", async () => {
+it("distinguishes influential settings from those with no detectable effect", async () => {
   let found: SensitivityState = INITIAL_SENSITIVITY_STATE;
   const vary = [
     ["cluster.nodes", "3, 9"],

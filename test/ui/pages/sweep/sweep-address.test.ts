@@ -17,7 +17,7 @@ test.each([
   },
   { of: "x/pVJNb9s-_w", vary: [["loss", ""]] as const, matter: true as const },
   { of: "a/b", vary: [["loss", "0, 1"]] as const, keep: "metric(latency p50) < 5ms", cost: "3*loss" },
-])("a sweep is a link: %j", (address) => {
+])("round-trips a sweep URL: %j", (address) => {
   const route = parseRoute(sweepHash(address), "");
   const read = route.page === "sweep" && parseSweepUrl(route.of, route.query);
   expect(read).toEqual(address);

@@ -20,7 +20,10 @@ const columns = {
   results: [{ kind: "metric", name: "elections" } as const],
 };
 
-/** A number that depends on combination and seed, with fractions whose sum depends on their order. */
+/**
+ * Returns a row whose metric depends on the combination and seed. The values are fractions, so their floating-point sum
+ * depends on the order.
+ */
 function rowOf({ index, seed, set }: SweepJob): SweepRow {
   const elections = Number(seed) / 3 + Number(set[0]![1]) + Number(set[1]![1]) / 7;
   const common = { fingerprint: "", events: 0, verdicts: {}, claims: {}, verdict: "valid" } as const;
@@ -28,7 +31,7 @@ function rowOf({ index, seed, set }: SweepJob): SweepRow {
 }
 
 describe("the runs of a sweep", () => {
-  it("begin with two of each combination, and come to the command line's numbers in any order", () => {
+  it("start with two seeds per combination and match the CLI's results in any completion order", () => {
     const runs = new SweepRuns({ vary, seeds: 40 }, columns);
     const parts = runs.missing();
     expect(parts.slice(0, 6).map((jobs) => jobs.map(({ seed }) => seed))).toEqual(
@@ -47,7 +50,7 @@ describe("the runs of a sweep", () => {
     );
   });
 
-  it("that were kept count again with another number of seeds", () => {
+  it("are reused when the number of seeds changes", () => {
     const before = new SweepRuns({ vary, seeds: 4 }, columns);
     before.addRows(before.missing().flat().map(rowOf));
     for (const seeds of [2, 6]) {

@@ -15,13 +15,13 @@ test.each([
   [{ value: "8", range: ["4", "64"] }, "linear(4..64, 5)", "4 19 34 49 64"],
   [{ value: "a", choices: ["a", "b"] }, "a, b", "a b"],
   [{ value: "5ms" }, "5ms", "5ms"],
-] as const)("a parameter %j begins with %s", (param, text, values) => {
+] as const)("gives the parameter %j the initial values %s", (param, text, values) => {
   expect(initialParamValues(param)).toBe(text);
   const read = parseValueList(text);
   expect(read.ok && read.value.join(" ")).toBe(values);
 });
 
-test("a series and a list change into each other", () => {
+test("converts between a series and a list", () => {
   const series = toValuesForm("linear(0..0.3, 4)");
   expect(series).toEqual({ kind: "linear", low: "0", high: "0.3", count: "4" });
   const list = changeForm(series, "list", ["0", "0.1", "0.2", "0.3"]);
@@ -31,7 +31,7 @@ test("a series and a list change into each other", () => {
   expect(fromValuesForm(mixed)).toBe("linear(1ms..9ms, 3)");
 });
 
-test("what cannot be run is no plan, and says so", () => {
+test("reports invalid values and rejects a plan with too many runs", () => {
   const problems = parseVariedValues([
     ["loss", "0, 0.1, 0"],
     ["", "1"],

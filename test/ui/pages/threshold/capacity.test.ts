@@ -17,7 +17,7 @@ test.each([
   },
   { name: "other clients", slots: 3, workMs: 20, more: "", policy: RETRIES, other: 50 },
 ])(
-  "the capacity bounds contain slots / service time with $name",
+  "finds capacity bounds that contain concurrency / service time with $name",
   async ({ slots, workMs, more, policy, other }) => {
     const expected = (slots * 1000) / workMs - other;
     const text = `lightcone: 2

@@ -16,7 +16,7 @@ function zones(result: Partial<ThresholdResult> | undefined, high?: number, low 
     .join(", ");
 }
 
-test("below the breaking point it comes back, above it it works until something happens, or never", () => {
+test("divides loads into zones by the safe load, recovery threshold and capacity", () => {
   const found = { kind: "found", holds: "up-to", point: 120, safe: safeAt(100) } as const;
   expect(zones(found)).toBe("back 0-100, risky 100-120, nearCapacity 120-300");
   expect(zones(found, 210, 190)).toBe(
@@ -29,7 +29,7 @@ test("below the breaking point it comes back, above it it works until something 
   );
 });
 
-test("nothing is said of loads that nobody tried", () => {
+test("marks untested loads as unknown", () => {
   expect(zones(undefined)).toBe("unknown 0-300");
   expect(zones({ kind: "undecided" })).toBe("unknown 0-300");
   expect(zones({ kind: "everywhere", safe: safeAt(200) })).toBe("back 0-200, unknown 200-300");

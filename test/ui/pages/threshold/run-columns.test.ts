@@ -3,7 +3,7 @@ import { columnsNear, columnPosition, runColumns } from "../../../../src/ui/page
 
 const run = (at: number, seed: number, didHold: boolean | undefined) => ({ at, seed: String(seed), didHold });
 
-test("columns stand in the order of their loads, runs that came back first in each", () => {
+test("sorts columns by load, with recovered runs first in each", () => {
   const runs = [
     run(90, 1, false),
     run(50, 10, true),
@@ -19,7 +19,7 @@ test("columns stand in the order of their loads, runs that came back first in ea
   expect(columns[1]!.runs.map(({ seed }) => seed)).toEqual(["4", "12", "1", "3"]);
 });
 
-test("near the breaking point stand all loads at which runs disagree, and three more on each side", () => {
+test("selects the loads at which runs disagree, plus three on each side", () => {
   const runs = [10, 20, 30, 40, 50, 60, 70, 80, 90, 100].flatMap((at) => [
     run(at, 1, at < 50),
     run(at, 2, at < 50 || at === 60),
@@ -31,7 +31,7 @@ test("near the breaking point stand all loads at which runs disagree, and three 
   expect(near(undefined, 3)).toEqual([10, 20, 30]);
 });
 
-test("a load between two columns has its place between them, one beyond them has none", () => {
+test("interpolates a load between two columns and has no position beyond them", () => {
   const columns = [{ at: 10 }, { at: 20 }, { at: 60 }];
   expect([5, 10, 15, 30, 60, 61].map((load) => columnPosition(columns, load))).toEqual([
     undefined,

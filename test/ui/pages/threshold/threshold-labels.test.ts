@@ -15,7 +15,7 @@ const condition = parseSearchCondition("recovered");
 const range = { low: 50, high: 250, unit: "/s" };
 const question = { vary: ["load", range], untilUs: 20_000_000 } as const;
 
-/** The answer for a system that comes back, or not, by its load alone. */
+/** Returns the threshold summary for a system whose recovery depends only on its load. */
 function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400): ThresholdSummary {
   const plan = { parameter: "load", range, isWhole: false, condition, share: 0.5, confidence: 0.95 };
   const search = new ThresholdSearch({ ...plan, precision: 0.05, mostRuns });
@@ -33,7 +33,7 @@ function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400):
   return summarizeThreshold(question, search.result(), true);
 }
 
-test("leads with the safe load, then gives the median", () => {
+test("reports the safe load first, then the median", () => {
   const { says, more } = answerFor((load) => load < 120);
   expect(says).toMatch(/^Safe load: up to 1[01]\d requests per second, for runs of \d+\s?s\.$/);
   expect(more).toMatch(
@@ -50,7 +50,7 @@ test("gives a one-sided bound while inconclusive runs leave the interval open", 
   );
 });
 
-test("says so if recovery improves with the load", () => {
+test("reports if recovery improves with the load", () => {
   expect(answerFor((load) => load > 120).more).toContain("more recover at higher loads");
 });
 
@@ -59,7 +59,7 @@ test("rounds the ends of an interval outward", () => {
   expect(formatCapacity({ low: 0.3, high: 24 })).toContain("between 0.3 and 24 ");
 });
 
-test("a system without a breaking point in the range, and where to look next", () => {
+test("suggests another range if the current one has no single threshold", () => {
   expect(answerFor(() => true)).toMatchObject({
     says: expect.stringContaining("Safe load: up to 250 requests per second"),
     next: { change: { range: "250/s..750/s" } },
@@ -74,7 +74,7 @@ test("a system without a breaking point in the range, and where to look next", (
   });
 });
 
-test("runs that are too short are let run twice as long", () => {
+test("suggests doubling the length of runs that are too short", () => {
   expect(answerFor(() => null)).toMatchObject({
     says: "The recovery threshold is inconclusive.",
     next: { words: "Let it run for 40 s", change: { set: [["run.until", "40s"]] } },
@@ -82,7 +82,7 @@ test("runs that are too short are let run twice as long", () => {
   expect(conditionSettings(condition)).toContainEqual(["metrics", '["recovered"]']);
 });
 
-test("names the loads of inconclusive runs in a caveat, and asks for a healthy baseline only if no load has one", () => {
+test("names the loads of inconclusive runs in a caveat, and suggests a healthy baseline only if no load has one", () => {
   const { more, caveat } = answerFor((load) => (load > 240 ? null : load < 120));
   expect(more).not.toContain("neither");
   expect(caveat).toMatch(

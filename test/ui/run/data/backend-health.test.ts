@@ -10,7 +10,7 @@ const note = (timeUs: number, text: string, node = 0) => ({
   value: 0,
 });
 
-test("a node is out from when a balancer takes it out until it is back", () => {
+test("marks a node as out of rotation from its removal until its return", () => {
   const takenOut = new BackendHealthHistory();
   takenOut.add(note(10, "shop2 is marked unhealthy"));
   takenOut.add(note(20, "shop2 is back in rotation"));
@@ -26,7 +26,7 @@ test("a node is out from when a balancer takes it out until it is back", () => {
   expect(takenOut.isOut("shop1", 30)).toBe(false);
 });
 
-test("one of two balancers is enough", () => {
+test("marks a node as out of rotation if any load balancer has removed it", () => {
   const takenOut = new BackendHealthHistory();
   takenOut.add(note(10, "shop2 is marked unhealthy", 0));
   takenOut.add(note(10, "shop2 is marked unhealthy", 1));

@@ -13,7 +13,7 @@ const runs = fc
     return steps.map(({ gapUs, node }): TestRecord => ({ timeUs: (timeUs += gapUs), node }));
   });
 
-test("the last record at a time is the one a walk finds", () => {
+test("finds the same last record at a time as a linear scan", () => {
   fc.assert(
     fc.property(runs, fc.integer({ min: -1, max: 200 }), (run, us) => {
       expect(columnsOf(run).lastAt(us)).toBe(run.findLastIndex((record) => record.timeUs <= us));
@@ -21,7 +21,7 @@ test("the last record at a time is the one a walk finds", () => {
   );
 });
 
-test("records come back as they went in, in any number of answers", () => {
+test("preserves records that are appended in several chunks", () => {
   fc.assert(
     fc.property(runs, fc.integer({ min: 0, max: 60 }), (run, cut) => {
       const columns = new Columns();
@@ -35,20 +35,20 @@ test("records come back as they went in, in any number of answers", () => {
   );
 });
 
-test("an answer that does not follow is refused: it would belong to another run", () => {
+test("rejects a noncontiguous chunk, which would belong to another run", () => {
   expect(() => columnsOf([{ timeUs: 0, node: 0 }]).append(chunkOf([{ timeUs: 1, node: 0 }], 5))).toThrow(
     "cannot follow",
   );
 });
 
-test("growing beyond the first capacity keeps what was there", () => {
+test("preserves records when it grows beyond its initial capacity", () => {
   const run = Array.from({ length: 5_000 }, (_, timeUs) => ({ timeUs, node: timeUs % 3 }));
   const columns = columnsOf(run);
   expect(columns.timeUs[4_999]).toBe(4_999);
   expect(columns.node[1_000]).toBe(1_000 % 3);
 });
 
-test("next, previous and count of a lane are those of a walk, after each extension", () => {
+test("matches a linear scan for next, previous and count in a lane after being extended", () => {
   fc.assert(
     fc.property(runs, fc.integer({ min: 0, max: 60 }), fc.integer({ min: 0, max: 60 }), (run, cut, at) => {
       const lanes = new LaneIndex(3);

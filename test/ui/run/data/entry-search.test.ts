@@ -6,10 +6,13 @@ import { infoOf } from "./infos.ts";
 import { chunkOf } from "./records.ts";
 
 const RECORDS = 4_000;
-/** Node 1 takes part in every third record. */
+/** The range of records during which node 1 is down. Node 1 takes part in every third record. */
 const DOWN = [1_500, 2_100] as const;
 
-/** Entry 5 of term 1 is replaced by one of term 2 at record 900, and committed at 1203. Later ones come every 300. */
+/**
+ * Returns node 1's log. Entry 5 of term 1 is replaced by one of term 2 at record 900, which is committed at 1203.
+ * Another entry is appended every 300 records.
+ */
 function logAt(event: number): { index: number; term: number; label: string; committed: boolean }[] {
   const at = event - (event % 3);
   if (at < 300) return [];
@@ -55,7 +58,7 @@ test.for([
   ["while the node is down, what it held when it crashed", entry(6, 2), "held", 2_000, 1_200],
   ["what is not there", entry(5, 2), "held", 600, -1],
   ["what is not committed", entry(6, 2), "committed", 2_500, -1],
-] as const)("%s is found", async ([, of, state, event, found]) => {
+] as const)("finds %s", async ([, of, state, event, found]) => {
   asked = 0;
   expect(await findEntryTransition(data, of, state, event, frameAt)).toBe(found);
   expect(asked).toBeLessThan(16);

@@ -10,7 +10,7 @@ const step = fc.record({
   tag: fc.integer({ min: 0, max: 3 }),
   kind: fc.constantFrom(EventKind.deliver, EventKind.timer, EventKind.fault, EventKind.dropLoss),
 });
-/** Long enough for several rows of counts. */
+/** Random runs that are long enough for several rows of counts. */
 const runs = fc
   .tuple(fc.array(step, { minLength: 1, maxLength: 40 }), fc.integer({ min: 20, max: 80 }))
   .map(([steps, times]): TestRecord[] =>
@@ -26,7 +26,7 @@ function classesOf(run: readonly TestRecord[]): EventClasses {
   return classes;
 }
 
-/** The class of a record by its definition: faults carry no name. */
+/** Returns the class of a record by definition. Faults have no tag. */
 const nameOf = ({ kind, node, peer, tag }: Partial<TestRecord>): string =>
   `${kind} ${node} ${peer} ${kind === EventKind.fault ? 0 : tag}`;
 
@@ -42,7 +42,7 @@ function namedCounts(classes: EventClasses, counts: Uint32Array): Record<string,
   );
 }
 
-test("the counts before any record are those of a walk, also when they came in two parts", () => {
+test("matches a linear scan for the counts before any record, even when extended in two chunks", () => {
   fc.assert(
     fc.property(runs, runs, fc.nat(), fc.nat(), fc.nat(), (run, other, cutAt, a, b) => {
       const cut = cutAt % (run.length + 1);
@@ -64,11 +64,11 @@ test("the counts before any record are those of a walk, also when they came in t
   );
 });
 
-test("the next and the last wanted record, and how many there are, are those a walk finds", () => {
+test("matches a linear scan for the next and previous selected record and their count", () => {
   fc.assert(
     fc.property(runs, fc.nat(), fc.nat(), fc.nat(), (run, pick, a, b) => {
       const classes = classesOf(run);
-      // Rare classes above all: theirs are the blocks that are passed over.
+      // Prefer rare classes, because they exercise skipping blocks.
       const rare = classes.list.length - 1 - (pick % Math.min(2, classes.list.length));
       const isWanted = Uint8Array.from(classes.list, (_, id) => (id === rare ? 1 : 0));
       const [from, end] = [a % (run.length + 1), b % (run.length + 1)];

@@ -5,7 +5,7 @@ import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { factsOf } from "../../../session/exports/facts-of.ts";
 import { infoOf } from "./infos.ts";
 
-it("a ShiViz log has the vector times that the page shows; only there the fault plan has an entry too", () => {
+it("exports the same vector clocks to ShiViz as the UI shows, plus an entry for faults", () => {
   const { cluster, trace } = factsOf();
   const names = cluster.nodes.map(({ name }) => name);
   const data = new RunData(infoOf(names));

@@ -21,18 +21,18 @@ const flight = {
   text: "",
 };
 
-test("a flight ends at the record of its own instant, ends and cause", () => {
+test("finds the record that ends a flight by its time, endpoints and cause", () => {
   expect(recordOfFlight(columns, { ...flight, to: 1 })).toBe(1);
   expect(recordOfFlight(columns, { ...flight, to: 2 })).toBe(2);
   expect(recordOfFlight(columns, { ...flight, to: 1, arrivesUs: 11 })).toBe(-1);
 });
 
-test("a timer that was set anew does not fire where it was due", () => {
+test("finds no record at the original due time of a timer that was reset", () => {
   expect(recordOfTimer(columns, 2, 2, 10)).toBe(3);
   expect(recordOfTimer(columns, 1, 2, 10)).toBe(-1);
 });
 
-test("of the faults of one instant the first is meant", () => {
+test("selects the first of several simultaneous faults", () => {
   const faults = columnsOf([
     { timeUs: 5, node: 0 },
     { timeUs: 10, node: 0, kind: EventKind.fault },

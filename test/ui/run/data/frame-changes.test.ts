@@ -20,7 +20,7 @@ const frame = (nodes: readonly NodeFrame[]): Frame => ({
   links: [],
 });
 
-test("what differs is told by name, with what was before; the clock is no change", () => {
+test("lists changed fields with their previous values, and ignores the clock", () => {
   const before = frame([node({}), node({})]);
   const after = frame([
     node({ clock: { localUs: 9, driftPpm: 0 } }),

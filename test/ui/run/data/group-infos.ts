@@ -1,6 +1,9 @@
 import type { NodeInfo } from "../../../../src/session/index.ts";
 
-/** Nodes of several systems with their clients: `[["store", 3, "people", 2]]` is store1 to store3, then people1 and people2. */
+/**
+ * Returns the nodes of several systems and their clients. For example, `[["store", 3, "people", 2]]` gives store1 to
+ * store3, then people1 and people2.
+ */
 export function groupInfos(
   systems: readonly (readonly [system: string, replicas: number, clients: string, count: number])[],
 ): NodeInfo[] {

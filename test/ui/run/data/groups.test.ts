@@ -3,7 +3,7 @@ import { groupsOf, nameInGroup, spokenName } from "../../../../src/ui/run/data/g
 import { groupInfos } from "./group-infos.ts";
 import { infoOf } from "./infos.ts";
 
-test("the nodes of several systems form groups, those of a single one do not", () => {
+test("groups nodes only if there are several systems", () => {
   const nodes = groupInfos([
     ["store", 3, "people", 2],
     ["backup", 2, "robots", 1],
@@ -18,7 +18,7 @@ test("the nodes of several systems form groups, those of a single one do not", (
   expect(groupsOf(infoOf(["n1", "n2", "c1"]).nodes)).toEqual([]);
 });
 
-test("beside its group's name a numbered node is a number", () => {
+test("shortens a numbered node to its number within its group", () => {
   expect(nameInGroup({ name: "store12", group: "store" })).toBe("12");
   expect(nameInGroup({ name: "store-a", group: "store" })).toBe("store-a");
   expect(nameInGroup({ name: "n1" })).toBe("n1");

@@ -16,7 +16,7 @@ function dataOf(records: readonly TestRecord[]): RunData {
 const inFlight = (data: RunData, event: number): number[] =>
   flightsAt(data, event, Infinity).newest.map(({ record }) => record);
 
-// n0 sends to n1 and n2 at 10; n1 hears at 30 and answers; what goes to n2 is lost.
+// n0 sends to n1 and n2 at time 10. n1 receives its message at 30 and responds. The message to n2 is lost.
 const data = dataOf([
   { timeUs: 10, node: 0, kind: EventKind.timer },
   { timeUs: 30, node: 1, peer: 0, cause: 0 },
@@ -24,18 +24,18 @@ const data = dataOf([
   { timeUs: 50, node: 0, peer: 1, cause: 1 },
 ]);
 
-test("a message is under way from its sending to its end", () => {
+test("treats a message as in flight from its send until its delivery or drop", () => {
   expect([-1, 0, 1, 3].map((event) => inFlight(data, event))).toEqual([[], [1, 2], [2, 3], []]);
 });
 
-test("it is as far along its way as its time is", () => {
+test("computes a message's progress from the elapsed time", () => {
   const toFirst = flightsAt(data, 0, 9).newest[0]!;
   expect(toFirst).toMatchObject({ from: 0, to: 1, sentUs: 10, endUs: 30 });
   expect(progressOf(toFirst, 20)).toBe(0.5);
   expect(progressOf(toFirst, 90)).toBe(1);
 });
 
-test("in a long run with flights of all lengths none is missed", () => {
+test("finds every in-flight message in a long run with flights of all lengths", () => {
   const records = 9_000;
   fc.assert(
     fc.property(fc.infiniteStream(fc.double({ min: 0, max: 1, noNaN: true })), (shares) => {
@@ -44,7 +44,7 @@ test("in a long run with flights of all lengths none is missed", () => {
         Array.from({ length: records }, (_, index) => ({
           timeUs: index,
           node: 0,
-          // Most flights are short, a few cross half of the run.
+          // Most flights are short, and a few span half of the run.
           cause: index === 0 ? NO_CAUSE : Math.floor(index * (1 - next() ** 8)),
           kind: index % 3 === 0 ? EventKind.timer : EventKind.deliver,
         })),
@@ -61,7 +61,7 @@ test("in a long run with flights of all lengths none is missed", () => {
   );
 });
 
-test("of a crowd those sent last are returned, and all are counted", () => {
+test("returns the newest of many in-flight messages and counts them all", () => {
   const sent = Array.from({ length: 20_000 }, (_, index) => ({
     timeUs: index,
     node: 0,

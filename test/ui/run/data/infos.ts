@@ -1,6 +1,6 @@
 import type { RunInfo } from "../../../../src/session/index.ts";
 
-/** What the engine would say of a run with these nodes; those named `c…` are clients. */
+/** Returns the run info for the given nodes. Nodes whose names start with `c` are clients. */
 export function infoOf(names: readonly string[], change: Partial<RunInfo> = {}): RunInfo {
   return {
     title: "A run",

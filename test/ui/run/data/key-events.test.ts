@@ -23,7 +23,7 @@ const create = (): KeyEventIndex =>
     ["held"],
   );
 
-test("a proposer among many comes into no office", () => {
+test("describes a Paxos proposer without calling it a leader", () => {
   const moments = create();
   moments.addNote(note(1, "role", "preparing", 129));
   moments.addNote(note(2, "role", "proposer", 129));
@@ -33,7 +33,7 @@ test("a proposer among many comes into no office", () => {
   expect(moments.at("role", 1)?.text).toBe("n2 becomes an acceptor");
 });
 
-test("each kind has its words", () => {
+test("formats each kind of key event", () => {
   const moments = create();
   moments.addNote(note(1, "role", "leader"));
   moments.addNote(note(2, "role", "candidate"));
@@ -53,7 +53,7 @@ test("each kind has its words", () => {
   ]);
 });
 
-test("a resource manager is committed, and becomes no committed", () => {
+test("describes a resource manager's states with \"is\" rather than \"becomes\"", () => {
   const moments = create();
   moments.addNote(note(1, "role", "prepared"));
   moments.addNote(note(2, "role", "committed"));
@@ -61,7 +61,7 @@ test("a resource manager is committed, and becomes no committed", () => {
   expect(moments.at("role", 1)?.text).toBe("n3 is committed");
 });
 
-test("to begin as a follower is no moment", () => {
+test("does not treat starting as a follower as a key event", () => {
   const moments = create();
   moments.addNote(note(0, "role", "follower"));
   expect(moments.count("role")).toBe(0);
@@ -71,7 +71,7 @@ const runs = fc.array(fc.record({ gap: fc.integer({ min: 0, max: 3 }), isCommit:
   maxLength: 60,
 });
 
-test("steps and ranks are those of a plain list", () => {
+test("matches a naive list for navigation and counts", () => {
   fc.assert(
     fc.property(runs, (steps) => {
       const moments = create();
@@ -108,7 +108,7 @@ function expectSame(
   }
 }
 
-test("a violation that is told late still stands in order", () => {
+test("sorts violations that are reported out of order", () => {
   const moments = create();
   for (const event of [9, 4, 6])
     moments.addViolation({ event, timeUs: event, node: 0, invariant: "x", message: `at ${event}` });

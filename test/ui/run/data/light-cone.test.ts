@@ -6,7 +6,7 @@ import { columnsOf, type TestRecord } from "./records.ts";
 
 const NODES = 4;
 
-/** Random runs: every record is caused by an earlier one, some messages are dropped. */
+/** Random runs in which records are caused by earlier ones and some messages are dropped. */
 const runs = fc
   .array(
     fc.record({
@@ -27,7 +27,10 @@ const runs = fc
     return run;
   });
 
-/** Happens-before by its definition: from each event to the next at its node, and to whatever it caused. */
+/**
+ * Computes the causal past from the definition of happens-before: an event precedes the next event at its node and the
+ * events that it causes.
+ */
 function naivePast(run: readonly TestRecord[], event: number): Set<number> {
   const past = new Set([event]);
   for (let record = event; record >= 0; record--) {
@@ -43,7 +46,7 @@ function naivePast(run: readonly TestRecord[], event: number): Set<number> {
   return past;
 }
 
-test("past and future are what happens-before says", () => {
+test("computes the past and future according to happens-before", () => {
   fc.assert(
     fc.property(runs, fc.nat(), (run, pick) => {
       const event = pick % run.length;
@@ -54,7 +57,7 @@ test("past and future are what happens-before says", () => {
       for (let record = 0; record < run.length; record++) {
         if (isDrop(run[record]!.kind!) && record !== event) continue;
         expect([record, isInPast(cone, columns, record)]).toEqual([record, past.has(record)]);
-        // A dropped message has no future of its own.
+        // A dropped message has no causal future.
         if (isDrop(run[event]!.kind!)) continue;
         expect([record, isInFuture(cone, columns, record)]).toEqual([
           record,
@@ -65,7 +68,7 @@ test("past and future are what happens-before says", () => {
   );
 });
 
-test("following the future step by step finds the same", () => {
+test("computes the same future incrementally", () => {
   fc.assert(
     fc.property(runs, (run) => {
       const columns = columnsOf(run);

@@ -11,7 +11,7 @@ const records: TestRecord[] = [
   { timeUs: 30, node: 1, kind: EventKind.timer },
 ];
 
-test("a direction counts its own messages, up to the event that is asked for", () => {
+test("counts the messages of one link direction up to a given event", () => {
   const link = new LinkRecords(0, 1);
   const columns = columnsOf(records);
   link.extend(columns);
@@ -24,7 +24,7 @@ test("a direction counts its own messages, up to the event that is asked for", (
   expect(link.delaysUntil(9, columns)).toEqual([10, 10]);
 });
 
-test("a quantile is a value of the list", () => {
+test("returns a list element as the quantile", () => {
   expect(quantile([], 0.5)).toBeUndefined();
   expect(quantile([1, 2, 3, 4], 0.5)).toBe(2);
   expect(quantile([1, 2, 3, 4], 0.99)).toBe(4);

@@ -10,7 +10,10 @@ import { chunkOf, columnsOf, type TestRecord } from "./records.ts";
 
 const NAMES = ["n1", "n2", "n3", "c1"];
 
-/** Random runs with dropped messages and with faults, which happen at no node. Causes are events, as in the engine. */
+/**
+ * Random runs with dropped messages and with faults, which belong to no node. As in the engine, a dropped message is
+ * never a cause.
+ */
 const runs = fc
   .array(
     fc.record({
@@ -54,7 +57,7 @@ function dataOf(run: readonly TestRecord[]): RunData {
 
 const isEvent = ({ node, kind }: TestRecord): boolean => node !== NO_NODE && !isDrop(kind!);
 
-/** Happens-before by its definition, as a matrix: the transitive closure of each node's order and of the messages. */
+/** Computes the happens-before matrix by definition, as the transitive closure of program order and message edges. */
 function naiveBefore(run: readonly TestRecord[]): boolean[][] {
   const before = run.map(() => run.map(() => false));
   run.forEach((record, b) => {
@@ -75,13 +78,13 @@ function naiveBefore(run: readonly TestRecord[]): boolean[][] {
 const isLess = (a: readonly number[], b: readonly number[]): boolean =>
   a.every((count, node) => count <= b[node]!) && a.some((count, node) => count < b[node]!);
 
-test("a happens before b if and only if a's vector is less; then its Lamport time is less", () => {
+test("orders vector clocks exactly by happens-before, and Lamport times consistently with it", () => {
   fc.assert(
     fc.property(runs, (run) => {
       const times = new LogicalTime(dataOf(run), NAMES.length);
       times.extend();
       const before = naiveBefore(run);
-      // Asked for in a mixed order: what is remembered must not matter.
+      // Query out of order to check that caching does not affect the result.
       const vectors = new Map<number, number[]>();
       const order = run.map((_, event) => (event * 7 + 3) % run.length);
       for (const event of [...order, ...run.keys()]) {
@@ -99,7 +102,7 @@ test("a happens before b if and only if a's vector is less; then its Lamport tim
   );
 });
 
-test("a Lamport time is one more than the greatest right before it; counted in portions it is the same", () => {
+test("computes each Lamport time as its predecessors' maximum plus one, even in batches", () => {
   fc.assert(
     fc.property(runs, fc.integer({ min: 1, max: 7 }), (run, portion) => {
       const times = new LogicalTime(dataOf(run), NAMES.length);
@@ -118,7 +121,7 @@ test("a Lamport time is one more than the greatest right before it; counted in p
   );
 });
 
-test("the counts of a cone are those of the definition, as far as was played", () => {
+test("counts past, future and concurrent events up to the playhead according to the definition", () => {
   fc.assert(
     fc.property(runs, fc.nat(), fc.nat(), (run, pick, seen) => {
       const event = pick % run.length;
@@ -142,7 +145,7 @@ test("the counts of a cone are those of the definition, as far as was played", (
   );
 });
 
-test("a cone's past found in portions is the one found at once", () => {
+test("computes the same causal past in batches as in one pass", () => {
   fc.assert(
     fc.property(runs, fc.nat(), fc.integer({ min: 1, max: 9 }), (run, pick, portion) => {
       const columns = columnsOf(run);

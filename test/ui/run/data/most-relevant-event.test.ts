@@ -23,7 +23,7 @@ const judged = (...events: number[]): RunReport => ({
   coverage: {},
 });
 
-test("a finished run is worth opening at its first violation, or else where somebody last came to lead", () => {
+test("opens a finished run at its first violation, or else at the last leader change", () => {
   expect(mostRelevantEvent(data, judged(40, 30))).toBe(30);
   expect(mostRelevantEvent(data, judged())).toBe(20);
   expect(mostRelevantEvent(new RunData(infoOf(["n1"])), undefined)).toBe(-1);

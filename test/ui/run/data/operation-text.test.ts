@@ -14,11 +14,11 @@ test.each([
   ["remove", "milk", "milk", "remove x milk"],
   ["insert", [5, " my"], [5, " my"], 'insert x " my" at 5'],
   ["delete", [0, 2], "He", 'delete x 2 at 0 = "He"'],
-] as const)("%s of %j answered with %j reads as %s", (f, input, output, words) => {
+] as const)("formats %s with input %j and output %j as %s", (f, input, output, words) => {
   expect(formatClientOperation({ f, key: "x", input, output } as unknown as Operation, "ok")).toBe(words);
 });
 
-test("a transaction is told by its steps, with what it read once that is known", () => {
+test("formats a transaction as its steps, with read values once it has completed", () => {
   const input = [
     ["r", "x", null],
     ["append", "y", 3],

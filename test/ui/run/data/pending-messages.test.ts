@@ -7,7 +7,10 @@ import { exportText, factsOf } from "../../../session/exports/facts-of.ts";
 
 const REQUESTS = 10;
 
-/** One read every 10 ms from 10 ms to 100 ms, none of which is handled before the run ends. */
+/**
+ * Returns a scenario with one read every 10 ms from 10 ms to 100 ms. The settings keep the reads from being handled
+ * before the run ends.
+ */
 function scenarioWith(settings: string): string {
   const script = Array.from(
     { length: REQUESTS },
@@ -49,7 +52,7 @@ describe.each([
 
   const load = () => loadRun(text);
 
-  it("are charted when they were sent, and stay outstanding", async () => {
+  it("are charted at their send time and stay in flight", async () => {
     const { info, data } = await load();
     const bins = new RunBins(info, data);
     bins.extend(() => false);
@@ -59,7 +62,7 @@ describe.each([
     expect(bins.sent.client.total).toBe(REQUESTS);
   });
 
-  it("are listed for the stage and the diagram", async () => {
+  it("are listed for the topology view and the diagram", async () => {
     const { data, last } = await load();
     const { all, newest } = flightsAt(data, last, 2);
     expect(all).toBe(REQUESTS);
@@ -75,7 +78,7 @@ describe.each([
     expect(messages).toHaveLength(REQUESTS - arrived);
   });
 
-  it("are attempts of their operations", async () => {
+  it("are listed as attempts of their operations", async () => {
     const { session, data } = await load();
     const { event, process, node } = data.history[0]!;
     expect(await session.attempts({ event, process, node, untilUs: 150_000 })).toEqual([
@@ -98,7 +101,7 @@ it.each([
   ["busy and paused twice", "25ms", "{ at: 25ms, pause: n1, for: 30ms }, { at: 65ms, pause: n1, for: 9ms }"],
   ["busy, then down", "25ms", "{ at: 75ms, crash: n1 }"],
   ["busy, paused, then down", "25ms", "{ at: 45ms, pause: n1 }, { at: 75ms, crash: n1 }"],
-])("a message reaches a node that is %s after the link's latency", async (_, cpu, faults) => {
+])("shows a message arriving after the link latency at a node that is %s", async (_, cpu, faults) => {
   const { data, last } = await loadRun(
     scenarioWith(`${server}, cpuPerEvent: ${cpu} }\nnetwork: { latency: 1ms }\nfaults: [${faults}]`),
   );

@@ -5,7 +5,7 @@ import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { infoOf } from "./infos.ts";
 import { chunkOf } from "./records.ts";
 
-test("the story so far is the newest moments up to the playhead, in order of time", () => {
+test("lists the most recent key events up to the playhead in time order", () => {
   const data = new RunData(infoOf(["n1", "n2"]));
   data.append({
     columns: chunkOf(Array.from({ length: 40 }, (_, index) => ({ timeUs: index, node: 0 }))),

@@ -1,7 +1,7 @@
 import { Columns } from "../../../../src/ui/run/data/columns.ts";
 import { EventKind, NO_CAUSE } from "../../../../src/ui/run/data/kinds.ts";
 
-/** One record, as tests write it down. */
+/** A trace record in the abbreviated form that tests use. */
 export interface TestRecord {
   readonly timeUs: number;
   readonly node: number;
@@ -11,7 +11,7 @@ export interface TestRecord {
   readonly cause?: number;
 }
 
-/** Columns as the engine would send them. */
+/** Builds a chunk of columns in the format that the engine sends. */
 export function chunkOf(records: readonly TestRecord[], from = 0): Parameters<Columns["append"]>[0] {
   return {
     from,

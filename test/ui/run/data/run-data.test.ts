@@ -32,7 +32,7 @@ const note = (
   value,
 });
 
-/** A fault as the run notes it when it takes effect. */
+/** Returns the annotation that a run records when a fault takes effect. */
 const strike = (event: number, text: string, details: FaultNote, id = event): Progress["notes"][number] => ({
   ...note(event, NO_NODE, "fault", text, id),
   fault: details,
@@ -99,14 +99,14 @@ function filled(): RunData {
   return data;
 }
 
-test("roles and status hold from their event on", () => {
+test("applies a role or status from its event onward", () => {
   const { nodes } = filled();
   expect(nodes.at(0, 0).role).toBe("");
   expect(nodes.at(0, 1)).toMatchObject({ role: "leader", term: 3, status: "up" });
   expect([2, 3, 4, 5].map((event) => nodes.at(2, event).status)).toEqual(["up", "down", "down", "up"]);
 });
 
-test("faults last until they end or their node is up again", () => {
+test("keeps a fault active until it ends or its node restarts", () => {
   const { faults } = filled();
   expect(partitionsAt(faults, 1)).toEqual([]);
   expect(partitionsAt(faults, 2)).toEqual([[[0], [1, 2]]]);
@@ -115,7 +115,7 @@ test("faults last until they end or their node is up again", () => {
   expect(faultsAt(faults, 5).map((span) => span.kind)).toEqual(["partition"]);
 });
 
-test("an operation's outcome is known when the playhead has reached it", () => {
+test("reveals an operation's outcome once the playhead reaches its completion", () => {
   const [write, read] = filled().operations.all;
   expect(outcomeAt(write!, 3)).toBe("open");
   expect(outcomeAt(write!, 4)).toBe("ok");
@@ -123,7 +123,7 @@ test("an operation's outcome is known when the playhead has reached it", () => {
   expect(read).toMatchObject({ outcome: "fail", error: "not-leader", invokeEntry: 2, completeEntry: 3 });
 });
 
-test("how a client's operations ended is counted by their events, also in a branch", () => {
+test("counts a client's outcomes by event range, including in a branch", () => {
   const counts = (data: RunData): (number | undefined)[] =>
     (["ok", "fail", "info"] as const).map((ended) => data.operations.outcomesOf(3)?.count(ended, 0, 8));
   expect(counts(filled())).toEqual([1, 1, 0]);
@@ -140,7 +140,7 @@ test("how a client's operations ended is counted by their events, also in a bran
   expect(counts(branch)).toEqual([1, 1, 0]);
 });
 
-test("a branch begins with the shared past and goes its own way", () => {
+test("starts a branch from the shared prefix and then diverges", () => {
   const data = new RunData(info);
   for (const part of filled().prefixChunks(5, 4, 2)) data.append(part);
   expect(data.columns.length).toBe(5);
@@ -159,7 +159,7 @@ test("a branch begins with the shared past and goes its own way", () => {
   expect(data.lanes.next(1, 1)).toBe(5);
 });
 
-test("moments are what is worth stopping at, in order", () => {
+test("lists key events in order", () => {
   const { moments } = filled();
   const story: string[] = [];
   let at = moments.next(-1, NARRATED_KINDS);
@@ -169,7 +169,7 @@ test("moments are what is worth stopping at, in order", () => {
   expect(moments.at("operation", 0)).toMatchObject({ event: 4, text: "c1: write x 7, ok after 30 µs" });
 });
 
-test("a client is several processes once it calls while another call of its waits", () => {
+test("treats a client as several processes once its operations overlap", () => {
   const operations = new Operations();
   const call = { f: "read", key: "x", value: null, timeUs: 1, event: 1 };
   operations.add({ type: "invoke", process: 0, node: 3, ...call });

@@ -8,7 +8,7 @@ afterEach(() => {
   stopEngine();
 });
 
-test("a browser that starts no worker ends the run with its reason", async () => {
+test("reports the error once if the browser cannot start a worker", async () => {
   const failures: string[] = [];
   onEngineFailure((message) => failures.push(message));
   vi.stubGlobal("Worker", function () {

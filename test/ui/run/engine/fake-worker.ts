@@ -1,4 +1,4 @@
-/** Comlink's request: the path of what is called, and its arguments. */
+/** A Comlink request: the path of the method and its arguments. */
 interface Call {
   readonly id: string;
   readonly path: readonly string[];
@@ -7,7 +7,7 @@ interface Call {
 
 export type Methods = Readonly<Record<string, (...args: never[]) => unknown>>;
 
-/** A worker that answers only what `methods` has; every other question stays open for ever. */
+/** A fake worker that responds only to the calls in `methods`. Any other call stays pending forever. */
 export class FakeWorker extends EventTarget {
   static methods: Methods = {};
   static started: FakeWorker[] = [];
@@ -35,7 +35,7 @@ export class FakeWorker extends EventTarget {
     this.isTerminated = true;
   }
 
-  /** Dies by itself. */
+  /** Simulates a crash of the worker. */
   crash(message: string): void {
     this.dispatchEvent(Object.assign(new Event("error", { cancelable: true }), { message }));
   }

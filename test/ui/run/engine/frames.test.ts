@@ -24,7 +24,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** Shows the frame of event 50, then records every change of the stale mark. */
+/** Shows the frame of event 50, then records every change of `isFrameStale`. */
 async function setUp(latencyMs: number) {
   const store = createStore<RunState>(() => ({ ...emptyRun, info: infoOf(["n1"]) }));
   let playhead: number | undefined;
@@ -44,7 +44,7 @@ async function setUp(latencyMs: number) {
   return { store, seek, marks };
 }
 
-test("a frame is stale until a busy worker replaces it", async () => {
+test("marks a frame as stale until a busy worker replaces it", async () => {
   const { store, seek } = await setUp(5000);
   await seek(15, 300);
   expect(store.getState()).toMatchObject({ frame: { event: 50 }, isFrameStale: true });
@@ -52,7 +52,7 @@ test("a frame is stale until a busy worker replaces it", async () => {
   expect(store.getState()).toMatchObject({ frame: { event: 15 }, isFrameStale: false });
 });
 
-test("a frame is stale while the playhead is ahead of the computed run", async () => {
+test("marks a frame as stale while the playhead is ahead of the computed run", async () => {
   const { seek, marks } = await setUp(1);
   await seek(undefined, 300);
   expect(marks).toEqual([true]);
@@ -61,7 +61,7 @@ test("a frame is stale while the playhead is ahead of the computed run", async (
 test.each([
   [40, []],
   [400, [true, false]],
-])("the mark does not blink during playback with a latency of %d ms", async (latencyMs, expected) => {
+])("does not flicker the stale indicator during playback with a latency of %d ms", async (latencyMs, expected) => {
   const { seek, marks } = await setUp(latencyMs);
   for (let event = 51; event < 250; event++) await seek(event, 16);
   await vi.advanceTimersByTimeAsync(2000);

@@ -25,7 +25,7 @@ vi.stubGlobal("Worker", FakeWorker);
 const source = { file: "run.yaml", text: "" };
 const records = Array.from({ length: 10 }, (_, index) => ({ timeUs: index * 10, node: 0 }));
 
-/** Opens and computes a short run at once. It never answers with a frame. */
+/** Worker methods that open and compute a short run immediately, but never respond to a frame request. */
 const withoutFrames: Methods = {
   open: () => ({ ok: true, value: infoOf(["n1", "n2"]) }),
   advance: () => ({
@@ -50,7 +50,7 @@ afterAll(closeRun);
 
 const worker = (): FakeWorker => FakeWorker.started.at(-1)!;
 
-test("a run that was left while its state was asked for leaves the next one able to ask", async () => {
+test("requests frames for a new run after closing one with a pending frame request", async () => {
   FakeWorker.methods = withoutFrames;
   await openRun(source);
   await vi.waitFor(() => expect(worker().asked).toContain("judge"));
@@ -66,7 +66,7 @@ test("a run that was left while its state was asked for leaves the next one able
   expect(FakeWorker.started).toHaveLength(2);
 });
 
-test("a run that was left during an edit leaves the next one computing", async () => {
+test("computes a new run after closing one during an edit", async () => {
   FakeWorker.methods = whole;
   await openRun(source);
   const edited = edit({ do: "inject", atUs: 0, yaml: "crash: n1" });
@@ -76,7 +76,7 @@ test("a run that was left during an edit leaves the next one computing", async (
   await vi.waitFor(() => expect(useRun.getState().done).toBe(true));
 });
 
-test("a fault at the end of a run is refused in the page's words, and a longer run is offered with it", async () => {
+test("rejects a fault at the end of a run with a notice that offers a longer run", async () => {
   const changes: unknown[] = [];
   const untilUs = 1_000_000;
   FakeWorker.methods = {
@@ -97,7 +97,7 @@ test("a fault at the end of a run is refused in the page's words, and a longer r
   await vi.waitFor(() => expect(changes).toEqual([{ do: "set", path: "run.until", value: "2s" }, fault]));
 });
 
-test("an engine that dies settles what was asked, and only opening starts another", async () => {
+test("settles pending requests when the engine crashes, and restarts it only on open", async () => {
   FakeWorker.methods = whole;
   await openRun(source);
   const detail = eventDetail(1);
@@ -110,7 +110,7 @@ test("an engine that dies settles what was asked, and only opening starts anothe
   expect(useRun.getState().phase).toBe("ready");
 });
 
-/** Shows a computed run, and starts to open another document. The function that it returns delivers the engine's response. */
+/** Shows a computed run and starts opening another scenario. Returns a function that delivers the engine's response. */
 async function startReplacing(): Promise<(response: unknown) => Promise<boolean>> {
   FakeWorker.methods = whole;
   await openRun(source);
@@ -136,7 +136,7 @@ test.each([
   ["undo", undo],
   ["info", () => Promise.resolve(compareWith(1))],
 ])(
-  "drops an %s request for a document that is being replaced, and computes the new one",
+  "drops an %s request for a scenario that is being replaced, and computes the new one",
   async (name, request) => {
     const respond = await startReplacing();
     const requested = request();
@@ -148,7 +148,7 @@ test.each([
   },
 );
 
-test("shows a frame of the new document if one of the old document was requested during the replacement", async () => {
+test("shows a frame of the new scenario if a frame of the old one was requested during the replacement", async () => {
   const respond = await startReplacing();
   seekEvent(5);
   expect(worker().asked).toEqual(["open"]);
@@ -156,7 +156,7 @@ test("shows a frame of the new document if one of the old document was requested
   await vi.waitFor(() => expect(useRun.getState().frame).toBeDefined());
 });
 
-test("answers requests for the old document if the new one is rejected", async () => {
+test("responds to requests for the old scenario if the new one is rejected", async () => {
   const respond = await startReplacing();
   const detail = eventDetail(1);
   expect(await checkText("")).toEqual([]);

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { createRequestTracker } from "../../../../src/ui/run/engine/request-tracker.ts";
 
-test("an answer passes through, and so does an error", async () => {
+test("passes results and errors through", async () => {
   const answers = createRequestTracker();
   expect(await answers.await(Promise.resolve(7))).toBe(7);
   await expect(answers.await(Promise.reject(new Error("no such branch")))).rejects.toThrow("no such branch");
 });
 
-test("the end settles every open question, and those asked later", async () => {
+test("resolves pending and later requests to undefined once ended", async () => {
   const answers = createRequestTracker();
   const open = [answers.await(new Promise(() => {})), answers.await(new Promise(() => {}))];
   answers.end();

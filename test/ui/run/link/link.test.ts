@@ -115,10 +115,10 @@ const someState: fc.Arbitrary<LinkState> = fc.record({
   ),
 });
 
-test("any state survives the way into a link and back, whether or not the gallery has its document", async () => {
+test("round-trips any state through a link, whether or not its scenario is in the gallery", async () => {
   await fc.assert(
     fc.asyncProperty(someState, async (state) => {
-      // JSON has no −0, and neither has a link.
+      // JSON cannot represent −0, so links cannot either.
       const plain = JSON.parse(JSON.stringify(state)) as LinkState;
       const known = await gallery(state.run.file);
       expect(await readLink(await packed(plain, known), gallery)).toEqual({
@@ -129,7 +129,7 @@ test("any state survives the way into a link and back, whether or not the galler
   );
 });
 
-test("damage is told in a sentence, whatever it is, and never thrown", async () => {
+test("returns an error message instead of throwing for any corrupted link", async () => {
   const link = await packed(start, text);
   const damage = fc.oneof(
     fc.nat(link.length).map((length) => link.slice(0, length)),
@@ -149,7 +149,7 @@ test("damage is told in a sentence, whatever it is, and never thrown", async () 
   );
 });
 
-test("a link cut short anywhere is said to be cut off, not to have strange characters", async () => {
+test("reports a link that is cut at any position as truncated", async () => {
   const link = await packed(start, text);
   for (let length = 0; length < link.length; length++) {
     const error = "This link cannot be read: it is truncated or corrupted";
@@ -157,7 +157,7 @@ test("a link cut short anywhere is said to be cut off, not to have strange chara
   }
 });
 
-test("JSON of any shape is told in a sentence", async () => {
+test("returns an error message for JSON of any invalid shape", async () => {
   const shapes = fc.oneof(
     fc.jsonValue(),
     fc.jsonValue().map((run) => ({ link: 1, run })),
@@ -173,7 +173,7 @@ test("JSON of any shape is told in a sentence", async () => {
   );
 });
 
-test("a few bytes that unfold into gigabytes are refused before they do", async () => {
+test("rejects a decompression bomb", async () => {
   const bomb = deflateRawSync(Buffer.alloc(50_000_000, "a")).toString("base64url");
   expect(bomb.length).toBeLessThan(100_000);
   expect(await readLink(bomb, gallery)).toEqual({
@@ -182,7 +182,7 @@ test("a few bytes that unfold into gigabytes are refused before they do", async 
   });
 });
 
-test("runs that were saved at other branches are saved under other names", () => {
+test("includes the selected branch in the saved file name", () => {
   const branches = ["crash n1 at 1 s", "crash n2 at 1 s"].map((name) => ({ name, parent: 0, changes: [] }));
   const names = [0, 1, 2].map((shown) => savedFileName({ ...opened, branches, shown }));
   expect(names).toEqual([
@@ -192,13 +192,13 @@ test("runs that were saved at other branches are saved under other names", () =>
   ]);
 });
 
-test("a link of a newer format names both formats", async () => {
+test("rejects a link in a newer format with both format versions", async () => {
   const read = await readLink(packJson({ ...toLinkJson(start, text), link: 2 }), gallery);
   expect(read).toMatchObject({ ok: false });
   expect(!read.ok && read.error).toContain("newer Lightcone (format 2; this version supports up to 1)");
 });
 
-test("a link of version 0 is read: its list of changes is a branch", async () => {
+test("converts the change list of a version 0 link to a branch", async () => {
   const { branches: _, shown: __, text: ___, ...run } = opened;
   const changes: Change[] = [{ do: "inject", atUs: 300_000, yaml: "{ crash: n1 }" }];
   const read = await readLink(packJson({ link: 0, run: { ...run, changes }, timeUs: 2_000 }), gallery);
@@ -213,7 +213,7 @@ test("a link of version 0 is read: its list of changes is a branch", async () =>
   });
 });
 
-test("a document that the gallery has changed since is opened with a notice, one it has lost is not", async () => {
+test("opens a changed gallery scenario with a notice, and rejects a removed one", async () => {
   const link = await packed(start, text);
   const changed = await readLink(link, () => Promise.resolve(`${text}\n# changed\n`));
   expect(changed.ok && changed.value.notice).toContain("has changed since this was created");
@@ -223,7 +223,7 @@ test("a document that the gallery has changed since is opened with a notice, one
   });
 });
 
-test("a tree that does not hang together is refused", async () => {
+test("rejects an invalid branch tree", async () => {
   for (const wrong of [
     { shown: 1 },
     { branches: [{ name: "a", parent: 1, changes: [] }] },
@@ -236,7 +236,7 @@ test("a tree that does not hang together is refused", async () => {
   }
 });
 
-test("every scenario's link with five edits is far under 2,000 characters", async () => {
+test("keeps every scenario's link under 1,000 characters with five edits", async () => {
   const files = readdirSync("scenarios", { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".yaml"))
     .map((name) => `scenarios/${name.replaceAll("\\", "/")}`);

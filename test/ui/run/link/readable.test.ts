@@ -48,7 +48,7 @@ const somePlace: fc.Arbitrary<RunPosition> = fc.record(
   { requiredKeys: ["event", "timeUs", "selection", "view"] },
 );
 
-test("a place survives the way into a readable address and back", () => {
+test("round-trips a position through a readable URL", () => {
   fc.assert(
     fc.property(somePlace, (place) => {
       const route = parseRoute(runHash(toReadable(stateAt(place), known, false)!), "");
@@ -57,14 +57,14 @@ test("a place survives the way into a readable address and back", () => {
   );
 });
 
-test("the start of a run needs no words, a moment needs its time alone", () => {
+test("omits the query at the start of a run, and identifies a later position by its time", () => {
   expect(runHash(toReadable(stateAt(start), known, true)!)).toBe("#/run/a/b");
   expect(runHash(toReadable(stateAt({ ...start, event: 7, timeUs: 2_173_000 }, "43"), known, true)!)).toBe(
     "#/run/a/b?seed=43&at=2.173s&v=0.2.0",
   );
 });
 
-test("what a readable address cannot hold needs a packed link", () => {
+test("returns no readable URL for state that requires a packed link", () => {
   const { run } = stateAt(start);
   const branches = [{ name: "a", parent: 0, changes: [] }];
   const unreadable: LinkState[] = [
@@ -76,7 +76,7 @@ test("what a readable address cannot hold needs a packed link", () => {
   for (const state of unreadable) expect(toReadable(state, known, true)).toBeUndefined();
 });
 
-test("words that cannot be used are named", () => {
+test("names the invalid value in a URL parameter", () => {
   const wrong = [
     [{ at: "soon" }, '"soon" is not a duration'],
     [{ at: "-1s" }, '"-1s" is before the start'],
@@ -88,6 +88,6 @@ test("words that cannot be used are named", () => {
     expect(fromReadable({ name: "a/b", ...words }, known)).toEqual({ ok: false, error });
 });
 
-test("an engine is called by its version", () => {
+test("extracts the version from an engine identifier", () => {
   expect(versionOf("lightcone/0.2.0")).toBe("0.2.0");
 });

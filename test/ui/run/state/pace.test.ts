@@ -3,7 +3,7 @@ import { paceAt } from "../../../../src/ui/run/state/pace.ts";
 
 const FRAME_S = 1 / 60;
 
-/** The speeds at which a run with moments at some times plays, frame by frame. */
+/** Returns the playback speed of each animation frame for a run with key events at the given times. */
 function speedsOf(moments: readonly number[], toUs: number, flightUs: number, seconds: number): number[] {
   const way = { toUs, seconds, moments: moments.length };
   const speeds: number[] = [];
@@ -15,13 +15,13 @@ function speedsOf(moments: readonly number[], toUs: number, flightUs: number, se
   return speeds;
 }
 
-test("at a moment a message can be followed: its flight takes about a third of a second", () => {
+test("slows down at a key event so that a message takes about a third of a second", () => {
   const way = { toUs: 3_000_000, moments: 1, seconds: 60 };
   const pace = paceAt({ lastUs: 1_000_000, nextUs: Infinity }, 1_000_000, 5_000, way);
   expect(5_000 / 1e6 / pace).toBeCloseTo(0.33, 2);
 });
 
-test("quiet stretches pass at least sixteen times faster, and the change is gradual", () => {
+test("plays quiet periods at least 16 times faster and changes speed gradually", () => {
   const speeds = speedsOf([1_000_000, 3_000_000], 4_000_000, 5_000, 60);
   expect(Math.max(...speeds) / Math.min(...speeds)).toBeGreaterThan(16);
   const jumps = speeds
@@ -36,7 +36,7 @@ test.for([
   ["no moment", [], 600e6, 1_000, 60],
   ["many moments", Array.from({ length: 200 }, (_, index) => index * 1e6 + 1), 200e6, 1_000, 60],
 ] as const)(
-  "a run of any length takes about its time at most: %s",
+  "plays a run of any length in about the target duration or less: %s",
   ([, moments, toUs, flightUs, seconds]) => {
     const speeds = speedsOf(moments, toUs, flightUs, seconds);
     expect(speeds.length * FRAME_S).toBeGreaterThan(1);
@@ -44,7 +44,7 @@ test.for([
   },
 );
 
-test("any scale of time stays within the control", () => {
+test("keeps the speed within the slider's range at any time scale", () => {
   const none = { lastUs: -Infinity, nextUs: Infinity };
   const way = { toUs: 1e6, moments: 0, seconds: 60 };
   expect(paceAt(none, 0, 1, way)).toBeGreaterThanOrEqual(0.001);

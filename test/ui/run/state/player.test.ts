@@ -19,11 +19,11 @@ import { KEY_EVENT_KINDS } from "../../../../src/ui/run/data/key-events.ts";
 import { infoOf } from "../data/infos.ts";
 import { chunkOf } from "../data/records.ts";
 
-/** The reader's clock, ms, and what waits for the next picture. */
+/** The fake wall clock, in milliseconds. */
 let nowMs = 0;
 let waiting: FrameRequestCallback | undefined;
 
-/** Shows pictures 10 ms apart for as long as somebody plays, `most` at most. */
+/** Renders animation frames 10 ms apart until playback stops, up to `most` frames. */
 function pictures(most: number): void {
   for (let count = 0; count < most && waiting !== undefined; count++) {
     const call = waiting;
@@ -64,7 +64,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-test("playing back goes back as fast as the speed says", () => {
+test("plays backward and forward at the configured speed", () => {
   seek(500_000);
   play(-1);
   pictures(10);
@@ -74,7 +74,7 @@ test("playing back goes back as fast as the speed says", () => {
   expect(playheadNow()).toMatchObject({ timeUs: 450_000, event: 45, direction: 1 });
 });
 
-test("playing back ends before the first event", () => {
+test("stops playing backward before the first event", () => {
   seek(35_000);
   play(-1);
   pictures(100);
@@ -83,7 +83,7 @@ test("playing back ends before the first event", () => {
   expect(playheadNow().isPlaying).toBe(false);
 });
 
-test("playing on ends with the run, and begins again from there", () => {
+test("stops at the end of the run, and restarts from the beginning when played again", () => {
   seek(980_000);
   play();
   pictures(100);
@@ -94,7 +94,7 @@ test("playing on ends with the run, and begins again from there", () => {
 });
 
 test.for([1, -1] as const)(
-  "it stops at each moment where the reader wants it to (direction %i)",
+  "stops at each key event if that option is on (direction %i)",
   (direction) => {
     setView({ stopsAtMoments: true });
     seek(direction > 0 ? 0 : 990_000);
@@ -102,7 +102,7 @@ test.for([1, -1] as const)(
     for (let round = 0; round < 3; round++) {
       const from = playheadNow().timeUs;
       play(direction);
-      // On the way there it plays.
+      // Playback continues between key events.
       pictures(5);
       expect(playheadNow()).toMatchObject({ timeUs: from + direction * 50_000, isPlaying: true });
       pictures(200);
@@ -112,7 +112,7 @@ test.for([1, -1] as const)(
   },
 );
 
-test("a question stops playing on, not playing back", () => {
+test("stops at a question when playing forward, but not backward", () => {
   usePlayhead.setState({ gateUs: 300_000 });
   seek(250_000);
   play();
@@ -125,7 +125,7 @@ test("a question stops playing on, not playing back", () => {
   expect(playheadNow()).toMatchObject({ timeUs: 270_000, isPlaying: true });
 });
 
-test("steps go to the moments that count", () => {
+test("steps to key events of the selected kinds", () => {
   expect(stepKeyEvent(1)?.event).toBe(20);
   expect(stepKeyEvent(1)?.event).toBe(60);
   expect(stepKeyEvent(1)).toBeUndefined();
@@ -135,7 +135,7 @@ test("steps go to the moments that count", () => {
   expect(playheadNow().event).toBe(20);
 });
 
-test("a run that became shorter has the playhead at its end", () => {
+test("clamps the playhead to the end of a run that became shorter", () => {
   seek(1_000_000);
   useRun.setState({ info: infoOf(["n1", "n2"], { untilUs: 400_000 }) });
   unsettle(0, playheadNow().timeUs);
@@ -145,7 +145,7 @@ test("a run that became shorter has the playhead at its end", () => {
   expect(playheadNow().timeUs).toBe(400_000);
 });
 
-test("stepping to the next moment stops at a question that is not answered", () => {
+test("stops at an unanswered question when stepping to the next key event", () => {
   setGate(500_000);
   stepKeyEvent(1);
   expect(playheadNow().timeUs).toBe(200_000);
@@ -155,7 +155,7 @@ test("stepping to the next moment stops at a question that is not answered", () 
   expect(playheadNow().timeUs).toBe(600_000);
 });
 
-test("going to the end stops at a question until it is answered", () => {
+test("stops at a question when seeking to the end, until it is answered", () => {
   setGate(500_000);
   toEnd();
   toEnd();

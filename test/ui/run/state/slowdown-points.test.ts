@@ -14,7 +14,7 @@ function momentsOf(notes: readonly (readonly [timeUs: number, kind: string, text
   return moments;
 }
 
-/** A crash after ten minutes, and a partition in which a minority goes on trying for two. */
+/** A run with a crash after 10 minutes, and a 2-minute partition during which the minority keeps starting elections. */
 const hour = momentsOf([
   [180_000, "role", "leader"],
   [10 * MINUTE_US, "fault", "crash n1"],
@@ -29,7 +29,7 @@ const hour = momentsOf([
   [32 * MINUTE_US, "fault-end", "partition"],
 ]);
 
-test("changes of role that are too many to see leave the time to faults and leaders", () => {
+test("slows down only for faults and leaders if there are too many role changes", () => {
   expect(slowdownPoints(hour, 60 * MINUTE_US, FLIGHT_US)).toEqual([
     180_000,
     10 * MINUTE_US,
@@ -40,14 +40,14 @@ test("changes of role that are too many to see leave the time to faults and lead
   expect(slowdownPoints(hour, 11 * MINUTE_US, FLIGHT_US)).toContain(10 * MINUTE_US + 170_000);
 });
 
-test("faults that are too many are shown by what comes first after a while", () => {
+test("thins out the slowdown points if there are too many faults", () => {
   const many = momentsOf(Array.from({ length: 300 }, (_, at) => [(at + 1) * 1e6, "fault", "crash n1"]));
   const points = slowdownPoints(many, 300e6, 0);
   expect(points.length).toBeLessThanOrEqual(12);
   expect(points.length).toBeGreaterThan(5);
 });
 
-test("an hour takes about a minute, and an election in it can be seen", () => {
+test("plays an hour in about a minute, slowly enough to show an election", () => {
   const toUs = 60 * MINUTE_US;
   const points = slowdownPoints(hour, toUs, FLIGHT_US);
   const seconds: number[] = [];

@@ -2,14 +2,14 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { fitNames, wrapWords } from "../../../../src/ui/shared/components/fit-text.ts";
 
-test("words are broken between words, and end in an ellipsis where more would follow", () => {
+test("wraps text at word boundaries and adds an ellipsis if it is truncated", () => {
   expect(wrapWords("cas k6 3894 to 3701", 14, 2)).toEqual(["cas k6 3894 to", "3701"]);
   expect(wrapWords("cas k6 3894 to 3701", 10, 2)).toEqual(["cas k6", "3894 to…"]);
   expect(wrapWords("cas k6 3894 to 3701", 10, 1)).toEqual(["cas k6…"]);
   expect(wrapWords("ok, 17.4\u00A0ms", 9, 2)).toEqual(["ok,", "17.4\u00A0ms"]);
 });
 
-test("no line is longer than what fits", () => {
+test("never exceeds the line length or line count", () => {
   fc.assert(
     fc.property(
       fc.string(),
@@ -24,7 +24,7 @@ test("no line is longer than what fits", () => {
   );
 });
 
-test("names that do not fit are counted", () => {
+test("counts the names that fit", () => {
   const names = ["partition", "crash n4", "crash n1", "slow n2"];
   expect(fitNames(names, 60, 2)).toBe(4);
   expect(fitNames(names, 18, 2)).toBe(2);

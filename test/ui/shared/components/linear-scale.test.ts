@@ -6,7 +6,7 @@ import { clampedScale, linearScale } from "../../../../src/ui/shared/components/
 const number = fc.double({ min: -1e9, max: 1e9, noNaN: true });
 const span = fc.tuple(number, number).filter(([from, to]) => to - from > 1e-3);
 
-test("places, times and ticks are d3's", () => {
+test("matches d3 for positions, inversions and ticks", () => {
   fc.assert(
     fc.property(span, span, number, fc.integer({ min: 1, max: 12 }), (domain, range, value, count) => {
       const d3 = scaleLinear(domain, range);
@@ -23,7 +23,7 @@ test("places, times and ticks are d3's", () => {
   );
 });
 
-test("a span without length is one place, and back its middle", () => {
+test("maps an empty domain or range to the midpoint of the other", () => {
   expect(linearScale([5, 5], [0, 10])(7)).toBe(5);
   expect(linearScale([0, 8], [3, 3]).invert(3)).toBe(4);
 });

@@ -10,7 +10,7 @@ function storageOf(start: Readonly<Record<string, string>>): Map<string, string>
   return kept;
 }
 
-test("a store begins with what was kept, and keeps what it is told", () => {
+test("loads the stored state and persists updates", () => {
   const kept = storageOf({ a: '{"count":2}', damaged: "{", list: "[1]" });
   const store = createPersistedStore("a", { count: 0, word: "x" });
   expect(store.getState()).toEqual({ count: 2, word: "x" });
@@ -20,7 +20,7 @@ test("a store begins with what was kept, and keeps what it is told", () => {
     expect(createPersistedStore(key, { count: 0 }).getState()).toEqual({ count: 0 });
 });
 
-test("what another tab keeps is there at once", () => {
+test("applies updates from another tab immediately", () => {
   const kept = storageOf({});
   let listener: ((event: { key: string }) => void) | undefined;
   vi.stubGlobal("addEventListener", (_: string, call: typeof listener) => (listener = call));
@@ -32,7 +32,7 @@ test("what another tab keeps is there at once", () => {
   expect(store.getState().count).toBe(5);
 });
 
-test("without storage a store works for as long as the page is open", () => {
+test("works in memory without localStorage", () => {
   vi.stubGlobal("localStorage", undefined);
   const store = createPersistedStore("a", { count: 0 });
   store.setState({ count: 1 });

@@ -11,7 +11,7 @@ const note = (node: number, text: string, value: number): Parameters<NodeHistory
   value,
 });
 
-test("a program says what its terms are called", () => {
+test("uses the program's own name for a term", () => {
   const nodes = new NodeHistory(2, [undefined, "ballot"]);
   nodes.add(note(0, "leader", 4));
   nodes.add(note(1, "acceptor", 129));
@@ -21,7 +21,7 @@ test("a program says what its terms are called", () => {
   expect(formatPhase(nodes.at(0, 1), true)).toBe("leader, t4");
 });
 
-test("who decides and who wants to decide look alike in every program", () => {
+test("styles leader and candidate roles the same way in every program", () => {
   expect(["leader", "primary", "proposer"].map(styleOfRole)).toEqual(["leader", "leader", "leader"]);
   expect(["candidate", "preparing"].map(styleOfRole)).toEqual(["candidate", "candidate"]);
   expect(styleOfRole("acceptor")).toBe("follower");

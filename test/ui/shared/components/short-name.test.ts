@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { shortName } from "../../../../src/ui/shared/components/short-name.ts";
 
-test("a long name keeps its beginning and its end", () => {
+test("truncates a long name in the middle", () => {
   expect(shortName("postgres-replica-1", 18)).toBe("postgres-replica-1");
   expect(shortName("postgres-replica-1", 13)).toBe("postgr…lica-1");
   expect(shortName("postgres-replica-1", 1)).toBe("p…1");

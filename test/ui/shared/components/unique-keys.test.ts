@@ -6,7 +6,7 @@ it("gives equal items distinct keys", () => {
   expect(new Set(items.map(createUniqueKeys())).size).toBe(items.length);
 });
 
-it("keeps an item's key when other items come and go", () => {
+it("keeps an item's key when other items are added or removed", () => {
   const before = ["a", "b", "b"].map(createUniqueKeys());
   expect(["b", "b", "c"].map(createUniqueKeys()).slice(0, 2)).toEqual(before.slice(1));
 });

@@ -16,7 +16,7 @@ import {
   formatSeconds,
 } from "../../../../src/ui/shared/format/time.ts";
 
-test("counts and clocks are grouped", () => {
+test("groups the digits of counts and clock times", () => {
   expect([0, 999, 1_000, 12_431, 1_234_567].map(formatInteger)).toEqual([
     "0",
     "999",
@@ -27,12 +27,12 @@ test("counts and clocks are grouped", () => {
   expect([0, 2_173_000, 59_999_999.7].map(formatClock)).toEqual(["0.000 000", "2.173 000", "59.999 999"]);
 });
 
-test("a moment is cut, never rounded up", () => {
+test("truncates a time instead of rounding it up", () => {
   expect(formatSeconds(1_999_999)).toBe("1.999");
   expect(formatSeconds(2_145_300, 6)).toBe("2.145300");
 });
 
-test("durations have their unit", () => {
+test("formats a duration with a suitable unit", () => {
   expect([40, 1_500, 133_000, 1_250_000, 90_000_000, 12_000_000_000].map(formatTime)).toEqual([
     "40 µs",
     "1.5 ms",
@@ -43,20 +43,20 @@ test("durations have their unit", () => {
   ]);
 });
 
-test("axis labels have as many decimals as their step needs", () => {
+test("gives axis labels as many decimals as their step requires", () => {
   expect([10_000_000, 1_000_000, 500_000, 50_000, 20_000, 100].map(axisDigits)).toEqual([0, 0, 1, 2, 2, 4]);
 });
 
-test("speeds are said as fractions below one", () => {
+test("formats speeds below 1 as fractions", () => {
   expect([0.01, 0.001, 1, 2.5, 1000].map(formatSpeed)).toEqual(["1/100×", "1/1000×", "1×", "2.5×", "1000×"]);
 });
 
-test("the control is logarithmic, its ends are the bounds, its values are round", () => {
+test("maps speeds to a bounded logarithmic slider with round values", () => {
   expect([MIN_SPEED, 1, MAX_SPEED].map(speedToSlider)).toEqual([-3, 0, 3]);
   expect([-3, -1.7, 0, 0.69, 3].map(sliderToSpeed)).toEqual([0.001, 1 / 50, 1, 5, 1000]);
 });
 
-test("a metric has its unit", () => {
+test("formats a metric with its unit", () => {
   expect([formatMetricWithUnit(4, "ms"), formatMetricWithUnit(19.98765432, "per s")]).toEqual([
     "4 ms",
     "19.9877 per s",
@@ -65,6 +65,6 @@ test("a metric has its unit", () => {
   expect(formatMetricWithUnit(1_500, "ms")).toBe("1.5 s");
 });
 
-test("a moment in running words has no digits that say nothing", () => {
+test("formats a timestamp without trailing zeros", () => {
   expect([3_102_500, 2_000_000, 105].map(formatTimestamp)).toEqual(["3.1025 s", "2 s", "0.000105 s"]);
 });

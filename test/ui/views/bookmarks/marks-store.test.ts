@@ -19,7 +19,7 @@ beforeEach(() => {
   setBookmarks([]);
 });
 
-test("marks stand in order of time, one an event, under names of the reader's", () => {
+test("keeps one renamable bookmark per event, in time order", () => {
   usePlayhead.setState({ event: -1, timeUs: 0 });
   expect(addBookmarkAtPlayhead()?.name).toBe("at 0 s");
   setBookmarks([{ event: 40, timeUs: 4, name: "later" }, ...useBookmarks.getState().marks]);
@@ -31,7 +31,7 @@ test("marks stand in order of time, one an event, under names of the reader's", 
   expect(marks()).toEqual(["40 the split"]);
 });
 
-test("another document has no marks yet; an edit of this one keeps them", () => {
+test("keeps bookmarks across an edit and clears them for another scenario", () => {
   setBookmarks([{ event: 3, timeUs: 4, name: "here" }]);
   useRun.setState({ version: 7 });
   expect(marks()).toEqual(["3 here"]);

@@ -13,7 +13,7 @@ const grandchild: TreeBranch = { id: 3, parent: 1, divergeUs: 3_000 };
 const rowsOf = (branches: readonly TreeBranch[], shown: number): (readonly number[])[] =>
   branchRows(branches, shown, 10_000).map(({ branch, startUs, fromRow }) => [branch.id, startUs, fromRow]);
 
-test("branches leave main where they differ from it, the last to leave nearest", () => {
+test("forks branches from main where they diverge, with the latest fork nearest", () => {
   expect(rowsOf([main, early, late, grandchild], 0)).toEqual([
     [2, 4_000, -1],
     [1, 1_000, -1],
@@ -21,14 +21,14 @@ test("branches leave main where they differ from it, the last to leave nearest",
   ]);
 });
 
-test("seen from a branch, main leaves it", () => {
+test("draws main as a fork of the selected branch", () => {
   expect(rowsOf([main, early, late], 1)).toEqual([
     [0, 1_000, -1],
     [2, 4_000, 0],
   ]);
 });
 
-test("an edit before its parent's own makes a line that leaves main, not its parent", () => {
+test("forks a branch from main if it diverges before its parent does", () => {
   const before: TreeBranch = { id: 3, parent: 1, divergeUs: 500 };
   expect(rowsOf([main, early, before], 0)).toEqual([
     [1, 1_000, -1],
@@ -40,11 +40,11 @@ test("an edit before its parent's own makes a line that leaves main, not its par
   ]);
 });
 
-test("an edit that changes nothing leaves at the end", () => {
+test("forks a branch with no effect at the end of the run", () => {
   expect(rowsOf([main, { id: 1, parent: 0, divergeUs: Infinity }], 0)).toEqual([[1, 10_000, -1]]);
 });
 
-test("no two lines cross: a line's fall meets only rows that begin later", () => {
+test("lays out branches so that no two lines cross", () => {
   let seed = 7;
   const draw = (below: number): number => (seed = (seed * 48_271) % 2_147_483_647) % below;
   for (let round = 0; round < 200; round++) {
@@ -60,7 +60,7 @@ test("no two lines cross: a line's fall meets only rows that begin later", () =>
   }
 });
 
-test("the shown branch, main and the newest are visible; what hung on a hidden one hangs on its ancestor", () => {
+test("shows main, the selected and the newest branches, and reattaches the children of hidden ones", () => {
   const branches = [main, early, late, grandchild];
   expect(visibleBranches(branches, 0, 1)).toEqual([main, { ...grandchild, parent: 0, divergeUs: 1_000 }]);
   expect(visibleBranches(branches, 2, 2).map(({ id }) => id)).toEqual([0, 2, 3]);

@@ -11,7 +11,7 @@ import {
   renameComponent,
 } from "../../../../src/ui/views/build/wiring.ts";
 
-/** The text after moves; it must be one that runs. */
+/** Applies edits to the text and returns the result. Throws if an edit produces an invalid scenario. */
 function after(text: string, ...moves: readonly Change[]): string {
   return moves.reduce((now, move) => {
     const data = move(dataOf(now));
@@ -32,13 +32,13 @@ const add =
   (data: Data): Data =>
     addComponent(data, kind, selected).data;
 
-/** `people>orders orders>store` */
+/** Formats the calls between components, such as `people>orders orders>store`. */
 const wires = (text: string): string =>
   componentsOf(dataOf(text))
     .flatMap(({ name, calls }) => calls.map((to) => `${name}>${to}`))
     .join(" ");
 
-describe("a component more is at work at once", () => {
+describe("a new component is connected immediately", () => {
   it.each<[Kind, string]>([
     ["clients", "people>orders robots>orders"],
     ["load-balancer", "people>gateway gateway>orders"],
@@ -54,16 +54,16 @@ describe("a component more is at work at once", () => {
     expect(componentsOf(dataOf(text))).toHaveLength(16);
   });
 
-  it("before a store, where it is a cache", () => {
+  it("in front of a store if it is a cache", () => {
     expect(wires(after(START, add("store"), add("cache")))).toBe("people>orders orders>cache cache>store");
   });
 
-  it("beside the selected one", () => {
+  it("to the selected component", () => {
     const text = after(START, add("service"), add("store", "orders"));
     expect(wires(text)).toBe("people>orders orders>stock orders>store");
   });
 
-  it("and changes only lines of its own and its caller's", () => {
+  it("and changes only its own lines and its caller's", () => {
     const text = after(START, add("store"));
     const old = START.split("\n");
     expect(text.split("\n").filter((line) => !old.includes(line))).toEqual([
@@ -73,25 +73,25 @@ describe("a component more is at work at once", () => {
   });
 });
 
-describe("wires", () => {
+describe("connections", () => {
   const text = after(START, add("service"), add("store", "orders"));
-  it("are drawn and taken away", () => {
+  it("can be added and removed", () => {
     const more = after(text, (data) => connect(data, "stock", "store"));
     expect(wires(more)).toBe("people>orders orders>stock orders>store stock>store");
     expect(wires(after(more, (data) => disconnect(data, "orders", "store")))).toBe(
       "people>orders orders>stock stock>store",
     );
   });
-  it("of clients lead to one system", () => {
+  it("of a client group lead to only one system", () => {
     const around = after(START, add("load-balancer"), (data) => connect(data, "people", "orders"));
     expect(wires(around)).toBe("people>orders gateway>orders");
   });
-  it("keep every store at work", () => {
+  it("cannot be removed if that leaves a store without callers", () => {
     expect(() => after(text, (data) => disconnect(data, "orders", "store"))).toThrow(
       "no client or system calls",
     );
   });
-  it("in a circle are refused in words", () => {
+  it("are rejected with an explanation if they form a cycle", () => {
     expect(() => after(text, (data) => connect(data, "stock", "orders"))).toThrow(
       "no request in this cycle would ever get a response",
     );
@@ -100,12 +100,12 @@ describe("wires", () => {
 
 describe("a component", () => {
   const faults = "faults:\n  - { at: 5s, pause: orders1, for: 1s }\n  - { at: 9s, heal: all }\n";
-  it("leaves its callers to those whom it called, and takes its faults along", () => {
+  it("reconnects its callers to its dependencies and removes its faults when deleted", () => {
     const text = after(START + faults, add("service"), (data) => removeComponent(data, "orders"));
     expect(wires(text)).toBe("people>stock");
     expect(dataOf(text)["faults"]).toEqual([{ at: "9s", heal: "all" }]);
   });
-  it("stays where its callers would have nobody, or its name is another's", () => {
+  it("cannot be deleted if its callers would have no target, or renamed to a name in use", () => {
     expect(() => after(START, (data) => removeComponent(data, "orders"))).toThrow(
       "people would have no system to call",
     );
@@ -113,7 +113,7 @@ describe("a component", () => {
       'the name "store" is already in use',
     );
   });
-  it("has another name everywhere", () => {
+  it("is renamed in every reference", () => {
     const text = after(START + faults, add("load-balancer"), (data) =>
       renameComponent(data, "orders", "shop"),
     );

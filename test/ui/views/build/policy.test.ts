@@ -12,7 +12,7 @@ import {
 const [timeout, tries, pause, budget, breaker] = POLICY_FIELDS;
 const written = { timeout: "1s", retry: { maxAttempts: 3 } };
 
-it("a setting is a key of the policy, and its layer goes with the last one", () => {
+it("sets a policy key, and removes a layer together with its last key", () => {
   expect(withValue(written, timeout!, "")).toEqual({ retry: { maxAttempts: 3 } });
   expect(withValue(written, tries!, "")).toEqual({ timeout: "1s" });
   expect(withValue(written, pause!, "200ms")).toEqual({
@@ -26,7 +26,7 @@ it("a setting is a key of the policy, and its layer goes with the last one", () 
   expect(withValue(counting, breaker!, "")).toEqual({});
 });
 
-it("what the document leaves out is shown as it is", () => {
+it("shows the default of an omitted setting", () => {
   expect(explicitPolicyValue(written, tries!)).toBe("3");
   expect(defaultPolicyValue(written, pause!)).toBe("50ms");
   expect(defaultPolicyValue({}, tries!)).toBe("1");
@@ -34,18 +34,18 @@ it("what the document leaves out is shown as it is", () => {
   expect(defaultPolicyValue({ preset: "dynamodb@3.43" }, tries!)).toBe("4");
 });
 
-it("a library's behaviour replaces what it decides, and keeps what it leaves to its user", () => {
+it("replaces the settings that a preset defines and keeps the others", () => {
   expect(withPreset(written, "aws-sdk")).toEqual({ preset: "aws-sdk", timeout: "1s" });
   expect(withPreset({ preset: "aws-sdk", timeout: "1s" }, "")).toEqual({ timeout: "1s" });
 });
 
-it("a budget pays for a number of retries", () => {
+it("computes the number of retries that a retry budget allows", () => {
   expect(retriesOfBudget({ preset: "aws-sdk" })).toBe(35);
   expect(retriesOfBudget({ retryBudget: { maxTokens: 10 } })).toBe(2);
   expect(retriesOfBudget(written)).toBeUndefined();
 });
 
-it("attempts follow each other until the last one ends", () => {
+it("computes the timeout, backoffs and number of attempts", () => {
   const waitsUs = [50_000, 100_000];
   expect(attemptsOf(written)).toEqual({ timeoutUs: 1_000_000, waitsUs, tries: 3 });
   expect(attemptsOf({ timeout: "1s" })).toMatchObject({ waitsUs: [], tries: 1 });

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createRun, parseScenario } from "../../../../src/scenario/index.ts";
 import { START } from "../../../../src/ui/views/build/start.ts";
 
-/** The load is more than the service can do from 6 s to 18 s, and then what it was before. */
+/** The load exceeds the service's capacity from 6 s to 18 s, and then returns to its previous level. */
 const tooMuch = `faults: [{ at: 6s, load: people, to: 500/s }, { at: 18s, load: people, to: 200/s }]
 metrics: [recovered]
 `;
@@ -15,7 +15,7 @@ function comesBack(text: string): number | null | undefined {
   return run.result().metrics["recovered"];
 }
 
-it("does not recover from a time with too much load, unless its clients ask again with care", () => {
+it("recovers from a temporary overload only with a retry policy such as aws-sdk", () => {
   expect(comesBack(START)).toBe(0);
   expect(comesBack(START.replace(/policy: .*/, "policy: { preset: aws-sdk }"))).toBe(1);
 });

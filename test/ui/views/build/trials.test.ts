@@ -4,7 +4,7 @@ import { trialOf, withoutTrial, withTrial } from "../../../../src/ui/views/build
 const crash = { at: "1s", crash: "store1" };
 const SECOND = 1_000_000;
 
-it("a trial begins now, and replaces the last one", () => {
+it("starts a trial fault at the current time and replaces the previous one", () => {
   const first = withTrial({ faults: [crash] }, "orders", 10.02 * SECOND, 60 * SECOND);
   expect(first["faults"]).toEqual([crash, { at: "10.1s", pause: "orders", for: "3s" }]);
   const second = withTrial(first, "store", 20 * SECOND, 60 * SECOND);
@@ -13,7 +13,7 @@ it("a trial begins now, and replaces the last one", () => {
   expect(trialOf(withoutTrial(second))).toBeUndefined();
 });
 
-it("a trial leaves time to see who comes back", () => {
+it("schedules a trial early enough to observe the recovery", () => {
   expect(trialOf(withTrial({}, "orders", 55 * SECOND, 60 * SECOND))).toMatchObject({ at: "3s" });
   expect(withoutTrial(withTrial({}, "orders", 0, 60 * SECOND))).toEqual({});
 });

@@ -40,7 +40,7 @@ const steps = fc.array(
   { maxLength: 40 },
 );
 
-test("messages are counted where they were sent, lost where they were dropped, and on their way between", () => {
+test("counts messages as sent, dropped and in flight in the correct bins", () => {
   fc.assert(
     fc.property(steps, fc.nat(40), (run, cut) => {
       let timeUs = 0;
@@ -88,7 +88,7 @@ function expectSame(bins: RunBins, records: readonly TestRecord[]): void {
   }
 }
 
-test("latencies are exact quantiles, and the slowest operation of a bin is known", () => {
+test("computes exact latency quantiles and the slowest operation of a bin", () => {
   const data = new RunData(info);
   const history = [5_000, 1_000, 3_000].flatMap((tookUs, process) => [
     { type: "invoke" as const, process, f: "read", value: null, timeUs: 100_000, event: 1, node: 2 },
@@ -102,7 +102,7 @@ test("latencies are exact quantiles, and the slowest operation of a bin is known
   expect(bins.completed.ok.counts[0]).toBe(3);
 });
 
-test("a term holds until there is a higher one", () => {
+test("carries a term forward until a higher one appears", () => {
   const data = new RunData(info);
   const role = (timeUs: number, term: number): Parameters<RunData["append"]>[0]["notes"][number] => ({
     event: timeUs / 1_000,
@@ -120,7 +120,7 @@ test("a term holds until there is a higher one", () => {
   expect([1, 2].map((bin) => bins.leader(bin))).toEqual(["", "n1 leads"]);
 });
 
-test("counting stops when it is late, and goes on from there", () => {
+test("pauses counting when its time budget runs out and resumes from there", () => {
   const data = new RunData(info);
   const records = Array.from({ length: 20_000 }, (_, index) => ({ timeUs: index, node: 1, peer: 0 }));
   data.append({ columns: chunkOf(records), notes: [], history: [], violations: [] });

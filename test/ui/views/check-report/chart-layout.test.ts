@@ -11,7 +11,7 @@ const witness = violated.witness!;
 const drawn = drawnOperations(witness, witness.around);
 const axis = createAxis("time", drawn, judged.read.startUs);
 
-test("callers of the witness stand above those of neighbours, with their operations by time", () => {
+test("puts the witness's clients above the others and orders operations by time", () => {
   const { lanes, bars } = layoutChart(drawn, [], axis, axis.whole, room);
   expect(lanes.map(({ caller, isWitness }) => [caller, isWitness])).toEqual([
     ["alice", true],
@@ -23,11 +23,11 @@ test("callers of the witness stand above those of neighbours, with their operati
   );
   expect(write!.words).toBe("write 2");
   expect(write!.x + write!.width).toBeLessThan(read!.x);
-  // Both took 10 ms.
+  // Both operations took 10 ms.
   expect(write!.width).toBeCloseTo(read!.width);
 });
 
-test("a fault is a band from its beginning to its end, and out of sight it is not drawn", () => {
+test("draws a fault as a band from its start to its end, unless it is out of view", () => {
   const fault = { name: "partition", fromLine: 3, fromUs: 30_000, toLine: 4, toUs: 40_000 };
   const [band] = layoutChart(drawn, [fault], axis, axis.whole, room).faults;
   const { bars } = layoutChart(drawn, [], axis, axis.whole, room);
@@ -37,7 +37,7 @@ test("a fault is a band from its beginning to its end, and out of sight it is no
   expect(layoutChart(drawn, [fault], axis, atEnd, room).faults).toEqual([]);
 });
 
-test("ticks tell a time in one unit, and stand apart", () => {
+test("labels ticks in a single unit without overlap", () => {
   const inSight = [7, 7_000, 70_000, 7_000_000, 700_000_000].map((to) => {
     const { ticks } = layoutChart(drawn, [], axis, { from: 0, to }, room);
     ticks.slice(1).forEach(({ x, text }, index) => {
@@ -49,7 +49,7 @@ test("ticks tell a time in one unit, and stand apart", () => {
   expect(inSight).toEqual(["6 µs", "6000 µs", "60 ms", "6 s", "600 s"]);
 });
 
-test("without a clock operations stand in their order, and ticks tell lines", () => {
+test("lays out operations by order and labels ticks with line numbers if there are no timestamps", () => {
   const { around, operations, relations } = withoutTimes.levels["linearizable"]!.witness!;
   const all = drawnOperations({ operations, relations }, around);
   expect(defaultAxisKind(all)).toBe("order");
@@ -59,13 +59,13 @@ test("without a clock operations stand in their order, and ticks tell lines", ()
   expect(order.ticks(order.whole, 3)[0]!.text).toBe(`line ${all[0]!.begin.line}`);
 });
 
-test("zooming keeps the place under the pointer, and never leaves the history", () => {
+test("keeps the position under the pointer fixed when zooming and stays within the history", () => {
   const whole = { from: 0, to: 100 };
   expect(zoomRange(whole, 4, 20, whole)).toEqual({ from: 15, to: 40 });
   expect(zoomRange({ from: 15, to: 40 }, 1 / 100, 20, whole)).toEqual(whole);
 });
 
-test("one operation at least stands out as wrong, also where no other answer would do", () => {
+test("highlights at least one operation as wrong, even if no other result would be valid", () => {
   const wrong = drawn.filter(({ isWrong }) => isWrong).map(({ operation }) => operation.text);
   expect(wrong).toEqual(["read = 1"]);
   const acquire = ["a", "b"].flatMap((process) => [
@@ -76,7 +76,7 @@ test("one operation at least stands out as wrong, also where no other answer wou
   expect(drawnOperations(held).map(({ isWrong }) => isWrong)).toEqual([false, true]);
 });
 
-test("the words of a wrong answer are strong, and end within the chart", () => {
+test("keeps the bold label of a wrong result within the chart", () => {
   const long = drawn.map((one) => ({ ...one, operation: { ...one.operation, text: "read account-0 = 0" } }));
   const { bars } = layoutChart(long, [], axis, axis.whole, { ...room, width: 300 });
   const wrong = bars.find((bar) => bar.drawn.isWrong)!;

@@ -18,7 +18,7 @@ import { violatedAbove } from "../../../../src/ui/views/check-report/stronger-le
 
 const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6 };
 
-/** Each process writes one operation after the other, 1 ms each. */
+/** Returns a history in which the processes take turns writing. Each write takes 1 ms. */
 function historyOf(
   processes: number,
   each: number,
@@ -48,7 +48,7 @@ function layoutOf(
 const barsOf = ({ rows }: HistoryLayout): number =>
   rows.flatMap(({ paths }) => paths.map(([, path]) => path.split("M").length - 1)).reduce((a, b) => a + b, 0);
 
-test("each process has its lane, and each operation its bar with its words", () => {
+test("gives each process a lane and each operation a labeled bar", () => {
   const { layout, lanes } = layoutOf(historyOf(2, 3));
   expect(layout.rows.map(({ name }) => name)).toEqual(["process 0", "process 1"]);
   expect(layout.rows[1]!.words.map(({ text }) => text)).toEqual(["write 0", "write 1", "write 2"]);
@@ -57,7 +57,7 @@ test("each process has its lane, and each operation its bar with its words", () 
   expect(operationAt(layout, lanes, { x: first!.x, y: layout.height + 50 })).toBeUndefined();
 });
 
-test("lanes stand in the order of their names, whoever came first", () => {
+test("sorts lanes by name in natural order", () => {
   const entries: RecordedEntry[] = ["n10", "n2", "n1"].flatMap((process) => [
     { type: "invoke" as const, process, f: "write", value: process },
     { type: "ok" as const, process, f: "write", value: process },
@@ -66,14 +66,14 @@ test("lanes stand in the order of their names, whoever came first", () => {
   expect(laneByCaller(operations!).map(laneName)).toEqual(["n1", "n2", "n10"]);
 });
 
-test("operations that cannot be told apart are drawn as one bar, and apart again when there is room", () => {
+test("merges operations that are too close into one bar, and separates them when zoomed in", () => {
   const operations = historyOf(2, 500);
   expect(barsOf(layoutOf(operations).layout)).toBeLessThan(10);
   const near = layoutOf(operations, 10_000).layout;
   expect(near.rows[0]!.words.length).toBe(5);
 });
 
-test("processes that stand in for one another share a lane", () => {
+test("puts processes that replace each other in one lane", () => {
   const entries: RecordedEntry[] = Array.from({ length: 40 }, (_, process) => [
     { type: "invoke" as const, process, f: "write", value: process },
     { type: "info" as const, process, f: "write", value: process },
@@ -86,7 +86,7 @@ test("processes that stand in for one another share a lane", () => {
   );
 });
 
-test("a level that holds names the weakest violated one above it", () => {
+test("finds the weakest violated level above a satisfied one", () => {
   const stale: RecordedEntry[] = [
     { type: "invoke", process: "a", f: "write", value: 1 },
     { type: "ok", process: "a", f: "write", value: 1 },

@@ -16,7 +16,7 @@ const operation = (
   { type: "ok", process, f, value, timeUs: toMs * 1_000 },
 ];
 
-/** Bob reads 1 after 2 was written; Carol's read beside it is right. */
+/** A history in which Bob reads 1 after 2 was written. Carol's read is correct. */
 const staleRead: readonly RecordedEntry[] = [
   ...operation("alice", "write", 1, 10, 20),
   ...operation("alice", "write", 2, 30, 40),

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { formatReportMarkdown } from "../../../../src/ui/views/check-report/report-markdown.ts";
 import { judged } from "./recorded.ts";
 
-test("a judgement as text has the verdict, the operations with their places, and what would have been right", () => {
+test("includes the verdict, the operations with their line numbers, and the expected result", () => {
   const text = formatReportMarkdown(judged, "linearizable");
   expect(text).toContain("**history: linearizable is invalid**");
   expect(text).toContain("- bob: `read = 1` (lines 7 and 8, 0.04 s, for 10 ms)");

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { defaultComparisonScenario } from "../../../../src/ui/views/compare/default-comparison.ts";
 import { shownEntries } from "../../../../src/ui/views/scenario-list/entries.ts";
 
-test("each lesson is first compared with another one of its topic", () => {
+test("compares each lesson with another of the same topic by default", () => {
   for (const { name } of shownEntries) {
     const other = defaultComparisonScenario(name);
     expect(other, name).not.toBe(name);
@@ -10,6 +10,6 @@ test("each lesson is first compared with another one of its topic", () => {
   }
 });
 
-test("a scenario from elsewhere is compared with any", () => {
+test("compares a scenario outside the gallery with the first gallery entry", () => {
   expect(defaultComparisonScenario(undefined)).toBe(shownEntries[0]!.name);
 });

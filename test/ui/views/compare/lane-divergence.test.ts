@@ -34,7 +34,7 @@ async function known(session: ReturnType<typeof createSession>, info: RunInfo): 
   return { data, tags: info.tags, knownUs: Infinity };
 }
 
-/** What it must answer: lanes as lists, compared from the beginning. */
+/** Computes the expected divergence time by comparing the two lanes as lists from the start. */
 function naive(a: LaneSide, b: LaneSide, node: number): number {
   const list = ({ data: { columns }, tags }: LaneSide): string[] =>
     Array.from({ length: columns.length }, (_, event) => event)
@@ -56,18 +56,18 @@ function naive(a: LaneSide, b: LaneSide, node: number): number {
   return first < 0 ? Infinity : Math.min(...times);
 }
 
-test("a lane differs from its first event on that the other run does not have, as in a naive comparison", async () => {
+test("finds the first differing event of each lane, matching a naive comparison", async () => {
   const { a, b, shared } = await sides();
   const lanes = new LaneDivergence(6, shared);
   while (!lanes.extend(a, b));
   expect(lanes.fromUs).toEqual([0, 1, 2, 3, 4, 5].map((node) => naive(a, b, node)));
-  // n3 is paused then; n1 hears of it by an answer that does not come.
+  // n3 is paused at 1 s. n1 diverges later, when a response from n3 does not arrive.
   expect(lanes.fromUs[2]).toBeGreaterThanOrEqual(1_000_000);
   expect(lanes.fromUs[0]).toBeGreaterThan(lanes.fromUs[2]!);
   expect(lanes.fromUs[0]).toBeLessThan(1_200_000);
 });
 
-test("what one run has not computed yet is no difference", async () => {
+test("does not treat events that are not yet computed as a difference", async () => {
   const { a, info, shared } = await sides();
   const { columns } = a.data;
   const half: LaneSide = { ...a, knownUs: 500_000, data: new RunData(info) };

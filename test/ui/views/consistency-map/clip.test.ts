@@ -3,11 +3,11 @@ import { clip, clipEnd } from "../../../../src/ui/views/consistency-map/clip.ts"
 
 const widthOf = (words: string): number => words.length;
 
-test("words that have room stay whole", () => {
+test("leaves text that fits unchanged", () => {
   expect(clip("read k1 = 128", 13, widthOf)).toBe("read k1 = 128");
 });
 
-test("a number is left out whole, not cut", () => {
+test("omits a whole number instead of truncating it", () => {
   expect(clip("read k1 = 128", 12, widthOf)).toBe("read k1 = …");
   expect(clip("read k1 = 128", 10, widthOf)).toBe("read k1 …");
   expect(clip("read = [10,11,12]", 14, widthOf)).toBe("read = [10, …");

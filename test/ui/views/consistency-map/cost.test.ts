@@ -26,7 +26,7 @@ function span(kind: string, startUs: number, endUs?: number): FaultSpan {
   return { id: 0, event: 0, kind, startUs, text: kind, nodes: [], ...(endUs === undefined ? {} : { endUs }) };
 }
 
-test("latencies are those of answered operations, reads and writes apart", () => {
+test("measures the latencies of successful reads and writes separately", () => {
   const hundred = Array.from({ length: 100 }, (_, index) => operation(0, (index + 1) * 10));
   const writes = [operation(0, 500, { f: "write" }), operation(0, 9_000, { f: "write", outcome: "info" })];
   const cost = measureCost([...hundred.reverse(), ...writes], []);
@@ -34,7 +34,7 @@ test("latencies are those of answered operations, reads and writes apart", () =>
   expect(cost.writes).toEqual({ count: 1, invoked: 2, p50Us: 500, p99Us: 500 });
 });
 
-test("a transaction that writes nothing is a read", () => {
+test("counts a read-only transaction as a read", () => {
   const reading = operation(0, 5, { f: "txn", input: [["r", "x", null]] });
   const writing = operation(0, 7, {
     f: "txn",
@@ -48,7 +48,7 @@ test("a transaction that writes nothing is a read", () => {
   expect(cost.writes?.p50Us).toBe(7);
 });
 
-test("without operations there is nothing to tell of", () => {
+test("returns empty results without operations", () => {
   const none = measureCost([], [span("partition", 0)]);
   expect(none).toEqual({
     reads: undefined,
@@ -58,7 +58,7 @@ test("without operations there is nothing to tell of", () => {
   });
 });
 
-test("an answer that a cas was refused is an answer, a failure with an error is none", () => {
+test("counts a cas mismatch as a response, but not a failure with an error", () => {
   const refused = operation(0, 1, { f: "cas", outcome: "fail" });
   const failed = operation(0, 1, { f: "cas", outcome: "fail", error: "unsupported" });
   const unknown = operation(0, 1, { outcome: "info" });
@@ -70,7 +70,7 @@ test("an answer that a cas was refused is an answer, a failure with an error is 
   });
 });
 
-test("while the network is partitioned, only what is answered before it is whole again counts", () => {
+test("counts only responses that arrive before a partition heals as available during it", () => {
   const before = operation(900, 950);
   const during = operation(1_000, 1_100);
   const late = operation(1_500, 2_000);
@@ -84,12 +84,12 @@ test("while the network is partitioned, only what is answered before it is whole
   expect(all).toEqual({ operations: 5, answered: 4, share: 0.8 });
 });
 
-test("a partition that nothing ends lasts to the end of the run", () => {
+test("extends an unhealed partition to the end of the run", () => {
   const { partitioned } = measureCost([operation(5_000, 6_000)], [span("isolate", 1_000)]);
   expect(partitioned).toEqual({ operations: 1, answered: 1, share: 1 });
 });
 
-test("faults that keep nodes from each other join to stretches; others do not part the network", () => {
+test("merges overlapping network partitions into intervals and ignores other faults", () => {
   const spans = [
     span("cut", 500, 700),
     span("partition", 100, 400),

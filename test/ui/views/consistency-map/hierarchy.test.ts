@@ -5,7 +5,7 @@ import {
   modelNameForUrl,
 } from "../../../../src/ui/views/consistency-map/hierarchy.ts";
 
-test("a name is looked up in the run's family first, then in the other", () => {
+test("looks up a name in the run's model family first, then in the other", () => {
   expect(findNamedModel("causal", "transactions")!.id).toBe("transactions.causal");
   expect(findNamedModel("causal", "objects")!.id).toBe("causal");
   expect(findNamedModel("serializable", "transactions")!.id).toBe("transactions.serializable");
@@ -14,7 +14,7 @@ test("a name is looked up in the run's family first, then in the other", () => {
   expect(findNamedModel("eventual", "objects")).toBeUndefined();
 });
 
-test("what the address says of a model leads to that model", () => {
+test("round-trips every model through its URL name", () => {
   for (const family of ["objects", "transactions", undefined] as const)
     for (const { id } of MAP_MODELS) expect(findNamedModel(modelNameForUrl(id, family), family)!.id).toBe(id);
   expect(modelNameForUrl("causal", "objects")).toBe("causal");

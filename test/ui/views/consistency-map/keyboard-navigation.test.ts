@@ -13,19 +13,19 @@ const layout = layoutMap({
   widthOf: ({ title }) => title.length * 7 + 44,
 });
 
-test("down leads to what is weaker, up to what is stronger", () => {
+test("moves down to weaker models and up to stronger ones", () => {
   expect(nextModel(layout, "linearizable", "down")).toBe("sequential");
   expect(nextModel(layout, "sequential", "up")).toBe("linearizable");
   expect(nextModel(layout, "linearizable", "up")).toBe("transactions.strict-serializable");
 });
 
-test("sideways leads to a neighbour on the same row, then to the other family", () => {
+test("moves sideways to a neighbor in the same row, then to the other family", () => {
   expect(nextModel(layout, "causal-convergence", "right")).toBe("causal-memory");
   expect(nextModel(layout, "linearizable", "left")).toBe("transactions.serializable");
   expect(nextModel(layout, "transactions.serializable", "right")).toBe("linearizable");
 });
 
-test("every model can be reached by arrows alone", () => {
+test("reaches every model with the arrow keys", () => {
   const ways: readonly MapDirection[] = ["up", "down", "left", "right"];
   const reached = new Set(["linearizable"]);
   for (const id of reached)
@@ -36,6 +36,6 @@ test("every model can be reached by arrows alone", () => {
   expect([...reached].toSorted()).toEqual(MAP_MODELS.map(({ id }) => id).toSorted());
 });
 
-test("at the edge there is nowhere to go", () => {
+test("stops at the edge of the map", () => {
   expect(nextModel(layout, "transactions.strict-serializable", "up")).toBeUndefined();
 });

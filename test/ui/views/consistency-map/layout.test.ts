@@ -7,7 +7,7 @@ import {
   type MapLayout,
 } from "../../../../src/ui/views/consistency-map/layout.ts";
 
-/** About what the page's type takes, at a size. */
+/** Approximates the rendered width of a model's label at a font size. */
 const widthAt =
   (size: number) =>
   ({ title }: MapModel): number =>
@@ -27,7 +27,7 @@ function layoutAt(size: number, width: number): MapLayout {
 }
 
 test.each(layouts)(
-  "every model stands once inside of the drawing %s, and none lies on another",
+  "draws every model once, within bounds and without overlap, %s",
   (_, layout) => {
     expect(layout.models.map(({ model }) => model.id)).toEqual(MAP_MODELS.map(({ id }) => id));
     for (const one of layout.models) {
@@ -42,7 +42,7 @@ test.each(layouts)(
   },
 );
 
-test.each(layouts)("every edge of the hierarchy goes down all the way %s", (_, layout) => {
+test.each(layouts)("draws every edge monotonically downward %s", (_, layout) => {
   expect(layout.edges.map(({ stronger, weaker }) => ({ stronger, weaker }))).toEqual(MAP_EDGES);
   for (const { stronger, weaker, curves } of layout.edges) {
     const heights = curves.flatMap((curve) => pointsOf(curve)).map(([, y]) => y);
@@ -51,7 +51,7 @@ test.each(layouts)("every edge of the hierarchy goes down all the way %s", (_, l
   }
 });
 
-test.each(layouts)("no edge passes through a model that it does not join %s", (_, layout) => {
+test.each(layouts)("draws no edge through an unrelated model %s", (_, layout) => {
   for (const { stronger, weaker, curves } of layout.edges) {
     const others = layout.models.filter(({ model }) => model.id !== stronger && model.id !== weaker);
     const points = curves.flatMap((curve) => pointsOf(curve));
@@ -62,7 +62,7 @@ test.each(layouts)("no edge passes through a model that it does not join %s", (_
   }
 });
 
-test.each(layouts)("no two edges cross %s", (_, layout) => {
+test.each(layouts)("draws no crossing edges %s", (_, layout) => {
   const lines = layout.edges.map(({ curves }) => curves.flatMap((curve) => pointsOf(curve)));
   for (const [index, one] of lines.entries())
     for (const [before, other] of lines.slice(0, index).entries()) {
@@ -83,7 +83,7 @@ function pointsOf([from, a, b, to]: Curve): Point[] {
   });
 }
 
-/** Whether two lines cross other than where they begin or end together. */
+/** Returns whether two polylines cross anywhere other than at a shared endpoint. */
 function isCrossing(one: readonly Point[], other: readonly Point[]): boolean {
   for (let i = 1; i < one.length; i++)
     for (let j = 1; j < other.length; j++)

@@ -27,7 +27,7 @@ function levels(family: RunLevels["family"], results: Record<string, LevelResult
   return { family, results: known, ...rest };
 }
 
-test("what is not linearizable is not strict serializable either; the other transactions are not judged", () => {
+test("derives a strict serializability violation from a linearizability violation, and leaves other transactional models unchecked", () => {
   const lit = computeModelStates(levels("objects", { linearizable: invalid, sequential: valid }), undefined);
   expect(lit["linearizable"]).toMatchObject({ status: "violated" });
   expect(lit["transactions.strict-serializable"]).toMatchObject({
@@ -38,13 +38,13 @@ test("what is not linearizable is not strict serializable either; the other tran
   expect(witnessedBy("transactions.strict-serializable", lit)).toBe("linearizable");
 });
 
-test("what is linearizable says nothing of transactions", () => {
+test("derives nothing about transactions from linearizability", () => {
   const lit = computeModelStates(levels("objects", { linearizable: valid }), undefined);
   expect(lit["pram"]).toMatchObject({ status: "holds", follows: "linearizable" });
   expect(lit["transactions.strict-serializable"]!.status).toBe("idle");
 });
 
-test("the model called causal of the one family is not the other's", () => {
+test("distinguishes the causal models of the two families", () => {
   const lit = computeModelStates(levels("transactions", { causal: invalid }), undefined);
   expect(lit["transactions.causal"]!.status).toBe("violated");
   expect(lit["causal"]!.status).toBe("idle");
@@ -52,7 +52,7 @@ test("the model called causal of the one family is not the other's", () => {
   expect(witnessedBy("transactions.prefix", lit)).toBe("transactions.causal");
 });
 
-test("first is shown where the map changes from broken to kept", () => {
+test("initially selects a model at the boundary between violated and satisfied", () => {
   const held = { "writes-follow-reads": valid, "read-your-writes": valid, "monotonic-writes": valid };
   const broken = levels("objects", {
     linearizable: invalid,
@@ -66,7 +66,7 @@ test("first is shown where the map changes from broken to kept", () => {
   );
 });
 
-test("the run's end is lit by its own check alone", () => {
+test("sets the convergence state only from the convergence check", () => {
   const of = (verdict: "valid" | "invalid"): string =>
     computeModelStates(levels("objects", { linearizable: valid }), {
       name: "convergence",
@@ -79,7 +79,7 @@ test("the run's end is lit by its own check alone", () => {
   expect(computeModelStates(undefined, undefined)["convergence"]!.status).toBe("idle");
 });
 
-test("what is violated and stands above something violated follows from it, though it has a witness of its own", () => {
+test("marks a violation as implied by a weaker one even if it has its own witness", () => {
   const lit = computeModelStates(
     levels("transactions", { "strict-serializable": invalid, serializable: invalid }),
     undefined,

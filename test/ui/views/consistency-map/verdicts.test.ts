@@ -10,7 +10,10 @@ import {
 
 const families = ["objects", "transactions"] as const;
 
-/** Asks for one level after the other, answering as a history does that satisfies exactly these. */
+/**
+ * Checks levels one at a time against a history that satisfies exactly the levels for which `holds` is true. Returns
+ * the results and the levels that were checked.
+ */
 function judged(family: (typeof families)[number], holds: (name: string) => boolean): [Results, string[]] {
   let results: Results = {};
   const asked: string[] = [];
@@ -26,7 +29,7 @@ function judged(family: (typeof families)[number], holds: (name: string) => bool
   return [results, asked];
 }
 
-test.each(families)("whatever holds of %s, all levels end up known and right", (family) => {
+test.each(families)("determines every level of %s correctly, whichever is the strongest that holds", (family) => {
   const levels = mapLevelsOf(family);
   for (const { name: held } of levels) {
     const holds = (name: string): boolean => name === held || weakerThan(levels, held).includes(name);
@@ -38,13 +41,13 @@ test.each(families)("whatever holds of %s, all levels end up known and right", (
   }
 });
 
-test("when the strongest holds, nothing else is asked", () => {
+test("checks nothing else if the strongest level holds", () => {
   const [results, asked] = judged("objects", () => true);
   expect(asked).toEqual(["linearizable"]);
   expect(results["pram"]).toMatchObject({ verdict: "valid", follows: "linearizable" });
 });
 
-test("what is dear is asked last, and not when something weaker fails", () => {
+test("checks expensive levels last, and skips them if a weaker level is violated", () => {
   const [results, asked] = judged("objects", (name) => name === "monotonic-reads");
   expect(asked).not.toContain("sequential");
   expect(results["sequential"]).toMatchObject({ verdict: "invalid" });
@@ -54,12 +57,12 @@ test("what is dear is asked last, and not when something weaker fails", () => {
   expect(all.at(-1)).toBe("sequential");
 });
 
-test("what a budget did not suffice for decides nothing", () => {
+test("derives nothing from an unknown verdict", () => {
   const unknown = withImpliedResults("objects", { linearizable: { verdict: "unknown", why: "no time" } });
   expect(Object.keys(unknown)).toEqual(["linearizable"]);
 });
 
-test("what could not be decided by itself may follow from what was", () => {
+test("replaces an unknown verdict with one that another result implies", () => {
   const unknown = { verdict: "unknown", why: "no time" } as const;
   const broken = { verdict: "invalid", why: "so it is" } as const;
   const results = withImpliedResults("transactions", { serializable: unknown, "read-atomic": broken });
@@ -67,7 +70,7 @@ test("what could not be decided by itself may follow from what was", () => {
   expect(results["read-committed"]).toBeUndefined();
 });
 
-test("several models may be the strongest that hold", () => {
+test("reports several strongest models if they are incomparable", () => {
   const [results] = judged("objects", (name) => name !== "linearizable" && name !== "sequential");
   expect(strongestHeld("objects", results)).toEqual(["causal-memory", "causal-convergence"]);
 });

@@ -18,7 +18,7 @@ const someBar: fc.Arbitrary<WitnessBar> = fc
 
 const someBars = fc.array(someBar, { minLength: 1, maxLength: 10 });
 
-test("however long things took, what came first stands left of what came later", () => {
+test("preserves time order from left to right regardless of durations", () => {
   fc.assert(
     fc.property(someBars, (bars) => {
       const { bars: placed } = layoutWitness(bars, [], measures);
@@ -34,7 +34,7 @@ test("however long things took, what came first stands left of what came later",
   );
 });
 
-test("bars and their words stay in the drawing, and no words lie on each other", () => {
+test("keeps bars and labels within bounds, without overlapping labels", () => {
   fc.assert(
     fc.property(someBars, (bars) => {
       const { bars: placed, height, left } = layoutWitness(bars, [], measures);
@@ -57,7 +57,7 @@ test("bars and their words stay in the drawing, and no words lie on each other",
   );
 });
 
-test("a caller has one lane, a bracket spans from an end to a beginning", () => {
+test("gives each client one lane and draws a bracket from one bar's end to another's start", () => {
   const bars: WitnessBar[] = [
     { caller: "c1", words: "write x 2", fromUs: 0, endUs: 100 },
     { caller: "c2", words: "read x = 2", fromUs: 10, endUs: 40 },
@@ -74,7 +74,7 @@ test("a caller has one lane, a bracket spans from an end to a beginning", () => 
   expect(layout.joins[0]!.path).toContain(`M${second!.x + second!.width} `);
 });
 
-test("the words of an arrow below the last lane are in the drawing, and brackets are below them", () => {
+test("keeps the label of an arrow below the last lane within bounds and above the brackets", () => {
   const bars: WitnessBar[] = [
     { caller: "c1", words: "a", fromUs: 0, endUs: 10 },
     { caller: "c1", words: "b", fromUs: 200, endUs: 210 },
@@ -89,7 +89,7 @@ test("the words of an arrow below the last lane are in the drawing, and brackets
   expect(alone.height).toBeGreaterThan(alone.joins[0]!.wordsY + measures.textSize / 3);
 });
 
-test("down to a bar that began before, an arrow ends beside the bar, not in the words above it", () => {
+test("ends a downward arrow to an earlier bar at its side, clear of its label", () => {
   const bars: WitnessBar[] = [
     { caller: "c1", words: "a", fromUs: 100, endUs: 210 },
     { caller: "c2", words: "b", fromUs: 0, endUs: 110 },
@@ -103,7 +103,7 @@ test("down to a bar that began before, an arrow ends beside the bar, not in the 
   expect(joins[0]!.path.endsWith(` ${x - 1} ${y}`)).toBe(true);
 });
 
-test("two that come before each other have an arrow each, and words that no arrow goes through", () => {
+test("draws a two-operation cycle as two arrows that do not cross their labels", () => {
   const bars: WitnessBar[] = [
     { caller: "c1", words: "r x, w y", fromUs: 0, endUs: 100 },
     { caller: "c2", words: "r y, w x", fromUs: 10, endUs: 90 },
@@ -122,7 +122,7 @@ test("two that come before each other have an arrow each, and words that no arro
   }
 });
 
-test("an arrow back to the upper bar goes around words that fill the lower one, and has words of its own", () => {
+test("routes an upward arrow around a label that fills the lower bar, and keeps the arrow labels apart", () => {
   const words = "r ann = in, r ben = in, w ben out";
   const bars: WitnessBar[] = [
     { caller: "ann", words, fromUs: 0, endUs: 100 },

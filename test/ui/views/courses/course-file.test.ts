@@ -22,7 +22,7 @@ const text = serializeCourse({
   ],
 });
 
-test("a path comes back from its file and from its link, and so does one of the gallery", async () => {
+test("round-trips a course through a file and a link, and parses a built-in course", async () => {
   const read = parseCourseFile(text);
   if (!read.ok) throw new Error(read.error);
   const hash = await courseHash(read.value);
@@ -30,7 +30,7 @@ test("a path comes back from its file and from its link, and so does one of the 
   expect(parseCourseFile(readFileSync("courses/start-here.yaml", "utf8")).ok).toBe(true);
 });
 
-test("a lesson of one's own leads on to the next of its path", () => {
+test("links a custom lesson to the next step of its course", () => {
   const read = parseCourseFile(text);
   if (!read.ok) throw new Error(read.error);
   expect(coursePositionOfUrl(OWN)).toBeUndefined();
@@ -49,14 +49,14 @@ test.each([
   ["lightcone-path: 1\ntitle: Mine\nsteps: []", "steps"],
   ["lightcone-path: 1\ntitle: Mine\nsteps: [{ lessen: a }]", "steps.0"],
   ["lightcone-path: 1\ntitle: [", "line 2"],
-])("what is wrong with a file is told: %s", (wrong, place) => {
+])("reports the location of an error in a course file: %s", (wrong, place) => {
   expect(parseCourseFile(wrong)).toMatchObject({
     ok: false,
     error: expect.stringContaining(place) as string,
   });
 });
 
-test("a link that was cut off is told", async () => {
+test("reports a truncated link", async () => {
   const read = parseCourseFile(text);
   if (!read.ok) throw new Error(read.error);
   const hash = await courseHash(read.value);

@@ -8,20 +8,20 @@ import {
   START_COURSE,
 } from "../../../../src/ui/views/courses/courses.ts";
 
-test("ten lessons lead from one copy of the data to eventual", () => {
+test("has a ten-lesson introductory course that starts with a single point of failure", () => {
   expect(START_COURSE?.steps).toHaveLength(10);
   expect(START_COURSE?.steps[0]?.lesson).toBe("replication/single-point-of-failure");
 });
 
 describe.each(paths.map((path) => [path.name, path] as const))("%s", (_, { steps }) => {
-  test("has lessons that exist, each once, and a reason for each but the first", () => {
+  test("lists existing lessons once each, with a reason for all but the first", () => {
     for (const { lesson } of steps) expect(existsSync(`scenarios/${lesson}.md`), lesson).toBe(true);
     expect(new Set(steps.map(({ lesson }) => lesson)).size).toBe(steps.length);
     expect(steps.map(({ because }) => because !== undefined)).toEqual(steps.map((__, index) => index > 0));
   });
 });
 
-test("the next lesson is the path's for who is on one, and the topic's otherwise", () => {
+test("takes the next lesson from the active course, or else from the topic", () => {
   const lesson = "replication/async-failover";
   const onPath = findNextLesson(lesson, positionInCourse(START_COURSE, lesson));
   expect(onPath).toMatchObject({
@@ -34,7 +34,7 @@ test("the next lesson is the path's for who is on one, and the topic's otherwise
   expect(onPath?.because).not.toBe(alone?.because);
 });
 
-test("a path goes on behind a lesson that is missing, and ends", () => {
+test("skips a missing lesson and has no next lesson after the last", () => {
   const path = {
     name: "mine",
     title: "Mine",

@@ -19,7 +19,7 @@ const tags = [
 ] as const;
 const info = { tags } as unknown as RunInfo;
 
-/** Node 3 has no lane; lanes do not stand in the order of their nodes. */
+/** Node 3 has no lane, and the lanes are not in node order. */
 const lanes = [2, 0, 1].map((node, index) => ({ node, y: index * 10 }) as Lane);
 
 const kinds = [EventKind.deliver, EventKind.dropLoss, EventKind.dropCut, EventKind.timer, EventKind.fault];
@@ -30,7 +30,7 @@ const step = fc.record({
   tag: fc.integer({ min: 0, max: 1 }),
   kind: fc.constantFrom(...kinds),
 });
-/** A few steps again and again in another order: long enough for many columns. */
+/** Random runs that repeat a few steps in varying order, long enough to fill many columns. */
 const runs = fc
   .tuple(fc.array(step, { minLength: 3, maxLength: 30 }), fc.integer({ min: 40, max: 400 }))
   .map(([steps, length]) => {
@@ -67,7 +67,7 @@ const cases = fc.tuple(runs, windows).map(([records, { fromUs, lengthUs, seenSha
   return { records: records.slice(0, seenEvent + 1), columns, query: { classes, info, lanes, columns } };
 });
 
-/** The records of one column, by its edges in time. */
+/** Returns the records whose time falls within a column. */
 function inColumn({ records, columns }: Counted, column: number): TestRecord[] {
   const [from, to] = [columns.edgesUs[column]!, columns.edgesUs[column + 1]!];
   return records.filter(({ timeUs }) => timeUs >= from && timeUs < to);
@@ -75,11 +75,11 @@ function inColumn({ records, columns }: Counted, column: number): TestRecord[] {
 
 const laneIndex = (node: number): number => lanes.findIndex((lane) => lane.node === node);
 
-/** True of a message that goes from one lane to another. */
+/** Returns whether a record is a message between two different lanes. */
 const isDrawn = ({ kind, node, peer }: TestRecord): boolean =>
   isMessage(kind!) && node !== peer && laneIndex(node) >= 0 && laneIndex(peer!) >= 0;
 
-test("columns lie side by side on one grid and hold each played record of the window once", () => {
+test("aligns columns to a grid and assigns each played record in the window to one column", () => {
   fc.assert(
     fc.property(cases, (counted) => {
       const { columns, records } = counted;
@@ -93,7 +93,7 @@ test("columns lie side by side on one grid and hold each played record of the wi
   );
 });
 
-test("a lane's activity and its losses are what a walk counts", () => {
+test("matches a linear scan for each lane's activity and losses", () => {
   fc.assert(
     fc.property(cases, (counted) => {
       const { columns, query } = counted;
@@ -116,7 +116,7 @@ test("a lane's activity and its losses are what a walk counts", () => {
   );
 });
 
-test("a flow counts the messages that pass its gap, whatever is hidden is not among them", () => {
+test("counts the messages that cross each gap between lanes, except for hidden ones", () => {
   fc.assert(
     fc.property(cases, fc.boolean(), (counted, isVoteHidden) => {
       const { columns, query } = counted;
@@ -138,7 +138,7 @@ test("a flow counts the messages that pass its gap, whatever is hidden is not am
   );
 });
 
-test("what the last drawing counted is taken over right, wherever the window went and however far was played", () => {
+test("reuses cached counts correctly for any sequence of windows and playhead positions", () => {
   const looks = fc.array(windows, { minLength: 1, maxLength: 8 });
   fc.assert(
     fc.property(runs, looks, fc.boolean(), (records, steps, isHidden) => {
@@ -147,7 +147,7 @@ test("what the last drawing counted is taken over right, wherever the window wen
       for (const { fromUs, lengthUs, seenShare, usPerPx } of steps) {
         const seenEvent = Math.floor(seenShare * (records.length - 1));
         const window = { fromUs, toUs: fromUs + lengthUs, seenUs: records[seenEvent]!.timeUs, seenEvent };
-        // Two widths only, so that counts are taken over.
+        // Use only two widths, so that cached counts are reused.
         const columns = timeColumns(data.columns, window, usPerPx < 25 ? 4 : 16);
         const query: DensityQuery = {
           classes: data.classes,
@@ -172,7 +172,7 @@ test("what the last drawing counted is taken over right, wherever the window wen
   );
 });
 
-test("a light cone parts the counts and loses none; what reaches into the past is bright", () => {
+test("splits counts by a light cone without losing any, and highlights the causal past", () => {
   fc.assert(
     fc.property(cases, fc.nat(), (counted, pick) => {
       const { columns, query, records } = counted;

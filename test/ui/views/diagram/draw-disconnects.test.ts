@@ -28,7 +28,7 @@ const lanes = [100, 200].map((y, node) => ({
   isUnder: false,
 }));
 
-test("the end of a connection is a bar at whoever hears of it, and a dotted line from whoever tells", () => {
+test("draws a disconnect as a bar at the notified node and a dotted line from its peer", () => {
   const { scene, svg } = sceneFor(
     { fromUs: 0, toUs: 1_000 },
     { data, info, lanes, laneOf: lanes, seenEvent: 3, event: 3 },

@@ -34,14 +34,14 @@ function wordsAt(event: number, window: { readonly fromUs: number; readonly toUs
   return Array.from(svg().matchAll(/<text[^>]*>([^<]*)</g), ([, text]) => text ?? "");
 }
 
-test("a lane's end tells of the playhead while that is in sight", () => {
+test("labels a lane with its state at the playhead if the playhead is in view", () => {
   const words = wordsAt(15, { fromUs: 0, toUs: 60_000 });
   expect(words.join()).toContain("candidate");
   expect(words.join()).toContain("now 0.015");
   expect(words.filter((text) => text.startsWith("at "))).toEqual([]);
 });
 
-test("where the playhead is out of sight it tells of the window's end, and says when that is", () => {
+test("labels a lane with its state and time at the window's end if the playhead is out of view", () => {
   const later = wordsAt(80, { fromUs: 0, toUs: 20_000 });
   expect(later.join()).toContain("candidate");
   expect(later).toContain("at 0.020 s");
@@ -50,7 +50,7 @@ test("where the playhead is out of sight it tells of the window's end, and says 
   expect(earlier).toContain("at 0.090 s");
 });
 
-test("where lanes are close, the leader's name is there and others as far as there is room", () => {
+test("always labels the leader among dense lanes, and other nodes where space allows", () => {
   const names = Array.from({ length: 40 }, (_, index) => `n${index + 1}`);
   const many = new RunData(infoOf(names));
   many.append({

@@ -17,7 +17,7 @@ const lanes = [100, 200].map((y, node) => ({
   isUnder: false,
 }));
 
-test("messages on the same pixels are drawn once, and each can still be pointed at", () => {
+test("draws overlapping messages once but keeps a hit target for each", () => {
   const data = new RunData(info);
   const sent = { timeUs: 100_000, node: 0, kind: EventKind.timer };
   const arrivals = [300_000, 300_100, 300_200, 500_000].map((timeUs) => ({

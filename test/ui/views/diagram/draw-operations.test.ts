@@ -18,7 +18,7 @@ data.append({
 });
 const lane = { node: 1, name: "c1", isClient: true, y: 100, height: 80, isUnder: false };
 
-/** All was played; the playhead was then taken back to record `event`. */
+/** Draws a fully played run with the playhead moved back to record `event`. */
 function drawnAt(event: number, witness: readonly number[] = []): string {
   const now = { nowUs: event * 100, event, seenEvent: 9 };
   const { scene, svg } = sceneFor(
@@ -29,10 +29,10 @@ function drawnAt(event: number, witness: readonly number[] = []): string {
   return svg();
 }
 
-/** Where the bar of what succeeded begins, px. */
+/** Returns the x coordinate at which the bar of a successful operation starts, in pixels. */
 const okFrom = (svg: string): string | undefined => /x="(\d+)"[^>]*fill="ok"/.exec(svg)?.[1];
 
-test("an operation's outcome stands left of the playhead only once it has happened", () => {
+test("shows an operation's outcome left of the playhead only after it has completed", () => {
   expect(okFrom(drawnAt(9))).toBe("200");
   expect(drawnAt(9)).toContain("read x = 7");
   expect(okFrom(drawnAt(5))).toBe("500");
@@ -41,7 +41,7 @@ test("an operation's outcome stands left of the playhead only once it has happen
   expect(okFrom(drawnAt(1))).toBe("200");
 });
 
-test("of operations that wait on the same pixels one bar is drawn", () => {
+test("draws one bar for pending operations that cover the same pixels", () => {
   const waiting = new RunData(info);
   const history = Array.from({ length: 20 }, (_, process) => ({
     type: "invoke" as const,
@@ -65,7 +65,7 @@ test("of operations that wait on the same pixels one bar is drawn", () => {
   expect(barsFrom(0, 100)).toBe(20);
 });
 
-test("a witness has a ring, which its words keep off", () => {
+test("draws a ring around a witness operation and moves its label clear of the ring", () => {
   const wordsY = (svg: string): number => Number(/<text[^>]* y="([\d.]+)"/.exec(svg)?.[1]);
   expect(drawnAt(9, [1])).toBe(drawnAt(9));
   const ringed = drawnAt(9, [0]);

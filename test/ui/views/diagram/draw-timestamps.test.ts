@@ -8,7 +8,7 @@ import { sceneFor } from "./drawn.ts";
 
 const info = infoOf(["n1", "n2"]);
 const data = new RunData(info);
-// Events of n1, so near each other that their labels touch.
+// Events at n1 that are so close together that their labels overlap.
 data.append({
   columns: chunkOf(Array.from({ length: 40 }, (_, event) => ({ timeUs: 500 + event, node: 0 }))),
   notes: [],
@@ -19,7 +19,7 @@ const times = new LogicalTime(data, 2);
 times.extend();
 const lane = { node: 0, name: "n1", isClient: false, y: 100, height: 80, isUnder: false };
 
-// A frame has time for few labels, and a busy machine for fewer.
+// Freeze the clock, because the number of labels that fit in a frame's time budget depends on the machine.
 beforeAll(() => void vi.spyOn(performance, "now").mockReturnValue(0));
 afterAll(() => void vi.restoreAllMocks());
 
@@ -44,25 +44,25 @@ function drawnWith(selected: number, toUs = 1_000): string {
 const labelsIn = (svg: string): string[] =>
   Array.from(svg.matchAll(/<text[^>]*>([^<]*)</g), ([, text]) => text ?? "");
 
-test("the selected event has its label though others are in its way, and they keep clear of it", () => {
+test("always labels the selected event and omits labels that would overlap it", () => {
   expect(labelsIn(drawnWith(-1))).toEqual(["1 0", "28 0"]);
-  // The first of all would touch it.
+  // The first event's label would overlap the selected one.
   expect(labelsIn(drawnWith(1))).toEqual(["2 0", "37 0"]);
 });
 
-test("at the right edge the selected event's label stands left of it", () => {
+test("puts the selected event's label on its left at the right edge", () => {
   const svg = drawnWith(39, 540);
   const x = Number(/<text[^>]*x="([\d.]+)"[^>]*>40 0</.exec(svg)?.[1]);
   expect(x + 4 * 7).toBeLessThan(998 - 9);
 });
 
-test("at the right edge any event's label stands left of it", () => {
+test("puts any event's label on its left at the right edge", () => {
   const svg = drawnWith(-1, 501);
   expect(labelsIn(svg)).toEqual(["1 0"]);
   expect(Number(/<text[^>]*x="([\d.]+)"/.exec(svg)?.[1])).toBeLessThan(998 - 3 * 7);
 });
 
-test("every label lies on paper of its own", () => {
+test("gives every label an opaque background", () => {
   const svg = drawnWith(-1);
   expect(svg).toMatch(/<rect[^>]*fill="paper"/);
   expect(svg).not.toContain("opacity");

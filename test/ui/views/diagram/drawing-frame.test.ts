@@ -8,7 +8,7 @@ const nextFrame = (): void => frames.splice(0).forEach((run) => run());
 
 afterEach(() => frames.splice(0));
 
-test("what plays is drawn in the frame in which it changed, once", async () => {
+test("draws playback changes once, in the current frame", async () => {
   const paint = vi.fn<() => void>();
   const frame = new DrawScheduler(paint);
   frame.drawInNextFrame();
@@ -21,7 +21,7 @@ test("what plays is drawn in the frame in which it changed, once", async () => {
   expect(paint).toHaveBeenCalledTimes(1);
 });
 
-test("everything else is drawn with the next frame, once, and nothing when it has stopped", async () => {
+test("draws other changes once, in the next frame, and nothing after it is stopped", async () => {
   const paint = vi.fn<() => void>();
   const frame = new DrawScheduler(paint);
   frame.drawInNextFrame();

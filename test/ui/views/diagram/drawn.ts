@@ -3,12 +3,15 @@ import type { Scene } from "../../../../src/ui/views/diagram/scene.ts";
 import { SvgContext } from "../../../../src/ui/views/image-export/svg-context.ts";
 import { linearScale } from "../../../../src/ui/shared/components/linear-scale.ts";
 
-/** Every colour is its own name; whatever has a size has one pixel. */
+/** A palette in which every color is its own name and every size is one pixel. */
 const palette = new Proxy({ line: 1, lane: 1, fade: 1 } as unknown as Palette, {
   get: (sizes, name) => Reflect.get(sizes, name) ?? name,
 });
 
-/** A scene of 1,000 px for the window `fromUs` to `toUs`, all of it played, and what was drawn of it as SVG. */
+/**
+ * Creates a fully played scene, 1,000 pixels wide, for the window from `fromUs` to `toUs`. Also returns a function that
+ * gives the drawing as SVG.
+ */
 export function sceneFor(
   window: { readonly fromUs: number; readonly toUs: number },
   change: Partial<Scene>,

@@ -24,7 +24,7 @@ const inSight = (): string[] =>
 
 afterEach(() => useLaneWindow.setState({ isTall: false, fromPx: undefined }));
 
-test("all lanes are in sight until the reader wants every name, which begins at the replicas", () => {
+test("fits all lanes in view by default, and starts at the replicas when lanes are expanded", () => {
   expect(inSight()).toHaveLength(70);
   expect(scrollLanes(shown().outOfSight, 50)).toBe(false);
   useLaneWindow.setState({ isTall: true });
@@ -33,7 +33,7 @@ test("all lanes are in sight until the reader wants every name, which begins at 
   expect(Math.min(...ys.slice(1).map((y, index) => y - ys[index]!))).toBeGreaterThanOrEqual(14);
 });
 
-test("scrolling ends at the first and at the last lane", () => {
+test("stops scrolling at the first and last lanes", () => {
   useLaneWindow.setState({ isTall: true });
   scrollLanes(shown().outOfSight, -1e6);
   expect(inSight()[0]).toBe("c1");
@@ -43,7 +43,7 @@ test("scrolling ends at the first and at the last lane", () => {
   expect(inSight().at(-1)).toBe("c40");
 });
 
-test("few lanes have room enough", () => {
+test("does not expand a few lanes that already fit", () => {
   useLaneWindow.setState({ isTall: true });
   expect(heightOfLanes(5, ROOM, 12)).toBe(ROOM);
 });

@@ -9,14 +9,14 @@ const partition = { groups: [[1], [0, 2]] } as unknown as FaultSpan;
 const names = (lanes: readonly { readonly name: string }[]): string =>
   lanes.map(({ name }) => name).join(" ");
 
-test("clients stand around the replicas, which stand by the sides of a partition: its wall is one", () => {
+test("puts clients around the replicas and groups replicas by partition side, with one divider", () => {
   const lanes = layoutLanes(nodes, partition, 0, 500);
   expect(names(lanes)).toBe("c1 n2 n1 n3 c2");
   const walls = wallHeights(lanes, partition.groups!);
   expect(walls).toEqual([(lanes[1]!.y + lanes[2]!.y) / 2]);
 });
 
-test("clients stand on the side of the wall on which their replicas are", () => {
+test("puts clients on the same side of the divider as their replicas", () => {
   const order = (...groups: number[][]): string =>
     names(layoutLanes(nodes, { groups } as unknown as FaultSpan, 0, 500));
   expect(order([0, 1, 4], [2, 3])).toBe("c2 n1 n2 n3 c1");
@@ -25,7 +25,7 @@ test("clients stand on the side of the wall on which their replicas are", () => 
   expect(order([0, 4], [1, 2])).toBe("c2 n1 n2 n3 c1");
 });
 
-test("hidden nodes have no lane, thin ones a low one; the others share what is left", () => {
+test("omits hidden lanes, shrinks thin ones, and divides the remaining height among the others", () => {
   const all = layoutLanes(nodes, undefined, 10, 510);
   const some = layoutLanes(nodes, undefined, 10, 510, { hiddenNodes: ["n2", "nobody"], thinNodes: ["n3"] });
   expect(names(some)).toBe("c1 n1 n3 c2");
@@ -38,7 +38,7 @@ test("hidden nodes have no lane, thin ones a low one; the others share what is l
   ).toEqual([]);
 });
 
-test("systems have their lanes together, each under its clients, and a partition between them one wall", () => {
+test("groups each system's lanes under its clients, with one divider for a partition between systems", () => {
   const systems = groupInfos([
     ["store", 2, "people", 1],
     ["backup", 1, "robots", 1],

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { drawRuns, stepOf } from "../../../../src/ui/views/diagram/runs.ts";
 
-test("runs cover every column that has a look, once, with its own look", () => {
+test("paints every styled column exactly once with its own style", () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 3 }), { maxLength: 40 }), (looks) => {
       const edges = Float64Array.from({ length: looks.length + 1 }, (_, index) => index * 2);
@@ -13,7 +13,7 @@ test("runs cover every column that has a look, once, with its own look", () => {
         (column) => looks[column]!,
         (x, width, look) => {
           for (let column = x / 2; column < (x + width) / 2; column++) painted[column]! += look;
-          // Neighbours of one look are one run.
+          // Adjacent columns with the same style form one run.
           expect(x === last.end && look === last.look).toBe(false);
           last = { end: x + width, look };
         },
@@ -23,7 +23,7 @@ test("runs cover every column that has a look, once, with its own look", () => {
   );
 });
 
-test("any rate above zero is seen, more is never less, and the last step is the end", () => {
+test("maps rates to steps monotonically, with any positive rate visible and a capped maximum", () => {
   expect(stepOf(0, 256, 8)).toBe(0);
   expect(stepOf(1e-6, 256, 8)).toBe(1);
   expect(stepOf(256, 256, 8)).toBe(8);

@@ -30,7 +30,7 @@ const records = fc
   .map((steps) =>
     Array.from({ length: LENGTH }, (_, index): TestRecord => {
       const step = steps[(index * 7 + (index % 11)) % steps.length]!;
-      // The one that `dataOf` notes is there in every run.
+      // Every run contains the fault that `dataOf` annotates.
       const isFault = index === 500 || step.kind === EventKind.fault;
       return { timeUs: index, ...step, ...(isFault ? FAULT : {}) };
     }),
@@ -69,7 +69,7 @@ const texts = [
   "n1 nothing",
 ];
 
-test("count, next and last match are those of a walk over all events, faults and operations", () => {
+test("matches a linear scan over events, faults and operations for count, next and previous", () => {
   fc.assert(
     fc.property(
       records,
@@ -94,7 +94,7 @@ test("count, next and last match are those of a walk over all events, faults and
   );
 });
 
-test("what streams in later is found as well", () => {
+test("finds records that are appended later", () => {
   const first: TestRecord[] = [{ timeUs: 0, node: 0, kind: EventKind.timer, tag: 2 }];
   const data = new RunData(info);
   data.append({ columns: chunkOf(first), notes: [], history: [], violations: [] });

@@ -3,18 +3,18 @@ import { clipLineStart } from "../../../../src/ui/views/diagram/drawing/draw-mes
 
 const to = { x: 500, y: 90 };
 
-test("the line of a message that was sent long before the window begins close to its edge, on the same line", () => {
+test("clips a line that starts far before the window to near the edge, preserving its slope", () => {
   const from = { x: -90_000, y: 10 };
   const start = clipLineStart(44, from, to);
   expect(start.x).toBeGreaterThan(44 - 21);
   expect(start.x).toBeLessThanOrEqual(44);
   expect((start.y - from.y) / (start.x - from.x)).toBeCloseTo((to.y - from.y) / (to.x - from.x), 10);
-  // The dashes in sight stay where they were.
+  // The visible dashes keep their positions.
   const left = Math.hypot(start.x - from.x, start.y - from.y) / 20;
   expect(left).toBeCloseTo(Math.round(left), 6);
 });
 
-test("a line in sight stays whole, and one out of sight is no longer than a few dashes", () => {
+test("leaves a visible line unchanged and shortens an invisible one to a few dashes", () => {
   const from = { x: 60, y: 10 };
   expect(clipLineStart(44, from, to)).toEqual(from);
   const end = { x: 20, y: 90 };

@@ -8,17 +8,17 @@ import {
   zoomWindow,
 } from "../../../../src/ui/views/diagram/time-window.ts";
 
-test("the usual stretch is round and shows flights as slopes", () => {
+test("chooses a round default span in which messages have a visible slope", () => {
   expect(defaultSpanUs(5_000, false)).toBe(300_000);
   expect(defaultSpanUs(5_000, true)).toBe(100_000);
 });
 
-test("the window ends at the playhead, and begins at 0 before that", () => {
+test("ends the window at the playhead, or starts it at 0 early in the run", () => {
   expect(windowAt(50, 300)).toEqual({ fromUs: 0, toUs: 300 });
   expect(windowAt(1_000, 300)).toEqual({ fromUs: 700, toUs: 1_000 });
 });
 
-test("zooming keeps what is under the pointer", () => {
+test("keeps the time under the pointer fixed when zooming", () => {
   expect(zoomWindow({ fromUs: 1_000, toUs: 3_000 }, 2, 2_000, 10_000)).toEqual({
     fromUs: 1_500,
     toUs: 2_500,
@@ -28,14 +28,15 @@ test("zooming keeps what is under the pointer", () => {
   expect(zoomWindow({ fromUs: 0, toUs: 900 }, 0.001, 0, 1_000)).toEqual({ fromUs: 0, toUs: 1_000 });
 });
 
-test("panning stops at the start and before the end leaves sight", () => {
+test("stops panning at the start and before the end leaves the view", () => {
   expect(panWindow({ fromUs: 100, toUs: 300 }, -500, 1_000)).toEqual({ fromUs: 0, toUs: 200 });
   expect(panWindow({ fromUs: 100, toUs: 300 }, 5_000, 1_000)).toEqual({ fromUs: 950, toUs: 1_150 });
 });
 
-test("two fingers keep the time that is between them, and what lies apart as far as they do", () => {
+test("pinch-zooms around the midpoint, in proportion to the distance between the fingers", () => {
   const window = { fromUs: 1_000, toUs: 2_000 };
-  // From the middle to a quarter, twice as far apart: 1,500 µs is then at a quarter of 500 µs.
+  // The midpoint moves from 1/2 to 1/4 of the width and the distance doubles, so 1,500 µs ends up a quarter into a 500
+  // µs window.
   expect(pinchWindow(window, { at: 0.5, apart: 0.2 }, { at: 0.25, apart: 0.4 }, 10_000)).toEqual({
     fromUs: 1_375,
     toUs: 1_875,

@@ -4,7 +4,7 @@ import { visiblePhases } from "../../../../src/ui/views/diagram/visible-phases.t
 import type { Scene } from "../../../../src/ui/views/diagram/scene.ts";
 import { NodeHistory } from "../../../../src/ui/run/data/node-history.ts";
 
-/** A node that takes another role every 10 µs. */
+/** A node that changes its role every 10 µs. */
 const nodes = new NodeHistory(1);
 const LENGTH = 50_000;
 for (let event = 0; event < LENGTH; event++) {
@@ -18,7 +18,7 @@ function sceneOf(fromUs: number, toUs: number, seenEvent = LENGTH - 1): Scene {
   return { data: { nodes }, fromUs, toUs, seenEvent, seenUs: seenEvent * 10, plot, x } as unknown as Scene;
 }
 
-test("close by, every phase is there with its own time", () => {
+test("lists every phase with its exact times when zoomed in", () => {
   const seen = visiblePhases(sceneOf(100, 150), 0);
   expect(seen.map(({ phase, startUs, endUs }) => [phase?.term, startUs, endUs])).toEqual([
     [10, 100, 110],
@@ -30,7 +30,7 @@ test("close by, every phase is there with its own time", () => {
   ]);
 });
 
-test("far out there are no more than pixels, they adjoin, and each is one that was", () => {
+test("lists at most one real phase per pixel, without gaps, when zoomed out", () => {
   const seen = visiblePhases(sceneOf(0, LENGTH * 10), 0);
   expect(seen.length).toBeLessThanOrEqual(501);
   expect(seen.length).toBeGreaterThan(400);
@@ -40,7 +40,7 @@ test("far out there are no more than pixels, they adjoin, and each is one that w
   });
 });
 
-test("what was not played is not there; before the first phase nothing is known", () => {
+test("omits unplayed phases and has no phase before the first event", () => {
   const seen = visiblePhases(sceneOf(0, 100, 3), 0);
   expect(seen.at(-1)).toMatchObject({ phase: { term: 3 }, endUs: 30 });
   expect(visiblePhases(sceneOf(0, 100, -1), 0)).toEqual([{ phase: undefined, startUs: 0, endUs: -10 }]);

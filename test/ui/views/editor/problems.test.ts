@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { parseScenario } from "../../../../src/scenario/index.ts";
 import { rangeOf, toDiagnostics } from "../../../../src/ui/views/editor/problems.ts";
 
-/** What is underlined, and what each problem proposes. */
+/** Returns the underlined text and the suggested fix of each diagnostic. */
 function underlined(source: string): readonly (readonly [words: string, fix: string | undefined])[] {
   const parsed = parseScenario(source, "f.yaml");
   if (parsed.ok) return [];
@@ -17,7 +17,7 @@ function underlined(source: string): readonly (readonly [words: string, fix: str
 const HEAD = "lightcone: 2\ntitle: T\n";
 const TAIL = "run: { until: 1s }\n";
 
-test("the misspelt key, name or word is underlined, whole and nothing else, with the nearest one as its mending", () => {
+test("underlines exactly the misspelled key, name or value, and suggests the closest match", () => {
   expect(underlined(`${HEAD}cluster: { program: rafft, nodes: 3 }\nnetwrk: { loss: 0 }\n${TAIL}`)).toEqual([
     ["rafft", "Change to raft"],
     ["netwrk", "Change to network"],
@@ -32,7 +32,7 @@ test("the misspelt key, name or word is underlined, whole and nothing else, with
   ]);
 });
 
-test("a value that cannot be read is underlined with its quotes and brackets", () => {
+test("underlines an invalid value including its quotes", () => {
   expect(
     underlined(`${HEAD}cluster: { program: raft }\nnetwork: { latency: "soon", loss: 2 }\n${TAIL}`),
   ).toEqual([
@@ -41,7 +41,7 @@ test("a value that cannot be read is underlined with its quotes and brackets", (
   ]);
 });
 
-test("where something is missing or not closed a character is underlined, never beyond its line", () => {
+test("keeps the underline within one line for any error position", () => {
   const document = Text.of(["a:", "", "b"]);
   for (const [line, column] of [
     [1, 3],

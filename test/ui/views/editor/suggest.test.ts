@@ -14,7 +14,7 @@ import { isThorough } from "../../../thorough.ts";
 
 const schema = scenarioJsonSchema();
 
-/** What is offered where `|` stands. */
+/** Returns the completions at the position marked with `|`. */
 function offered(marked: string): readonly string[] {
   const offset = marked.indexOf("|");
   const places = completionLocations(marked.replace("|", ""), offset);
@@ -22,7 +22,7 @@ function offered(marked: string): readonly string[] {
   return (found ?? []).map(({ text }) => text);
 }
 
-/** The explanation of what stands at `|`. */
+/** Returns the explanation of the item at the position marked with `|`. */
 function explained(marked: string): ReturnType<typeof explain> {
   const text = marked.replace("|", "");
   const place = yamlLocationAt(text, marked.indexOf("|"));
@@ -31,80 +31,80 @@ function explained(marked: string): ReturnType<typeof explain> {
 
 const cluster = "cluster:\n  nodes: 3\n  program: raft\n";
 
-describe("keys", () => {
-  test("an empty document offers the sections, those that are needed first", () => {
+describe("key completion", () => {
+  test("offers the top-level sections in an empty scenario, required ones first", () => {
     expect(offered("|").slice(0, 3)).toEqual(["lightcone", "title", "run"]);
     expect(offered("|")).toEqual(expect.arrayContaining(["cluster", "services", "faults"]));
   });
-  test("what is there already is not offered again", () => {
+  test("does not offer keys that are already present", () => {
     const keys = offered("lightcone: 2\ntitle: T\nne|\nrun: { until: 1s }\n");
     expect(keys).toContain("network");
     expect(keys).not.toContain("title");
     expect(keys).not.toContain("run");
   });
-  test("an option of the program that the document names", () => {
+  test("offers the options of the selected program", () => {
     expect(offered(`${cluster}  options:\n    |\n`)).toContain("electionTimeout");
     expect(offered(`${cluster}  options: { heart| }\n`)).toContain("heartbeatInterval");
     expect(offered(`cluster: { program: ping, options: { | } }`)).not.toContain("electionTimeout");
   });
-  test("a fault without an action offers every action, one that has it what belongs to it", () => {
+  test("offers every action for a fault without one, and then only that action's keys", () => {
     const actions = offered(`${cluster}faults:\n  - { at: 2s, | }\n`);
     expect(actions).toEqual(expect.arrayContaining(["crash", "partition", "clock-step"]));
     const more = offered(`${cluster}faults:\n  - { at: 2s, crash: n1, | }\n`);
     expect(more).toContain("for");
     expect(more).not.toContain("partition");
   });
-  test("needed is what every form needs", () => {
+  test("marks a key as required only if every variant requires it", () => {
     const text = `${cluster}faults:\n  - { }\n`;
     const [place] = completionLocations(text, text.length - 3);
     const needed = suggestionsAt(schema, place!).filter(({ isNeeded }) => isNeeded);
     expect(needed.map(({ text: key }) => key)).toEqual(["at"]);
   });
-  test("a fault in lines of its own", () => {
+  test("works in a block-style fault", () => {
     expect(offered(`${cluster}faults:\n  - at: 2s\n    cra|\n`)).toContain("crash");
     expect(offered(`${cluster}faults:\n  - |\n`)).toContain("at");
   });
-  test("nodes as keys", () => {
+  test("offers node names as keys", () => {
     expect(offered(`${cluster}  clocks: { | }`)).toEqual(["n1", "n2", "n3"]);
   });
-  test("a map of several lines in braces", () => {
+  test("works in a multiline flow map", () => {
     expect(offered("network: {\n  latency: 5ms,\n  |\n}\n")).toContain("loss");
   });
 });
 
-describe("values", () => {
-  test("a program", () =>
+describe("value completion", () => {
+  test("offers programs", () =>
     expect(offered("cluster: { program: | }")).toEqual(expect.arrayContaining(["raft", "ping"])));
-  test("yes or no", () => expect(offered(`${cluster}  options: { preVote: | }`)).toEqual(["true", "false"]));
-  test("one of a few words", () =>
+  test("offers booleans", () => expect(offered(`${cluster}  options: { preVote: | }`)).toEqual(["true", "false"]));
+  test("offers enum values", () =>
     expect(offered(`${cluster}  options: { reads: l| }`)).toEqual(["read-index", "lease", "log", "local"]));
-  test("a distribution's forms", () =>
+  test("offers distributions", () =>
     expect(offered("network:\n  latency: |\n")).toContain("lognormal(5ms, 0.4)"));
-  test("a distribution's forms in quotes", () =>
+  test("offers distributions inside quotes", () =>
     expect(offered('network: { latency: "exp|" }')).toContain("exponential(5ms)"));
-  test("names of nodes and words that stand for them", () => {
+  test("offers node names and selectors", () => {
     const names = offered(`${cluster}workload: { clients: 2 }\nfaults:\n  - { at: 1s, crash: | }\n`);
     expect(names).toEqual(expect.arrayContaining(["n1", "n3", "c2", "leader"]));
     expect(names).not.toContain("n4");
   });
-  test("names of a list of nodes", () => {
+  test("offers the names from an explicit node list", () => {
     const text =
       "cluster: { program: raft, nodes: [amy, bob] }\nfaults:\n  - { at: 1s, partition: [[amy, |], [bob]] }\n";
     expect(offered(text)).toEqual(expect.arrayContaining(["amy", "bob", "rest"]));
   });
-  test("checks, metrics, and paths of parameters", () => {
+  test("offers checks, metrics and parameter paths", () => {
     expect(offered(`${cluster}checks: [linearizable, |]`)).toContain("raft/election-safety");
     expect(offered(`${cluster}checks:\n  - |\n`)).toContain("raft/*");
     expect(offered(`${cluster}metrics: [|]`)).toContain("elections");
     expect(offered(`${cluster}params: { p: { path: net| } }`)).toContain("network.loss");
   });
-  test("the replica that an option speaks of", () =>
+  test("offers replicas for an option that names one", () =>
     expect(offered(`${cluster}  options: { initialLeader: | }`)).toEqual(["n1", "n2", "n3"]));
-  test("nothing in a comment", () => expect(offered(`${cluster}# pro|`)).toEqual([]));
+  test("offers nothing in a comment", () => expect(offered(`${cluster}# pro|`)).toEqual([]));
 });
 
 describe("explanations", () => {
-  test("a key: what it is, its default, what is accepted", () => {
+  test("give a key's description, default and accepted values", () => {
     expect(explained("network: { lo|ss: 0.1 }")).toMatchObject({
       path: "network.loss",
       says: "Probability that a message is lost.",
@@ -114,33 +114,33 @@ describe("explanations", () => {
       isAll: false,
     });
   });
-  test("a value of few", () => {
+  test("list all values of an enum", () => {
     expect(explained(`${cluster}  options: { reads: le|ase }`)).toMatchObject({
       path: "cluster.options.reads",
       isAll: true,
     });
   });
-  test("a fault's action", () =>
+  test("describe a fault's action", () =>
     expect(explained(`${cluster}faults:\n  - { at: 2s, cr|ash: n1 }`)?.says).toBe(
       "Nodes to crash. They lose their volatile state and unsynced writes.",
     ));
-  test("a check says what it claims", () =>
+  test("describe a check", () =>
     expect(explained(`${cluster}checks: [raft/election-sa|fety]`)?.says).toMatch(/leader/));
-  test("nothing of a key that the format does not know", () =>
+  test("are absent for an unknown key", () =>
     expect(explained("netwrk|: {}")).toBeUndefined());
 });
 
-test("the words for nodes are those that the engine knows", () => {
+test("offers the same node selectors as the engine accepts", () => {
   expect([...Object.keys(SELECTORS), "rest"].sort()).toEqual([...SELECTOR_KEYWORDS].sort());
 });
 
-test("a fault is found from anywhere on its lines", () => {
+test("finds a fault from any position on its lines", () => {
   const text = "faults:\n  - { at: 1s, crash: n1 } # one\n\n  - at: 2s\n    crash: n2\nseed: 1\n";
   const at = (words: string): number => entryOnLine(text, text.indexOf(words), "faults");
   expect(["faults:", "- {", "# one", "- at", "    crash", "seed"].map(at)).toEqual([-1, 0, 0, 1, 1, -1]);
 });
 
-test("every place of a real scenario can be asked", () => {
+test("handles positions throughout a real scenario without throwing", () => {
   const text = readFileSync("scenarios/consensus/leader-partition.yaml", "utf8");
   for (let offset = 0; offset <= text.length; offset += isThorough ? 7 : 131) {
     for (const place of completionLocations(text, offset)) suggestionsAt(schema, place);
@@ -150,23 +150,23 @@ test("every place of a real scenario can be asked", () => {
   expect(offered(`${text}|`)).toContain("nemesis");
 });
 
-describe("several systems", () => {
+describe("completion with several systems", () => {
   const systems =
     "services:\n  store: { program: raft, nodes: 2 }\n  backup: { program: primary-backup, nodes: [amy, bob] }\nclients:\n  people: { calls: store, count: 2, rate: 1/s }\n";
-  test("clients call one of them", () =>
+  test("offers the systems as targets for clients", () =>
     expect(offered(`${systems}  robots: { calls: | }\n`)).toEqual(["store", "backup"]));
-  test("a fault strikes nodes, a whole system, or its leader", () => {
+  test("offers nodes, systems and their leaders as fault targets", () => {
     const names = offered(`${systems}faults:\n  - { at: 1s, crash: | }\n`);
     expect(names).toEqual(
       expect.arrayContaining(["store2", "amy", "people2", "store", "people", "store.leader", "all"]),
     );
     expect(names).not.toContain("leader");
   });
-  test("links are between nodes and groups of them", () =>
+  test("offers nodes and groups as link endpoints", () =>
     expect(offered(`${systems}network: { links: [{ from: |, to: store }] }\n`)).toEqual(
       expect.arrayContaining(["store1", "backup", "people", "replicas"]),
     ));
-  test("a system's settings speak of its own nodes", () => {
+  test("offers only a system's own nodes in its settings", () => {
     expect(
       offered("services:\n  store: { program: raft, nodes: 2, options: { initialLeader: | } }\n"),
     ).toEqual(["store1", "store2"]);

@@ -9,7 +9,7 @@ import { REVEALING_SETTINGS } from "../../../../src/ui/views/exercises/exercise-
 const all = exercises.flatMap(([, group]) => group);
 const folder = "scenarios/known-bad";
 
-/** For scenarios whose slow links the exercise leaves out: faults that a reader can inject instead. */
+/** Replacement faults that a user can inject, for scenarios whose slow links the exercise removes. */
 const instead: Readonly<Record<string, readonly object[]>> = {
   "abd-no-write-back": [
     { at: "112ms", cut: ["n1", ["n2", "n3"]], for: "15ms" },
@@ -25,7 +25,7 @@ const instead: Readonly<Record<string, readonly object[]>> = {
   "quorum-newest-by-arrival": [{ at: "90ms", "slow-link": ["n1", "n3"], add: "100ms", for: "40ms" }],
 };
 
-test("every known mistake is an exercise", () => {
+test("has an exercise for every known bug", () => {
   const files = readdirSync(folder).map((file) => file.replace(".yaml", ""));
   expect(all.map(({ mistake }) => mistake.scenario).toSorted()).toEqual(files);
   expect(findExercise("raft-2")?.mistake.scenario).toBe("forget-vote-on-restart");
@@ -44,19 +44,19 @@ describe.each(all.map((exercise) => [exercise.name, exercise] as const))("%s", (
   const sealed = parse(exerciseText(data, title)) as object;
   const [switched] = Object.values(data.params);
 
-  test("has its sentence among four different ones", () => {
+  test("includes the correct answer among four distinct choices", () => {
     expect(new Set(question.choices).size).toBe(4);
     expect(question.choices[question.answer - 1]).toBe(mistake.does);
     expect(mistake.right).not.toBe(mistake.wrong);
   });
 
-  test("does not tell the mistake outside of the setting that the page hides", () => {
+  test("does not reveal the bug except in the setting that the UI hides", () => {
     expect(REVEALING_SETTINGS).toContain(switched!.path);
     expect(Object.keys(sealed)).not.toEqual(expect.arrayContaining(["summary"]));
     expect(JSON.stringify(sealed)).not.toMatch(/known bad|invalid|"faults"|"claims"|"params"|"links"/i);
   });
 
-  test("violates a check with its schedule, and none without the mistake", () => {
+  test("violates a check under its fault schedule only with the bug enabled", () => {
     const faults = instead[mistake.scenario] ?? data.faults ?? [];
     expect(violated({ ...sealed, faults })).not.toEqual([]);
     const repaired = switched!.path.endsWith("bug") ? "none" : "true";

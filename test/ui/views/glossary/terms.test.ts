@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { findTerms, termNamed } from "../../../../src/ui/views/glossary/find-terms.ts";
 import { terms } from "../../../../src/ui/views/glossary/terms.ts";
 
-test("each term is said in two sentences at most, once, and leads to a lesson that is there", () => {
+test("defines each term once, in at most two sentences, with a link to an existing lesson", () => {
   const names = terms.flatMap((term) => term.names.map((name) => name.toLowerCase()));
   expect(new Set(names).size).toBe(names.length);
   for (const {
@@ -16,14 +16,14 @@ test("each term is said in two sentences at most, once, and leads to a lesson th
   }
 });
 
-test("names of invariants are real", () => {
+test("names only existing invariants", () => {
   const invariants = terms.flatMap(({ names }) => names.filter((name) => name.includes("/")));
   expect(invariants.length).toBeGreaterThan(0);
   for (const name of invariants)
     expect(existsSync(`src/protocols/${name.replace("/", "/invariants/")}.ts`), name).toBe(true);
 });
 
-test("a term is marked where it comes first, and the longest name counts", () => {
+test("marks only the first occurrence of a term and prefers the longest match", () => {
   const known = new Set<(typeof terms)[number]>();
   const pieces = findTerms("A sloppy quorum is no quorum. Two quorums, or a Quorum.", known);
   expect(pieces.map((piece) => (typeof piece === "string" ? piece : [piece.text]))).toEqual([
@@ -43,7 +43,7 @@ test.each([
   ["Network partitions stall a stream partition.", ["partition", "stream partition"]],
   ["The stream is unreachable until the partition heals.", []],
   ["Partitions make the upstream server unreachable.", ["partition"]],
-])("explains a partition only if its meaning is certain: %s", (lesson, names) => {
+])("explains \"partition\" only if its meaning is unambiguous: %s", (lesson, names) => {
   const pieces = findTerms(lesson, new Set());
   expect(pieces.flatMap((piece) => (typeof piece === "string" ? [] : piece.term.names[0]))).toEqual(names);
 });

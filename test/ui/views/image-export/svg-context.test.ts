@@ -6,14 +6,14 @@ import { escapeText, svgDocument } from "../../../../src/base/index.ts";
 import { anyText } from "../../../any-text.ts";
 
 const context = (): SvgContext => new SvgContext((text) => text.length * 6);
-/** The shapes behind the definitions. */
+/** Returns the SVG without its `<defs>` element. */
 const shapes = (drawn: SvgContext): string => drawn.toSvg().replace(/^<defs>.*<\/defs>\n/, "");
 
 // oxlint-disable-next-line no-control-regex
 const isBad = /[<>"\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|&(?!amp;|lt;|gt;|quot;)/;
 
-describe("a canvas that records SVG", () => {
-  it("strokes a path with the styles in force", () => {
+describe("a canvas context that records SVG", () => {
+  it("strokes a path with the current styles", () => {
     const drawn = context();
     drawn.strokeStyle = "#d55e00";
     drawn.lineWidth = 1.5;
@@ -29,7 +29,7 @@ describe("a canvas that records SVG", () => {
     );
   });
 
-  it("keeps a path after it was filled, as a canvas does, and strokes another that it is given", () => {
+  it("keeps the current path after a fill, as a canvas does, and accepts an explicit path", () => {
     const drawn = context();
     const given = new SvgPath();
     given.rect(0, 0, 2, 2);
@@ -45,7 +45,7 @@ describe("a canvas that records SVG", () => {
     ]);
   });
 
-  it("draws a whole turn as two arcs, and a part of one to its end", () => {
+  it("draws a full circle as two arcs, and a partial arc to its endpoint", () => {
     const path = new SvgPath();
     path.moveTo(15, 10);
     path.arc(10, 10, 5, 0, 2 * Math.PI);
@@ -55,7 +55,7 @@ describe("a canvas that records SVG", () => {
     expect(part.d).toBe("M1 0A1 1 0 0 1 0 1A1 1 0 0 1 -1 0");
   });
 
-  it("clips what is drawn until the state is restored, and restores all styles with it", () => {
+  it("clips until restore, which also restores the styles", () => {
     const drawn = context();
     drawn.fillStyle = "red";
     drawn.save();
@@ -77,7 +77,7 @@ describe("a canvas that records SVG", () => {
     );
   });
 
-  it("closes a clip that nothing follows", () => {
+  it("closes a clip group that is still open at the end", () => {
     const drawn = context();
     drawn.rect(0, 0, 9, 9);
     drawn.clip();
@@ -86,7 +86,7 @@ describe("a canvas that records SVG", () => {
     expect(drawn.toSvg().endsWith("</g>")).toBe(true);
   });
 
-  it("writes text where a canvas would, with its font", () => {
+  it("writes text at the canvas position with its font", () => {
     const drawn = context();
     drawn.font = '600 12px "Inter", sans-serif';
     drawn.textAlign = "center";
@@ -97,7 +97,7 @@ describe("a canvas that records SVG", () => {
     expect(drawn.measureText("four").width).toBe(24);
   });
 
-  it("keeps no character that XML cannot hold, and none that would end a text", () => {
+  it("escapes markup and removes characters that are invalid in XML", () => {
     fc.assert(
       fc.property(anyText(), (text) => {
         const escaped = escapeText(text);
@@ -106,7 +106,7 @@ describe("a canvas that records SVG", () => {
     );
   });
 
-  it("stands in a document of its own", () => {
+  it("wraps the drawing in a standalone SVG document", () => {
     const svg = svgDocument({ width: 10, height: 20, paper: "#fff", title: "A & B", body: "<g/>" });
     expect(svg).toContain('width="10" height="20" viewBox="0 0 10 20"');
     expect(svg).toContain("<title>A &amp; B</title>");

@@ -28,7 +28,7 @@ const choices = [
 ];
 const offered = choices.flatMap(yamlsOfChoice);
 
-test.each([...new Set(offered)])("the engine accepts what a menu offers: %s", (yaml) => {
+test.each([...new Set(offered)])("offers only valid faults in a menu: %s", (yaml) => {
   const added = appendFault(text, "run.yaml", atUs, yaml);
   expect(added.ok && parseScenario(added.value, "run.yaml")).toMatchObject({ ok: true });
 });
@@ -41,7 +41,7 @@ run: { until: 10s }
 `;
 
 test.each(systemFaults("store", ["backup", "people"], true, atUs).flat().flatMap(yamlsOfChoice))(
-  "the engine accepts what the menu of a system offers: %s",
+  "offers only valid faults in a system's menu: %s",
   (yaml) => {
     const added = appendFault(systems, "run.yaml", atUs, yaml);
     expect(added.ok && parseScenario(added.value, "run.yaml")).toMatchObject({ ok: true });
@@ -49,7 +49,7 @@ test.each(systemFaults("store", ["backup", "people"], true, atUs).flat().flatMap
 );
 
 test.each(["key-value", "set", "counter", "text", "transactions", "write-then-read"])(
-  "the engine accepts every operation that is offered for a client of the kind %s",
+  "offers only valid operations for a client of kind %s",
   (kind) => {
     const ofKind = text.replace("workload: {", `workload: { kind: ${kind},`);
     const yamls = clientFaults("c1", "x", atUs, kind).flat().flatMap(yamlsOfChoice);
@@ -61,7 +61,7 @@ test.each(["key-value", "set", "counter", "text", "transactions", "write-then-re
   },
 );
 
-test("what is typed as text stays text, and clients of an unknown kind are offered nothing", () => {
+test("quotes text input, and offers no operations for an unknown client kind", () => {
   const [choice] = clientFaults("c1", "x", atUs, "text").flat();
   if (choice === undefined || !("form" in choice)) throw new Error("no form");
   const values = { what: "insert", key: "x", position: "3", text: 'say "hi", 1' };
@@ -70,7 +70,7 @@ test("what is typed as text stays text, and clients of an unknown kind are offer
   expect(clientFaults("c1", "x", atUs, "something else")).toEqual([]);
 });
 
-test("what heals a link fits what is in force on it, and is named after all that it lifts", () => {
+test("offers a heal that matches a link's faults and is labeled with everything that it ends", () => {
   type Kinds = Parameters<typeof linkFaults>[3];
   const offeredBy = (here: Kinds, inForce: Kinds): unknown[] =>
     linkFaults("n1", "n2", atUs, here, inForce)
@@ -91,7 +91,7 @@ test("what heals a link fits what is in force on it, and is named after all that
 test.each([
   ["cut", "cut: [n1, n2]"],
   ["slow-link", "{ slow-link: [n1, n2], factor: 10 }"],
-] as const)("what a link that is %s is healed by ends it", async (kind, fault) => {
+] as const)("ends a %s fault with the heal that is offered for it", async (kind, fault) => {
   const [heal] = linkFaults("n1", "n2", atUs, new Set([kind]), new Set([kind]))
     .flat()
     .slice(-1);
@@ -107,7 +107,7 @@ test.each([
   expect(frames.map(({ links }) => links.map((link) => link.kind))).toEqual([[kind], []]);
 });
 
-test("a message is struck no earlier than after it was sent", () => {
+test("schedules a message fault after the message was sent", () => {
   const message = { from: "n1", to: "n2", type: "AppendEntries", sentUs: atUs };
   const [drop] = messageFaults(message, atUs).flat();
   expect(drop).toMatchObject({
@@ -116,7 +116,7 @@ test("a message is struck no earlier than after it was sent", () => {
   });
 });
 
-test("a form says what is wrong with a time, and edits only what was changed", () => {
+test("rejects an invalid time in the edit form and emits only the changed fields", () => {
   const form = editForm(3, 2_100_000, "{ crash: n1 }");
   expect(form.fields[0]!.value).toBe("2.1s");
   expect(form.toChanges({ at: "soon", yaml: "{ crash: n1 }" })).toMatchObject({ ok: false });
@@ -134,7 +134,10 @@ function yamlsOfChoice(choice: FaultChoice): string[] {
   return "form" in choice ? yamlsOf(choice.form) : [choice.yaml];
 }
 
-/** What a form injects as it stands, and with each other choice of each field; also with what may be empty left so. */
+/**
+ * Returns the faults that a form injects with its defaults and with each choice of each field, with optional fields
+ * both filled and empty.
+ */
 function yamlsOf(form: FaultForm): string[] {
   const usual = Object.fromEntries(form.fields.map(({ name, value }) => [name, value]));
   const others = form.fields.flatMap(({ name, choices: values = [] }) =>

@@ -17,7 +17,7 @@ const points = [
 ];
 const isReplica = (node: number): boolean => node < 3;
 
-test("a line parts the nodes on its two sides, however short it was drawn", () => {
+test("splits nodes by a drawn line of any length", () => {
   const sides = sidesOf({ from: { x: 250, y: 150 }, to: { x: 250, y: 190 } }, [0, 1, 2, 3], points);
   expect(sides).toEqual([[2], [0, 1, 3]]);
   expect(isPartition(sides, isReplica)).toBe(true);
@@ -25,7 +25,7 @@ test("a line parts the nodes on its two sides, however short it was drawn", () =
   expect(partitionYaml([[0, 1, 3], [2]], names)).toBe("{ partition: [[n1, n2, c1], [n3]] }");
 });
 
-test("a group that is on one side as a whole has one name", () => {
+test("uses the group name if a whole group is on one side", () => {
   const groups = [
     { name: "store", nodes: [0, 1], calls: undefined },
     { name: "backup", nodes: [2], calls: undefined },
@@ -46,12 +46,12 @@ test("a group that is on one side as a whole has one name", () => {
   ).toBe("people n1 | backup n2");
 });
 
-test("a client alone is no side", () => {
+test("does not accept a side with only clients as a partition", () => {
   const sides = sidesOf({ from: { x: 60, y: 0 }, to: { x: 60, y: 400 } }, [0, 1, 2, 3], points);
   expect(isPartition(sides, isReplica)).toBe(false);
 });
 
-test("a press is no line; a line is drawn beyond the edges", () => {
+test("ignores a click and extends a line beyond the edges", () => {
   expect(isLine({ from: { x: 1, y: 1 }, to: { x: 5, y: 5 } })).toBe(false);
   const { from, to } = extendLine({ from: { x: 200, y: 100 }, to: { x: 200, y: 130 } }, 800, 400);
   expect([from.x, to.x]).toEqual([200, 200]);

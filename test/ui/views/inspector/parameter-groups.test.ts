@@ -13,26 +13,26 @@ function settings(now = data, shown: readonly string[] = []): ReadonlyMap<string
   return new Map(groups.flatMap((group) => group.settings).map((setting) => [setting.path, setting]));
 }
 
-describe("the form over a document", () => {
-  test("counts go from their least on", () =>
+describe("the scenario settings form", () => {
+  test("starts the range of a count at its minimum", () =>
     expect(settings().get("cluster.nodes")).toMatchObject({ value: "5", range: ["1", "20"] }));
-  test("quantities go two decades around what they are", () => {
+  test("gives a quantity a range of two or three decades around its value", () => {
     expect(settings().get("network.latency")).toMatchObject({ value: "8ms", range: ["0.1ms", "100ms"] });
     expect(settings().get("workload.rate")).toMatchObject({ value: "20/s", range: ["1/s", "1000/s"] });
   });
-  test("what the document does not say has its default", () =>
+  test("shows the default of an omitted setting", () =>
     expect(settings().get("network.loss")).toMatchObject({ value: "0", range: ["0", "0.5"] }));
-  test("few words and yes or no are choices", () => {
+  test("shows enums and booleans as choices", () => {
     expect(settings().get("cluster.options.reads")?.choices).toEqual(["read-index", "lease", "log", "local"]);
     expect(settings().get("cluster.options.preVote")?.choices).toEqual(["false", "true"]);
     expect(settings().get("cluster.options.initialLeader")?.choices).toEqual(["n1", "n2", "n3", "n4", "n5"]);
   });
-  test("options are those of the document's program", () => {
+  test("shows only the options of the scenario's program", () => {
     const ping: unknown = parse("cluster: { program: ping }");
     expect([...settings(ping).keys()].some((path) => path.endsWith("electionTimeout"))).toBe(false);
     expect([...settings(ping).keys()].some((path) => path.startsWith("workload."))).toBe(false);
   });
-  test("each of several systems has settings of its own, and so have its clients", () => {
+  test("shows separate settings for each system and client group", () => {
     const systems: unknown = parse(
       "services: { store: { program: raft, nodes: 2 }, spare: { program: ping } }\nclients: { people: { calls: store, rate: 5/s } }",
     );
@@ -42,14 +42,14 @@ describe("the form over a document", () => {
     expect(found.get("clients.people.rate")).toMatchObject({ value: "5/s" });
     expect([...found.keys()].some((path) => /^(cluster|workload)|calls/.test(path))).toBe(false);
   });
-  test("lists and maps are left to the text", () => {
+  test("omits lists and maps", () => {
     const named: unknown = parse("cluster: { program: raft, nodes: [a, b] }");
     expect(settings(named).has("cluster.nodes")).toBe(false);
     expect(settings().has("network.links")).toBe(false);
   });
-  test("what the scenario's parameters show is not shown twice", () =>
+  test("omits settings that are already shown as parameters", () =>
     expect(settings(data, ["network.loss"]).has("network.loss")).toBe(false));
-  test("what was changed knows what it was", () => {
+  test("records the original value of a changed setting", () => {
     const changed: unknown = parse("cluster: { nodes: 7, program: raft }\nrun: { until: 10s }");
     expect(settings(changed).get("cluster.nodes")).toMatchObject({ value: "7", opened: "5" });
   });

@@ -5,26 +5,26 @@ const param = (low: string, high: string): Parameters<typeof sliderOf>[0] => ({
   range: [low, high],
 });
 
-test("a slider runs from bound to bound in round steps, in the unit of its upper bound", () => {
+test("spans its bounds in round steps, in the unit of the upper bound", () => {
   const slider = sliderOf(param("10ms", "200ms"))!;
   expect(slider.fromStep(0)).toBe("10ms");
   expect(slider.fromStep(slider.steps)).toBe("200ms");
   expect(slider.fromStep(slider.toStep("50ms"))).toBe("50ms");
 });
 
-test("bare numbers have no unit", () => {
+test("formats plain numbers without a unit", () => {
   const slider = sliderOf(param("0", "0.3"))!;
   expect(slider.fromStep(slider.steps)).toBe("0.3");
   expect(slider.fromStep(slider.toStep("0.1"))).toBe("0.1");
 });
 
-test("where the bounds are not two quantities of one kind there is no slider", () => {
+test("has no slider unless both bounds are quantities of the same kind", () => {
   expect(sliderOf(param("a", "b"))).toBeUndefined();
   expect(sliderOf(param("0", "10ms"))).toBeUndefined();
   expect(sliderOf({})).toBeUndefined();
 });
 
-test("a slider over more than two decades goes by ratios, in the unit that suits the size", () => {
+test("uses a logarithmic scale and suitable units for more than two decades", () => {
   const slider = sliderOf(param("100us", "1s"))!;
   expect(slider.fromStep(0)).toBe("100us");
   expect(slider.fromStep(slider.steps)).toBe("1s");
@@ -33,7 +33,7 @@ test("a slider over more than two decades goes by ratios, in the unit that suits
   expect(slider.fromStep(slider.toStep("2.5s"))).toBe("1s");
 });
 
-test("counts stay whole, rates keep their unit", () => {
+test("keeps counts integral and preserves the unit of rates", () => {
   const nodes = sliderOf(param("1", "9"))!;
   expect(Array.from({ length: nodes.steps + 1 }, (_, step) => nodes.fromStep(step)).join()).toBe(
     "1,2,3,4,5,6,7,8,9",

@@ -14,11 +14,11 @@ const branch = (id: number, what: string, parent?: number, seed = "1"): BranchIn
   ...(parent === undefined ? {} : { parent }),
 });
 
-test("a run as its document describes it has no changes", () => {
+test("reports no changes for an unmodified scenario", () => {
   expect(describeUserChanges(infoOf(["n1"], { branches: [branch(0, "")] }), "1")).toEqual([]);
 });
 
-test("a parameter is called by its label, whether an address or a branch changed it", () => {
+test("names a parameter by its label, whether a URL or a branch changed it", () => {
   const info = infoOf(["n1"], {
     params: [{ name: "drift", path: "faults[0].by", value: "-100ppm", label: "drift of n1" }],
     set: [["faults[0].by", "-100ppm"]],
@@ -28,7 +28,7 @@ test("a parameter is called by its label, whether an address or a branch changed
   expect(describeUserChanges(info, "1")).toEqual(["“drift of n1”"]);
 });
 
-test("faults, text and seed are told once each, over all branches that led here", () => {
+test("lists faults, text and seed once each across all ancestor branches", () => {
   const info = infoOf(["n1"], {
     seed: "7",
     branches: [

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { expectedViolations } from "../../../../src/ui/run/state/expected-violations.ts";
 
-test("the checks that a text expects to be violated are named, on one line or on several", () => {
+test("finds the expected violations in flow and block lists", () => {
   const text = "title: a\nchecks: [linearizable: invalid, raft/*, causal: valid]\nmetrics: [b: invalid]\n";
   expect(expectedViolations(text)).toEqual(["linearizable"]);
   expect(expectedViolations("checks:\n  - raft/*\n  - raft/log-matching: invalid\n")).toEqual([
@@ -11,7 +11,7 @@ test("the checks that a text expects to be violated are named, on one line or on
   expect(expectedViolations("title: a\n")).toEqual([]);
 });
 
-test("every known mistake names what it violates", () => {
+test("finds an expected violation in every known-bad scenario", () => {
   const folder = "scenarios/known-bad";
   for (const file of readdirSync(folder))
     expect(expectedViolations(readFileSync(`${folder}/${file}`, "utf8")), file).not.toEqual([]);

@@ -4,7 +4,7 @@ import { lessonFiles } from "../../../../src/ui/views/lesson/lesson-files.ts";
 
 const text = "lightcone: 2\ntitle: Mine\ncluster: { nodes: 3, program: raft }\nrun: { until: 1s }\n";
 
-test("a scenario is saved with the name of the lesson beside it, and both are read together", () => {
+test("saves a scenario with a reference to its lesson file, and loads both together", () => {
   const [scenario, lesson] = lessonFiles({ fileName: "mine.yaml", text }, "# Mine\n\nIt costs $& much.");
   expect(lesson).toEqual(["mine.md", "# Mine\n\nIt costs $& much."]);
   const parsed = parseScenario(scenario![1], "mine.yaml", {

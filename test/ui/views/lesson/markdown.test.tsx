@@ -5,13 +5,13 @@ import { Markdown } from "../../../../src/ui/views/lesson/markdown.tsx";
 
 const rendered = (text: string): string => renderToStaticMarkup(createElement(Markdown, { text }));
 
-test("Markdown becomes elements", () => {
+test("renders Markdown as HTML elements", () => {
   expect(rendered("# Title\n\nA *b* **c** `d < e`.\n\n- one\n- two")).toBe(
     '<div class="prose"><h2>Title</h2><p>A <em>b</em> <strong>c</strong> <code>d &lt; e</code>.</p><ul><li>one</li><li>two</li></ul></div>',
   );
 });
 
-test("nothing in a lesson can be markup, script or an address of another kind", () => {
+test("does not render raw HTML, scripts or unsafe URLs", () => {
   const html = rendered(
     "<script>alert(1)</script>\n\n<img src=x onerror=alert(1)> [a](javascript:alert(1)) ![i](data:x)",
   );
@@ -21,7 +21,7 @@ test("nothing in a lesson can be markup, script or an address of another kind", 
   );
 });
 
-test("code becomes something to press only where a lesson says what to try", () => {
+test("makes inline code clickable only in the \"Try it\" paragraph", () => {
   const codeToTry = (code: string): string | undefined => (code === "local" ? "[local]" : undefined);
   const text = "A `local` read.\n\n**Try it.** Set `reads` to `local`.\n\nNo `local` one.";
   const html = renderToStaticMarkup(createElement(Markdown, { text, codeToTry }));

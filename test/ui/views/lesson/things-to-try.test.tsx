@@ -2,7 +2,7 @@ import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
 import { renderValueButton } from "../../../../src/ui/views/lesson/things-to-try.tsx";
 
-test("a value that only one parameter has can be pressed, and tells whether the run has it", () => {
+test("renders a button for a value that only one parameter has, pressed if it is the current value", () => {
   const params = [
     { name: "reads", path: "a", value: "log", choices: ["log", "local"] },
     { name: "prevote", path: "b", value: "true", choices: ["true", "false"] },

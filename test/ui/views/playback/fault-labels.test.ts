@@ -14,20 +14,20 @@ const mark = (label: string, fromUs: number, toUs = fromUs, byHand = false): Fau
   isMuted: false,
 });
 
-/** 10 s on 1,000 px. */
+/** Maps 10 s to 1,000 pixels. */
 const xOf = (us: number): number => us / 10_000;
 const wordsOf = (marks: readonly FaultMark[]): (string | undefined)[] => {
   const { of } = faultLabels(marks, xOf, 12);
   return marks.map((one) => of.get(one)?.text);
 };
 
-test("what has room on one line stands on one", () => {
+test("uses one row if all labels fit", () => {
   const marks = [mark("crash n1", 0, 1e6), mark("heal all", 5e6)];
   expect(faultLabels(marks, xOf, 12).rows).toBe(1);
   expect(wordsOf(marks)).toEqual(["crash n1", "heal all"]);
 });
 
-test("a standing partition keeps its name, whatever comes by hand right after it", () => {
+test("keeps the label of a long partition when faults are injected right after it", () => {
   const partition = mark("partition n1 n2 | n3 n4 n5", 1e6, 8e6);
   const others = [
     mark("crash n3", 1.1e6, 9e6, true),
@@ -37,7 +37,7 @@ test("a standing partition keeps its name, whatever comes by hand right after it
   expect(wordsOf([partition, ...others])[0]).toBe(partition.label);
 });
 
-test("five faults within a second have more names than one, and no two touch", () => {
+test("labels at least three of five faults within a second, without overlap", () => {
   const marks = [0, 1, 2, 3, 4].map((place) => mark(`crash n${place}`, 1e6 + place * 2e5, 4e6));
   const { of, rows } = faultLabels(marks, xOf, 12);
   expect(rows).toBe(2);
@@ -52,7 +52,7 @@ test("five faults within a second have more names than one, and no two touch", (
   }
 });
 
-test("a word at the end of the run stays on the page", () => {
+test("keeps a label at the end of the run within bounds", () => {
   const late = mark("partition n1 n2 | n3 n4 n5", 9.9e6, 10e6);
   const { x, text } = faultLabels([late], xOf, 12, 1_030).of.get(late)!;
   expect(x + text.length * 12 * 0.56).toBeLessThanOrEqual(1_030);

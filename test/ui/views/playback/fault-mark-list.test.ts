@@ -24,7 +24,7 @@ const fault = (atUs: number, text: string, entry?: number, disabled = false): Fa
   ...(entry === undefined ? {} : { entry, yaml: `{ ${text} }` }),
 });
 
-test("a fault that struck lasts as the run says, one ahead and a muted one are points", () => {
+test("shows an applied fault with its actual span, and future or disabled faults as points", () => {
   const plan = [
     fault(1_000, "crash leader", 0),
     fault(2_000, "pause n3", 1, true),
@@ -42,16 +42,16 @@ test("a fault that struck lasts as the run says, one ahead and a muted one are p
   expect(marks.map(({ isMuted }) => isMuted)).toEqual([false, true, false, false]);
 });
 
-test("an entry that strikes again and again can be taken hold of once, a nemesis' fault not at all", () => {
+test("makes only the first occurrence of a repeating fault editable, and no nemesis fault", () => {
   const plan = [fault(1_000, "crash n1", 0), fault(3_000, "crash n1", 0), fault(4_000, "crash n2")];
   expect(faultMarks(plan, [], 0).map(({ entry }) => entry)).toEqual([0, undefined, undefined]);
 });
 
-test("what the run knows and the plan does not is shown too", () => {
+test("shows faults that occurred but are not in the schedule", () => {
   expect(faultMarks([], spans, 6_000).map(({ text }) => text)).toEqual(["crash leader", "pause n2"]);
 });
 
-test("a load is a bar when it has an end, and a point when it stays", () => {
+test("shows a temporary load change as a bar and a permanent one as a point", () => {
   const load = { text: "load people to 100/s", kind: "load", nodes: [0] };
   const loads = [
     { ...load, id: 1, event: 1, startUs: 10, endUs: 30, endEvent: 3 },
@@ -64,7 +64,7 @@ test("a load is a bar when it has an end, and a point when it stays", () => {
   ]);
 });
 
-test("10,000 repetitions cover their whole span and do not hide a later entry", () => {
+test("thins 10,000 repetitions across their whole span without hiding a later entry", () => {
   const crashes = Array.from({ length: 10_000 }, (_, index) => fault(10e6 + index * 100_000, "crash s1", 0));
   const plan = [...crashes, fault(500e6, "crash s2", 1), fault(500e6, "pause s3")];
   const marks = thinMarks(faultMarks(plan, [], 0), 1040e6);
@@ -76,12 +76,12 @@ test("10,000 repetitions cover their whole span and do not hide a later entry", 
   expect(Math.max(...times.slice(1).map((us, index) => us - times[index]!))).toBeLessThan(1040e6 / 300);
 });
 
-test("bars that overlap stand in rows of their own", () => {
+test("stacks overlapping bars in separate rows", () => {
   const marks = faultMarks([], spans, 6_000);
   expect([...stackBars(marks).values()]).toEqual([0, 1]);
 });
 
-test("on the timeline a fault has fewer words, and an operation by hand is none", () => {
+test("shortens fault labels for the timeline and distinguishes injected operations from faults", () => {
   const labels = [
     "drop-message n1 to n2 sent at 2.097331s [AppendEntries]",
     "drop-message Vote n1 to n2 sent at 2s [no such message is in flight]",

@@ -17,7 +17,7 @@ function elections(times: readonly number[]): KeyEventIndex {
   return moments;
 }
 
-test("moments apart have a mark each, those side by side share one", () => {
+test("groups nearby key events into one mark", () => {
   const groups = groupKeyEvents(elections([100_000, 500_000, 504_000, 900_000]), "leader", 4, x);
   expect(groups.map(({ first, count }) => [first.timeUs, count])).toEqual([
     [100_000, 1],
@@ -26,7 +26,7 @@ test("moments apart have a mark each, those side by side share one", () => {
   ]);
 });
 
-test("a hundred thousand moments make no more marks than fit", () => {
+test("limits 100,000 key events to the number of marks that fit", () => {
   const many = elections(Array.from({ length: 100_000 }, (_, index) => index * 10));
   const groups = groupKeyEvents(many, "leader", 100_000, x);
   expect(groups.length).toBeLessThanOrEqual(1_000 / 9 + 1);

@@ -12,7 +12,7 @@ function pressed(isOnMark: boolean): {
   return { scrub, sought, jump };
 }
 
-test("a press beside the marks goes there at once, and takes the playhead along", () => {
+test("seeks immediately on a press outside the marks, and follows the drag", () => {
   const { scrub, sought, jump } = pressed(false);
   scrub.move(101);
   scrub.move(150);
@@ -21,7 +21,7 @@ test("a press beside the marks goes there at once, and takes the playhead along"
   expect(jump).not.toHaveBeenCalled();
 });
 
-test("a mark is gone to when it is let go where it was pressed", () => {
+test("jumps to a mark that is pressed and released in place", () => {
   const { scrub, sought, jump } = pressed(true);
   scrub.move(103);
   scrub.release();
@@ -29,7 +29,7 @@ test("a mark is gone to when it is let go where it was pressed", () => {
   expect(jump).toHaveBeenCalledTimes(1);
 });
 
-test("a press on a mark that is moved scrubs, and stays where it was let go", () => {
+test("scrubs instead of jumping if a press on a mark is dragged", () => {
   const { scrub, sought, jump } = pressed(true);
   scrub.move(103);
   scrub.move(140);

@@ -10,14 +10,14 @@ const info = loadInfo([
   { name: "people", kind: "clients", nodes: 2, calls: ["shop"] },
 ]);
 
-/** Every ten seconds a hundred answers for each client, and a hundred failures instead in two stretches. */
+/** Each client has 100 successes per 10 s sample, except in two periods in which it has 100 failures instead. */
 const ROWS = 500;
 const failed = (row: number): number =>
   100 * (Math.max(0, Math.min(row, 90) - 60) + Math.max(0, Math.min(row, 320) - 300));
 const valueOf = (_: number, name: string, row: number): number =>
   name === "failed" ? failed(row) : name === "ok" ? row * 100 - failed(row) : 0;
 
-test("alerts from samples that come in portions are those of the whole run, and stand in the story", () => {
+test("fires the same alerts from chunked samples as from the whole run, and lists them in the incident timeline", () => {
   const { timesUs, values } = samplesOf(info, ROWS, valueOf);
   const slow = timesUs.map((us) => us * 100);
   const data = new RunData(info);

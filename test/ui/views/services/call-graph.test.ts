@@ -3,7 +3,7 @@ import { abridgeGroups, callGraphOf } from "../../../../src/ui/views/services/da
 import { infoOf } from "../../run/data/infos.ts";
 import { loadInfo } from "./load-infos.ts";
 
-test("a system stands behind the longest way of calls to it", () => {
+test("puts a system in the layer of its longest call path", () => {
   const graph = callGraphOf(
     loadInfo([
       { name: "shop", kind: "service", nodes: 2, calls: ["store", "stock"] },
@@ -21,7 +21,7 @@ test("a system stands behind the longest way of calls to it", () => {
   expect(graph[0]!.nodes).toEqual([0, 1]);
 });
 
-test("services that call each other in a ring have places all the same", () => {
+test("assigns layers to services that call each other in a cycle", () => {
   const graph = callGraphOf(
     loadInfo([
       { name: "a", kind: "service", calls: ["b"] },
@@ -32,7 +32,7 @@ test("services that call each other in a ring have places all the same", () => {
   for (const { name, layer } of graph) expect(layer, name).toBeLessThan(graph.length);
 });
 
-test("a lone service without a group is called by its clients", () => {
+test("connects clients to a single ungrouped service", () => {
   const nodes = [
     { name: "n1", kind: "replica", program: "service" },
     { name: "c1", kind: "client", program: "client" },
@@ -44,7 +44,7 @@ test("a lone service without a group is called by its clients", () => {
   ]);
 });
 
-test("who calls a balancer calls the system behind it", () => {
+test("connects the callers of a load balancer to the system behind it", () => {
   const info = loadInfo([
     { name: "gate", kind: "load-balancer", calls: ["shop"] },
     { name: "shop", kind: "service" },
@@ -56,7 +56,7 @@ test("who calls a balancer calls the system behind it", () => {
   expect(shop!.layer).toBe(1);
 });
 
-test("abridges 5,000 pairs to 30 whole pairs that include the selected group", () => {
+test("truncates 5,000 pairs to 30 complete pairs that include the selected group", () => {
   const ids = Array.from({ length: 5_000 }, (_, id) => id);
   const graph = callGraphOf(
     loadInfo([

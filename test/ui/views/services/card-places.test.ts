@@ -14,7 +14,7 @@ const LABORATORY = { width: 825, height: 167, textSize: 12 };
 const PHONE = { width: 390, height: 180, textSize: 12 };
 const PROJECTOR = { width: 960, height: 300, textSize: 20 };
 
-/** Each service is called by clients, or by a service before it; the last may be a store. */
+/** Random call graphs in which clients or an earlier service call each service. Leaf services may call a store. */
 const graphs = fc
   .record({
     callers: fc.array(fc.nat(), { minLength: 1, maxLength: 8 }),
@@ -44,7 +44,7 @@ const meet = (a: Box, b: Box): boolean => a.x0 < b.x1 && b.x0 < a.x1 && a.y0 < b
 const isWithin = ({ box, bar, lines }: Card, { width, height }: GraphViewport): boolean =>
   box.x0 >= 0 && box.x1 <= width && box.y0 >= 0 && box.y1 <= height && bar.y1 - bar.y0 > 4 && lines >= 1;
 
-/** The parts of a line as thin boxes. */
+/** Returns the segments of a line as thin boxes. */
 const partsOf = ({ points }: CallLine): Box[] =>
   points.slice(1).map((to, index) => {
     const from = points[index]!;
@@ -56,7 +56,7 @@ const partsOf = ({ points }: CallLine): Box[] =>
     };
   });
 
-test("cards of up to eight services stand apart, and no line of a call passes over one", () => {
+test("lays out up to eight services without overlapping cards or lines that cross a card", () => {
   fc.assert(
     fc.property(graphs, fc.constantFrom(LESSON, LABORATORY, PHONE, PROJECTOR), (groups, room) => {
       const { cards, lines } = layoutCards(callGraphOf(loadInfo(groups)), room);
@@ -73,7 +73,7 @@ test("cards of up to eight services stand apart, and no line of a call passes ov
   );
 });
 
-test("a chain of six services has text of the usual size", () => {
+test("keeps the default text size for a chain of six services", () => {
   const chain = Array.from({ length: 6 }, (_, index): TestGroup => {
     return { name: `s${index}x`, kind: "service", calls: index < 5 ? [`s${index + 1}x`] : [] };
   });
@@ -81,7 +81,7 @@ test("a chain of six services has text of the usual size", () => {
   expect(layoutCards(callGraphOf(loadInfo(groups)), LESSON).textSize).toBe(LESSON.textSize);
 });
 
-test("lines to different systems do not run into each other unless their callers are the same", () => {
+test("merges lines to different systems only if they have the same callers", () => {
   const groups: TestGroup[] = [
     { name: "site", kind: "service", calls: ["cart", "search"] },
     { name: "cart", kind: "service", calls: ["prices", "stock"] },

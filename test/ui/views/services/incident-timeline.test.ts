@@ -9,7 +9,7 @@ const info = loadInfo([
   { name: "people", kind: "clients", calls: ["shop"] },
 ]);
 
-/** From 2 s on all slots are busy, with a blink at 1 s; from 3 s on half of the requests are repeated. */
+/** All slots are busy briefly at 1 s, and permanently from 2 s on. From 3 s on, half of the requests are retries. */
 function value(_: number, name: string, row: number): number {
   if (name === "active") return row === 9 || row >= 19 ? 4 : 1;
   if (name === "slots") return 4;
@@ -17,7 +17,7 @@ function value(_: number, name: string, row: number): number {
   return name === "offered retries" ? Math.max(0, row - 29) * 5 : 0;
 }
 
-test("a story tells what lasts after the last fault, in order of time", () => {
+test("lists the sustained symptoms after the last fault in time order", () => {
   const data = new RunData(info);
   data.samples!.append(samplesOf(info, 60, value));
   data.faults.spans = [
@@ -31,6 +31,6 @@ test("a story tells what lasts after the last fault, in order of time", () => {
     );
   expect(story(3)).toEqual([]);
   expect(story(59)).toEqual(["0.5 slow-link n1", "2 all 4 slots are busy", "3.1 callers retry"]);
-  // A fault without an effect has no story.
+  // A fault without an effect has no incident timeline.
   expect(incidentTimeline(load, data, "shop", load.timeAt(59), [0])).toEqual([]);
 });

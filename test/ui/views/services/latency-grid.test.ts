@@ -6,14 +6,14 @@ import {
   rowOf,
 } from "../../../../src/ui/views/services/charts/latency-grid.ts";
 
-test("a time belongs to the row that begins at or before it", () => {
+test("assigns a latency to the row whose range contains it", () => {
   for (const us of [1, 999, 1_000, 1_584, 1_585, 47_000, 1_000_000, 3_999_999]) {
     expect(rowLowerBoundUs(rowOf(us))).toBeLessThanOrEqual(us * (1 + 1e-9));
     expect(rowLowerBoundUs(rowOf(us) + 1)).toBeGreaterThan(us);
   }
 });
 
-test("a height in the drawing leads to its row, and at the top to those without an answer", () => {
+test("maps a height to its row, and the top to requests without a response", () => {
   const [low, high] = [20, 30];
   const all = heightInRows(low, high);
   expect(rowAt(0, low, high)).toBe(20);

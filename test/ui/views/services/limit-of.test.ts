@@ -11,12 +11,15 @@ const info = loadInfo([
   { name: "people", kind: "clients", calls: ["site"] },
 ]);
 
-/** Ten slots each; the site is asked 100 times a second, and asks reviews for every tenth request only. */
+/**
+ * Requests per second at each service, which has a concurrency of 10. The site calls `reviews` for only one request in
+ * ten.
+ */
 const ASKED = [100, 100, 10];
-/** Time in slots of a request, s. */
+/** The time for which a request holds a slot at each service, in seconds. */
 const WORK = [0.01, 0.08, 0.05];
 
-/** For two of the ten seconds the stock answers errors at once. */
+/** Returns the cumulative slot time in microseconds. `stock` fails requests immediately for 2 of the 10 seconds. */
 function timeInSlots(node: number, seconds: number): number {
   const working = node === 1 ? Math.min(seconds, 4) + Math.max(0, seconds - 6) : seconds;
   return working * ASKED[node]! * WORK[node]! * 1e6;
@@ -29,7 +32,7 @@ function value(node: number, name: string, row: number): number {
   return name === "offered" || name === "served" ? ASKED[node]! * seconds : 0;
 }
 
-test("the limit is that of the service on the way that is full first, whatever a fault made of it", () => {
+test("estimates the throughput limit from the bottleneck service, ignoring the effect of a fault", () => {
   const data = new RunData(info);
   data.samples!.append(samplesOf(info, 100, value));
   const load = new RunLoad(info, data);
@@ -37,11 +40,11 @@ test("the limit is that of the service on the way that is full first, whatever a
   const { service, perSecond } = estimateThroughputLimit(load, "site", 0)!;
   expect(service).toBe("stock");
   expect(perSecond).toBeCloseTo(125);
-  // 200 calls a second, each for ten requests to the site.
+  // The capacity of `reviews` is 200 calls per second, and each call corresponds to ten requests to the site.
   expect(estimateThroughputLimit(load, "reviews", 0)!.perSecond).toBeCloseTo(200);
   expect(load.service("stock", 60).capacity).toBeGreaterThan(300);
 });
 
-test("a run without samples has no limit yet", () => {
+test("has no estimate for a run without samples", () => {
   expect(estimateThroughputLimit(new RunLoad(info, new RunData(info)), "site", 0)).toBeUndefined();
 });

@@ -44,7 +44,7 @@ export interface TestGroup {
   readonly calls?: readonly string[];
 }
 
-/** What the engine would say of a run with these groups. */
+/** Returns the run info for the given groups. */
 export function loadInfo(groups: readonly TestGroup[], change: Partial<RunInfo> = {}): RunInfo {
   const nodes = groups.flatMap(({ name, kind, nodes: count = 1, calls = [] }) =>
     Array.from({ length: count }, (_, index): NodeInfo => {
@@ -70,14 +70,14 @@ function measuresOf(program: string): typeof MEASURES {
   return program === "service" ? MEASURES : program === "clients" ? CLIENT_MEASURES : [];
 }
 
-/** As the engine has them: a name that only the page knows shows nothing. */
+/** The engine's own measure definitions, so that a name that exists only in the UI has no data. */
 const OWN_MEASURES: Readonly<Record<string, object>> = {
   cache: cacheMeasures,
   queue: { ...queueMeasures, offered: { kind: "counter" }, queued: { kind: "gauge" } },
   stream: { ...streamMeasures, offered: { kind: "counter" }, queued: { kind: "gauge" } },
 };
 
-/** Samples ten times a second: `valueOf` tells a measure of a node at a row. */
+/** Returns ten samples per second. `valueOf` gives the value of a node's measure in a row. */
 export function samplesOf(
   { measures }: RunInfo,
   rows: number,

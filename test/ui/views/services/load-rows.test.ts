@@ -9,7 +9,7 @@ const info = loadInfo([
   { name: "people", kind: "clients", calls: ["shop"] },
 ]);
 
-/** 100 requests a second, each inside for 50 ms. */
+/** 100 requests per second, each with a latency of 50 ms. */
 function value(_: number, name: string, row: number): number {
   const seconds = (row + 1) / 10;
   if (name === "time of departed") return 5e6 * seconds;
@@ -31,7 +31,7 @@ function chartFrom(valueOf: typeof value, isCounted: boolean): ReturnType<typeof
   return chart;
 }
 
-test("without single answers the row of their times is the mean, and says so", () => {
+test("shows and labels the mean latency if individual responses are not recorded", () => {
   const timesOf = (isCounted: boolean) =>
     chartFrom(value, isCounted)
       .rows()
@@ -41,7 +41,7 @@ test("without single answers the row of their times is the mean, and says so", (
   expect(timesOf(false).detail).toBe("p50, p99");
 });
 
-test("the values at the playhead are means over 3 s, and attempts are those of completed requests", () => {
+test("shows 3 s means at the playhead and counts the attempts of completed requests", () => {
   // 100 requests per second, each completing after 3 attempts, and a burst of 60 arrivals in the last sample.
   const perSample: Record<string, number> = { offered: 30, begun: 10, unknown: 10, "completed attempts": 30 };
   const chart = chartFrom(

@@ -76,26 +76,26 @@ function limitAt(load: RunLoad, timeUs: number): ThroughputLimit | undefined {
 const PAUSE = "{ at: 4s, pause: s1, for: 4s }";
 
 test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1], [p1]], for: 4s }"])(
-  "counts the offered load and dates the first retry during %s",
+  "measures the offered load and the time of the first retry during %s",
   async (fault) => {
     const outage = await run(fault);
     const { load, data } = outage;
-    // From 4 s to 7 s: 300 first attempts, 200 second ones and 100 third ones.
+    // From 4 s to 7 s, there are 300 first attempts, 200 second attempts and 100 third attempts.
     const values = valuesAt(outage, 7e6);
     expect(values.get("asked")).toEqual(["200", "100 of them new"]);
     expect(values.get("attempts")![1]).toBe("2.0 sent per new");
     const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "callers retry");
-    // The first retry follows the fault by one timeout, and is in the next sample.
+    // The first retry follows the fault by one timeout, and appears in the next sample.
     expect([5e6, 5.1e6]).toContain(retry?.timeUs);
   },
 );
 
-test("shows no spike when a node resumes, and the requests that wait for it", async () => {
+test("shows the requests that wait for a paused node, and no spike when it resumes", async () => {
   const { load, data, session } = await run(PAUSE);
   expect(load.service("s", load.rowAt(8.1e6), 100_000).offered).toBeLessThanOrEqual(300);
   const { nodes } = await session.frame({ event: data.columns.lastAt(7.002e6) });
   const waiting = nodes[0]!.rows.find(([label]) => label === "waiting")![1];
-  // Each of the three streams of attempts may have one more at the edge.
+  // Each of the three streams of attempts may have one extra request at the boundary.
   expect(Math.abs(Number.parseInt(waiting) - 600)).toBeLessThanOrEqual(3);
 });
 
@@ -124,14 +124,14 @@ test("shows the configured load before the first sample", async () => {
 
 const CONSTANT_WORK = "s: { concurrency: 4, serviceTime: 25ms }";
 
-test.each(["pause", "crash"])("estimates capacity from running time only after a %s", async (fault) => {
+test.each(["pause", "crash"])("excludes downtime from the capacity estimate after a %s", async (fault) => {
   const { load } = await run(`{ at: 4050ms, ${fault}: s1, for: 2s }`, CONSTANT_WORK);
   // 4 slots / 25 ms = 160 per second. Requests in progress at the edges of the window shift the estimate by up to a tenth.
   for (let timeUs = 6.2e6; timeUs < 10e6; timeUs += 100_000)
     expect(Math.abs(load.service("s", load.rowAt(timeUs)).capacity! / 160 - 1)).toBeLessThan(0.1);
 });
 
-test("counts held requests as inside, and their wait as time inside", async () => {
+test("counts requests waiting at a paused node as in flight, and their wait as time in system", async () => {
   const { data, session } = await run(PAUSE, "s: { concurrency: 4, serviceTime: 1ms }");
   const valueAt = async (timeUs: number, name: string): Promise<number> => {
     const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
@@ -162,7 +162,7 @@ test("does not apply Little's law while requests pile up at a paused node", asyn
     expect(JSON.stringify(groupFacts(load, load.groups[0]!, timeUs))).not.toContain("×");
 });
 
-test("draws the time inside of the requests that leave while a backlog drains", async () => {
+test("charts the time in system of the requests that complete while a backlog drains", async () => {
   const { load } = await run(
     "{ at: 1s, pause: s1, for: 4s }",
     "s: { concurrency: 1, serviceTime: constant(9ms) }",
@@ -175,9 +175,9 @@ test("draws the time inside of the requests that leave while a backlog drains", 
   const { values } = shapes.find(({ look }) => look === "unheard")!;
   const { widthUs } = chart.bins;
   for (let bin = Math.ceil(5e6 / widthUs); bin < chart.length; bin++) {
-    // The nth held request arrives at 1 s + n × 10 ms and leaves at 5 s + n × 9 ms.
+    // The nth queued request arrives at 1 s + n × 10 ms and completes at 5 s + n × 9 ms.
     const n = ((bin + 0.5) * widthUs - 5e6) / 9_000;
-    // The phase of the arrivals shifts the result by up to one interval between them.
+    // The phase of the arrivals shifts the result by up to one interarrival time.
     expect(Math.abs(values[bin]! - (4e6 - n * 1_000))).toBeLessThan(10_000);
   }
 });
@@ -194,7 +194,7 @@ test("shows a mean occupancy below one request", async () => {
 
 test("counts the retries of clients without a policy", async () => {
   const { load } = await run(PAUSE, undefined, steady("p", "rate: 100/s, timeout: 1s, deadline: 10s"));
-  // From 4 s to 7 s: 300 first attempts, 200 second ones and 100 third ones.
+  // From 4 s to 7 s, there are 300 first attempts, 200 second attempts and 100 third attempts.
   const { repeated, sent } = load.clients("p", load.rowAt(7e6));
   expect(repeated).toBeCloseTo(100, -1);
   expect(sent - repeated).toBeCloseTo(100);
@@ -233,7 +233,7 @@ test("computes percentiles over the requests of all client groups", async () => 
 
 test("keeps released requests in the queue at the event that ends a pause", async () => {
   const { data, session } = await run(PAUSE);
-  // From 4 s to 8 s: 400 first attempts, 300 second ones and 200 third ones.
+  // From 4 s to 8 s, there are 400 first attempts, 300 second attempts and 200 third attempts.
   const first = data.columns.lastAt(8e6 - 1) + 1;
   for (const event of [first, first + 5, first + 400]) {
     const { nodes } = await session.frame({ event });
@@ -253,7 +253,7 @@ test.each([
   expect(formatSent(exchangeAt(outage, 7e6), true)).toBe(expected);
 });
 
-test("shows the requests that the trace has in each window, whatever backoffs cross its edges", async () => {
+test("matches the trace's request count in each window, even if backoffs cross its edges", async () => {
   const policy = "policy: { timeout: 1s, retry: { maxAttempts: 3 } }";
   const storm = await run(
     "{ at: 1s, pause: s1, for: 4s }",
@@ -274,7 +274,7 @@ test("shows the requests that the trace has in each window, whatever backoffs cr
   }
 });
 
-test("shows what an open circuit breaker holds back", async () => {
+test("shows the requests that an open circuit breaker rejects", async () => {
   const policy =
     "policy: { timeout: 100ms, circuitBreaker: { failureRateThreshold: 50%, window: 1s, openDuration: 1min } }";
   const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
@@ -511,7 +511,7 @@ test("does not attribute another service's calls to the clients", async () => {
   expect(limitAt(shared.load, 9e6)).toBeUndefined();
 });
 
-test("does not call responses late that are still in the network", async () => {
+test("does not count responses that are still in the network as late", async () => {
   const slow = await run(
     "{ at: 0s, slow-link: [p1, s1], add: 200ms, for: 10s }",
     undefined,
@@ -559,7 +559,7 @@ test.each([
   ["policy: { timeout: 1s }", "100 succeeded in time", "100 in time"],
   ["policy: { deadline: 1s }", "100 succeeded in time", "100 in time"],
   ["", "100 succeeded in time", "100 in time"],
-])("calls responses timely only if the clients have a timeout (%s)", async (policy, stage, chart) => {
+])("labels responses as in time only if the clients have a timeout (%s)", async (policy, stage, chart) => {
   const healthy = await run("", undefined, `p: { calls: s, rate: 100/s, arrivals: constant, ${policy} }`);
   const { load } = healthy;
   expect(formatGoodput(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)))).toBe(stage);
@@ -596,7 +596,7 @@ test("takes the baseline latency from after a warm-up of the load, as the verdic
   expect(times?.before).toContain("from 8.0 s to 11.0 s");
 });
 
-test("does not count a surge as traffic before the run", async () => {
+test("does not use a surge to estimate the traffic before the run", async () => {
   const clients = "p: { calls: s, rate: 10/s, arrivals: constant, policy: { timeout: 50ms } }";
   const { load } = await run("{ at: 2s, pause: s1 }, { at: 2s, load: p, to: 100/s }", undefined, clients);
   // 1.44% of an hour at 10/s, plus the surge itself, is 525 requests, which fail within 5.3 s.
@@ -626,7 +626,7 @@ test.each(["concurrency: 4, serviceTime: 1ms", "program: single-node, nodes: 1"]
   },
 );
 
-test("draws no time inside while a service completes nothing", async () => {
+test("draws no time in system while a service completes no requests", async () => {
   const { load } = await run("{ at: 5s, crash: s, for: 5s }");
   const chart = createLoadChart(load, load.groups[0]!, 10e6, false);
   chart.extend(10e6);
@@ -647,7 +647,7 @@ test.each([
     "calls: db, policy: { timeout: 50ms, circuitBreaker: { failureRateThreshold: 50%, window: 1s, openDuration: 1min } }",
     "{ at: 2s, pause: db, for: 8s }",
   ],
-])("draws the calls that the trace has on the edge to a store with %s %s", async (calls, fault) => {
+])("matches the trace's call rate on the edge to a store with %s %s", async (calls, fault) => {
   const { load, data } = await run(
     fault,
     `s: { concurrency: 500, serviceTime: 1ms, ${calls} }, db: { program: single-node, nodes: 1 }`,
@@ -668,7 +668,7 @@ test.each([
   expect(width).toBeLessThanOrEqual(places.band);
 });
 
-/** Returns the values that a row of the chart of `s` draws. */
+/** Returns the values that are drawn in a row of the chart of `s`. */
 function drawn({ load }: Run, id: string): readonly (number | undefined)[] {
   const chart = createLoadChart(
     load,
@@ -701,7 +701,7 @@ test.each([
 test("charts the peak age of a message that is acknowledged between two samples", async () => {
   const clients = BURST.replace("maxOperations: 10", "maxOperations: 1");
   const burst = await run("", "s: { program: queue, consumer: w }, w: { serviceTime: 30ms }", clients);
-  // The service time, and 1 ms on the network in each direction.
+  // The service time, plus 1 ms of network latency in each direction.
   expect(drawn(burst, "age")[10]).toBe(32_000);
 });
 
@@ -713,7 +713,7 @@ test("labels the peak of a replicated service as that of one replica", async () 
   expect(valuesAt(burst, 2e6).get("waiting")).toEqual(["0 waiting", "replica peak 5"]);
 });
 
-test("an alert late in a run fires between two samples, at the time that the metric gives", async () => {
+test("fires an alert late in a run between two samples, at the same time as the metric", async () => {
   const { load } = await run(
     "{ at: 6060s, crash: s1, for: 120s }",
     undefined,

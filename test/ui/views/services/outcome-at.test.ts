@@ -43,7 +43,7 @@ test("does not show a run without an effective fault as a recovery", () => {
   expect(at(recovery, 40e6)).toEqual(["unknown", "unknown", "unknown"]);
 });
 
-test("shows a missing recovery five seconds after the fault", () => {
+test("shows a failure to recover five seconds after the fault", () => {
   const recovery: Recovery = {
     kind: "not-recovered",
     faultEndUs: 20e6,

@@ -10,7 +10,7 @@ const info = loadInfo([
   { name: "people", kind: "clients", calls: ["shop"] },
 ]);
 
-/** Each node is asked 100 times a second, 20 of them again, serves 50 with 5 of its 10 slots. */
+/** Each node receives 100 requests per second, including 20 retries, and serves 50 using 5 of its 10 slots. */
 function value(_node: number, name: string, row: number): number {
   const seconds = (row + 1) / 10;
   const values: Readonly<Record<string, number>> = {
@@ -42,19 +42,19 @@ function loadWith(rows: number): { readonly load: RunLoad; readonly data: RunDat
   return { load, data };
 }
 
-test("rates are the growth of all nodes", () => {
+test("sums rates over all nodes", () => {
   const { load } = loadWith(80);
   for (const row of [40, 60, 79]) {
     const { offered, repeated, served, capacity } = load.service("shop", row);
     expect(offered).toBeCloseTo(200);
     expect(repeated).toBeCloseTo(40);
     expect(served).toBeCloseTo(100);
-    // 20 slots, each busy for a tenth of a second with a request.
+    // There are 20 slots, and each request holds one for 100 ms.
     expect(capacity).toBeCloseTo(200);
   }
 });
 
-test("a moment has the last sample before it, and samples that come later are taken in", () => {
+test("maps a time to the preceding sample and incorporates later samples", () => {
   const { load, data } = loadWith(10);
   expect([0, 99_999, 100_000, 5e6].map((us) => load.rowAt(us))).toEqual([-1, -1, 0, 9]);
   const all = samplesOf(info, 20, value);
@@ -69,7 +69,7 @@ test("a moment has the last sample before it, and samples that come later are ta
   expect(load.peak).toBeCloseTo(200);
 });
 
-test("late responses are those that the clients count", () => {
+test("takes the count of late responses from the clients", () => {
   const { load } = loadWith(40);
   const { first, again, late, inTime, errors } = exchangeOf(load, load.groups[1]!, 39);
   expect(first).toBeCloseTo(160);
@@ -79,7 +79,7 @@ test("late responses are those that the clients count", () => {
   expect(late).toBeCloseTo(55);
 });
 
-test("times to an answer are those of the answers that arrive in a span", () => {
+test("computes latencies from the responses that arrive within a span", () => {
   const { load, data } = loadWith(40);
   const entries = Array.from({ length: 40 }, (_, index) => {
     const entry = { process: index, node: 2, f: "read", value: null, event: index };
@@ -115,23 +115,24 @@ function capacities(completedPerSlot: (seconds: number) => number): (number | un
   return Array.from({ length: 1_200 }, (_, row) => load.service("workers", row).capacity);
 }
 
-test.each([0.7, 2.012, 5])("capacity is slots / service time for requests of %d s", (serviceSeconds) => {
+test.each([0.7, 2.012, 5])("estimates capacity as concurrency / service time for requests of %d s", (serviceSeconds) => {
   const found = capacities((seconds) => seconds / serviceSeconds);
   expect(found.slice(600)).not.toContain(undefined);
   for (const capacity of found.filter((one) => one !== undefined))
     expect(Math.abs((capacity * serviceSeconds) / 4 - 1)).toBeLessThanOrEqual(0.1);
 });
 
-test("capacity from before a slowdown is not shown after it", () => {
+test("does not show the capacity from before a slowdown after it", () => {
   const found = capacities((seconds) => (seconds < 60 ? seconds * 10 : 600 + (seconds - 60) / 2));
   expect(found[590]).toBeCloseTo(40);
   expect(found[660]).toBeUndefined();
   expect(found[1_199]).toBeCloseTo(2);
 });
 
-test("paused replicas have no capacity", () => {
+test("excludes paused replicas from the capacity", () => {
   const data = new RunData(info);
-  // The first replica is paused at 4 s and the second at 6 s. Their slots stay busy, but they get and complete nothing.
+  // The first replica is paused at 4 s and the second at 6 s. Their slots stay busy, but they receive and complete no
+  // requests.
   const lastRows = [39, 59];
   data.samples!.append(
     samplesOf(info, 80, (node, name, row) =>

@@ -14,7 +14,7 @@ test.each([
   [664, 218],
   [664, 137],
   [960, 230],
-])("on %i × %i px a store stands right of who calls it, with room for its words", (width, height) => {
+])("puts a store to the right of its caller, with space for its labels, at %i × %i px", (width, height) => {
   const { loop, systems, listed } = placed([orders, store, people], width, height)!;
   const [service, ring] = [systems.get("orders")!, systems.get("store")!];
   expect(loop.box.x1 - loop.box.x0).toBeGreaterThan(200);
@@ -25,19 +25,19 @@ test.each([
   expect(listed).toBeUndefined();
 });
 
-test("a phone has a line of words for the store", () => {
+test("shows the store as a line of text on a phone", () => {
   const { systems, listed } = placed([orders, store, people], 390, 200)!;
   expect(Array.from(systems.keys())).toEqual(["orders"]);
   expect(listed?.name).toBe("store");
 });
 
-test("a cache or a queue on the way has no place in a loop", () => {
+test("does not use the loop layout if there is a cache on the call path", () => {
   const cache: TestGroup = { name: "cache", kind: "cache", calls: ["store"] };
   expect(placed([{ ...orders, calls: ["cache"] }, cache, store, people], 960, 230)).toBeUndefined();
   expect(placed([cache, store, { ...people, calls: ["cache"] }], 960, 230)).toBeUndefined();
 });
 
-test("a second service, or a second group of clients, has no place in a loop", () => {
+test("does not use the loop layout with a second service or client group", () => {
   const stock: TestGroup = { name: "stock", kind: "service" };
   expect(placed([{ ...orders, calls: ["stock"] }, stock, people], 960, 230)).toBeUndefined();
   expect(placed([orders, store, people, { ...people, name: "partners" }], 960, 230)).toBeUndefined();

@@ -10,7 +10,9 @@ import { loadInfo, samplesOf } from "./load-infos.ts";
 
 const ROWS = 100;
 
-/** A run of one system, whose totals grow by `rates` a second and whose levels stay. */
+/**
+ * Returns the load of a run with one system whose counters grow by `rates` per second and whose gauges are constant.
+ */
 function loadWith(
   kind: "cache" | "queue" | "stream",
   rates: Readonly<Record<string, number>>,
@@ -32,14 +34,14 @@ function loadWith(
 const wordsOf = (load: RunLoad): string =>
   formatForScreenReader(formatSystemLabels(load, load.groups[0]!, ROWS - 1)!);
 
-test("a cache tells the share of reads from memory, stale ones included", () => {
+test("shows a cache's hit ratio, including stale hits", () => {
   const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, room: 10 });
   expect(wordsOf(load)).toBe("90% hit ratio, 10 misses/s, 10 stale");
   const [ratio] = createLoadChart(load, load.groups[0]!, 10_000_000, false).rows();
   expect(ratio!.says(0)[0]).toBe("–");
 });
 
-test("only all of them are 100%, and only none of them 0%", () => {
+test("shows 100% and 0% only for exact values", () => {
   expect([1, 0.999, 0.5, 0.001, 0, undefined].map(formatWholePercent)).toEqual([
     "100%",
     "> 99%",
@@ -50,18 +52,18 @@ test("only all of them are 100%, and only none of them 0%", () => {
   ]);
 });
 
-test("a queue tells who waits, for how long, and what was given up", () => {
+test("shows a queue's length, oldest message age and dead letters", () => {
   const levels = { "queue-length": 12, queued: 12, out: 3, age: 2_500_000, "dead-letters": 1, room: 50 };
   const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
   expect(wordsOf(load)).toBe("12 queued, oldest: 2.5 s, 3 with consumers, 1 dead letter, 4 redelivered");
   const now = queueLoad(load, load.groups[0]!, ROWS - 1);
   expect(queueFullScale(now, 12)).toEqual({ full: 50, isBound: true });
-  // A room for a million tells nothing of twelve.
+  // A maximum length of one million is not a useful scale for twelve messages.
   expect(queueFullScale({ ...now, room: 1_000_000 }, 12)).toEqual({ full: 15, isBound: false });
   expect(queueFullScale({ ...now, room: 0 }, 12)).toEqual({ full: 15, isBound: false });
 });
 
-test("a stream tells how far its slowest group is behind, and its chart counts each bin once", () => {
+test("shows the lag of a stream's slowest consumer group and charts each bin once", () => {
   const load = loadWith("stream", { offered: 100, rebalances: 1 }, { "consumer-lag": 700, age: 7_000_000 });
   expect(wordsOf(load)).toBe("700 behind, oldest: 7 s");
   const chart = createLoadChart(load, load.groups[0]!, 10_000_000, false);

@@ -14,7 +14,7 @@ const info = loadInfo([
   { name: "people", kind: "clients", calls: ["shop"] },
 ]);
 
-test("the time inside a service has parts that add up: 100 leave a second, 30 wait, 5 are worked on", () => {
+test("splits a service's time in system into queue time and service time", () => {
   const data = new RunData(info);
   const totals: Readonly<Record<string, number>> = {
     arrived: 100,
@@ -70,7 +70,7 @@ test.each([
   },
 );
 
-test("the time to an answer has the parts that clients measure, for them and for the service that they call", () => {
+test("shows the clients' latency breakdown for both the clients and the service that they call", () => {
   const data = new RunData(info);
   const totals: Readonly<Record<string, number>> = { ok: 10, "queue-time": 2e6, "network-time": 1e5 };
   data.samples!.append(samplesOf(info, 50, (_, name, row) => ((totals[name] ?? 0) * (row + 1)) / 10));
@@ -85,6 +85,6 @@ test("the time to an answer has the parts that clients measure, for them and for
   }
 });
 
-test("the page knows every part that the engine measures", () => {
+test("lists the same latency components in the UI as the engine measures", () => {
   expect(LATENCY_COMPONENTS.toSorted()).toEqual(Object.keys(LATENCY_COMPONENT).toSorted());
 });

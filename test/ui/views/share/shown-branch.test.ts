@@ -16,7 +16,7 @@ const pause: Change = { do: "inject", atUs: 500_000, yaml: "{ pause: n2, for: 10
 test.each([
   ["a pasted scenario", OTHER, 2],
   ["an edited lesson", smallText, 3],
-])("shares only the shown run of %s and the run of its question", async (_, text, branches) => {
+])("shares only the selected run of %s and the run that its question was written for", async (_, text, branches) => {
   const { session } = await openSmall();
   await edited(session, { do: "seed", seed: "3" });
   await edited(session, typed(text + QUESTION));
@@ -58,7 +58,7 @@ describe.each([
     ["a new title", [set("title", "New")], true],
     ["changes and then a new answer", [seed, load, answer], true],
     ["a pasted scenario", [load, pasted], true],
-  ])("is graded as the teacher's is after %s", async (_what, changes, isGraded) => {
+  ])("is graded the same way as the teacher's run after %s", async (_what, changes, isGraded) => {
     const session = createSession(() => performance.now());
     await session.open({ file: "backlog.yaml", text: OWN });
     for (const change of changes.slice(0, -1)) await edited(session, change);

@@ -30,7 +30,7 @@ const found = (search: string): number[] => {
   return [0, 1, 2, 3].filter((record) => filter?.(columns, record) ?? true);
 };
 
-test("every word must be found: node, sender, message, timer or kind", () => {
+test("requires every word to match a node, sender, message, timer or kind", () => {
   expect(found("")).toEqual([0, 1, 2, 3]);
   expect(found("n1")).toEqual([0, 1, 2]);
   expect(found("append")).toEqual([1, 2]);
@@ -39,7 +39,7 @@ test("every word must be found: node, sender, message, timer or kind", () => {
   expect(found("start append")).toEqual([]);
 });
 
-test("faults are found by their own words, and by those with the kind", () => {
+test("matches faults by their text, alone or combined with the kind", () => {
   const texts = new Map([
     [1, "disk-stall n2 for 2s"],
     [2, "partition leader | the-rest [n1 | n2 n3]"],
@@ -56,7 +56,7 @@ test("faults are found by their own words, and by those with the kind", () => {
   expect(among("n20")).toEqual([]);
 });
 
-test("an operation from the fault plan is no fault, in word and filter", () => {
+test("does not label or match a scheduled operation as a fault", () => {
   const fault = columnsOf([{ timeUs: 0, node: 0, kind: EventKind.fault }]);
   const texts = new Map([[0, "operation c1 write x 7"]]);
   const isFound = (search: string): boolean => eventFilter(info, search, texts)!(fault, 0);
@@ -65,7 +65,7 @@ test("an operation from the fault plan is no fault, in word and filter", () => {
   expect(eventKindLabel(EventKind.fault, texts.get(0))).toBe("operation");
 });
 
-test("only rows in sight are drawn, and the heights add up", () => {
+test("renders only visible rows and preserves the total height", () => {
   const { first, last, above, below } = visibleRowRange(2_800, 280, 1_000, 28);
   expect(first).toBeLessThanOrEqual(100);
   expect(last).toBeGreaterThanOrEqual(110);
@@ -74,7 +74,7 @@ test("only rows in sight are drawn, and the heights add up", () => {
 });
 
 test.for([1_000, 1_000_000, 5_000_000])(
-  "any of %i rows can be scrolled to, whatever their height together",
+  "scrolls to any of %i rows, even beyond the maximum scroll height",
   (count) => {
     const clientHeight = 280;
     const total = Math.min(MAX_SCROLL_HEIGHT, count * 28);
@@ -86,7 +86,7 @@ test.for([1_000, 1_000_000, 5_000_000])(
         expect(row).toBeGreaterThanOrEqual(first);
         expect(row).toBeLessThan(last);
         expect(above + (last - first) * 28 + below).toBeCloseTo(total, 3);
-        // Below the head and above the lower edge.
+        // The row is below the header and above the bottom edge.
         const y = above + (row - first) * 28 - scrollTop;
         expect(y).toBeGreaterThan(-28);
         expect(y).toBeLessThanOrEqual(clientHeight - 28 + 1e-6);
@@ -95,7 +95,7 @@ test.for([1_000, 1_000_000, 5_000_000])(
   },
 );
 
-test("matches are found in portions, and on where the list has grown", () => {
+test("finds matches in batches and continues when the list grows", () => {
   const matches = new Matches();
   const isEven = (index: number): boolean => index % 2 === 0;
   expect(matches.extend(20_000, isEven, () => true)).toBe(false);
@@ -109,7 +109,7 @@ test("matches are found in portions, and on where the list has grown", () => {
   expect([0, 9_999, 10_005, 10_006].map((row) => matches.at(row))).toEqual([0, 19_998, 20_010, -1]);
 });
 
-test("operations are found by client and by what they ask; outcomes are told apart", () => {
+test("filters operations by client, content and outcome", () => {
   const operation = { node: 0, f: "write", key: "x", input: 7, outcome: "ok" } as unknown as Operation;
   const filter = operationFilter(info, "n1 write fail");
   expect(filter?.outcomes).toEqual(["fail"]);

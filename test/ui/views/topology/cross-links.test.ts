@@ -12,14 +12,14 @@ const groups = groupsOf(
 );
 const cut = (from: number, to: number): LinkFrame => ({ from, to, kind: "cut" });
 
-test("a fault on all links from one system to another is one line, otherwise each link has its own", () => {
+test("draws one line for a fault on all links between two systems, and one per link otherwise", () => {
   const all = [cut(0, 2), cut(0, 3), cut(1, 2), cut(1, 3)];
   expect(crossings(groups, all)).toEqual([{ from: [0, 1], to: [2, 3], kind: "cut" }]);
   expect(crossings(groups, all.slice(1))).toHaveLength(3);
   expect(crossings(groups, [cut(0, 1)])).toEqual([]);
 });
 
-test("the word of a fault stands over no client between the two systems", () => {
+test("keeps a fault's label clear of clients between the two systems", () => {
   const [from, to] = [
     { x: 0, y: 100 },
     { x: 600, y: 100 },

@@ -19,7 +19,7 @@ claims:
   - { description: Two, expect: "check(linearizable) == valid" }
 `;
 
-test("what names a node is said in words, each once", () => {
+test("lists each reference to a node once", () => {
   const edited = removeNode(text, "f.yaml", "n1");
   if (!edited.ok) throw new Error("it can be taken out");
   const parsed = parseScenario(edited.value, "f.yaml");
@@ -29,7 +29,7 @@ test("what names a node is said in words, each once", () => {
   );
 });
 
-test("entries of lists are counted", () => {
+test("counts references in list entries", () => {
   const places = [14, 15].map((line) => ({ line, column: 27 }));
   expect(describeReferences(text, places)).toBe("two claims");
   expect(describeReferences(text, [...places.slice(0, 1), { line: 11, column: 22 }])).toBe(

@@ -22,7 +22,7 @@ const input = (sides: number[][] = [[0, 1, 2]]): TopologyInput => ({
   nameLetters: 2,
 });
 
-test("nodes and clients stand where the document wants them, the others where they stood", () => {
+test("moves nodes and clients to their configured positions and leaves the others in place", () => {
   const usual = layoutTopology(input());
   const placed = withPositions(usual, input(), names, { n2: [0, 1], c1: [0.5, 0.5] });
   expect(placed.points[1]).toEqual({ x: usual.radius + 10, y: 300 - usual.radius - 10 });
@@ -30,7 +30,7 @@ test("nodes and clients stand where the document wants them, the others where th
   expect([placed.points[0], placed.points[2]]).toEqual([usual.points[0], usual.points[2]]);
 });
 
-test("a point's share puts the node at that point again, and never beyond the stage", () => {
+test("round-trips a point through its relative position, clamped to the view", () => {
   const usual = layoutTopology(input());
   const share = toRelativePosition({ x: 333, y: 120 }, 0, usual, input());
   const [point] = withPositions(usual, input(), names, { n1: share }).points;
@@ -38,7 +38,7 @@ test("a point's share puts the node at that point again, and never beyond the st
   expect(toRelativePosition({ x: -50, y: 900 }, 0, usual, input())).toEqual([0, 1]);
 });
 
-test("labels stand away from the other nodes, and never on one", () => {
+test("puts labels on the side away from other nodes", () => {
   const sides = (positions: Readonly<Record<string, readonly [number, number]>>): string =>
     withPositions(layoutTopology(input()), input(), names, positions).labelSides.slice(0, 3).join(" ");
   expect(sides({ n1: [0.8, 0.5], n2: [0.5, 0.5], n3: [0.2, 0.5] })).toBe("right left left");
@@ -46,7 +46,7 @@ test("labels stand away from the other nodes, and never on one", () => {
   expect(sides({ n1: [0, 0.5], n2: [1, 0.4], n3: [0.5, 1] })).toBe("right left left");
 });
 
-test("while a partition parts the cluster the places wait", () => {
+test("ignores configured positions during a partition", () => {
   const partitioned = input([[0], [1, 2]]);
   expect(withPositions(layoutTopology(partitioned), partitioned, names, { n1: [1, 1] })).toEqual(
     layoutTopology(partitioned),

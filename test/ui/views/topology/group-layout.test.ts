@@ -24,7 +24,7 @@ function layoutOf(systems: Systems, size: typeof DESKTOP, partition?: number[][]
   return { ...input, ...layoutGroups(input) };
 }
 
-/** All marks are on the stage, and none touches another. */
+/** Asserts that all marks are within the view and that none overlap. */
 function expectApart({ points, groups, radius, clientSide, width, height }: GroupLayout & GroupInput): void {
   const halfOf = groups.flatMap((group) =>
     group.nodes.map(() => (isSystem(group) ? radius : clientSide / 2)),
@@ -40,7 +40,7 @@ function expectApart({ points, groups, radius, clientSide, width, height }: Grou
   });
 }
 
-test("marks of up to six systems of nine nodes stand apart, on a projector and on a phone, whole and partitioned", () => {
+test("lays out up to six systems of nine nodes without overlap, at any size and under any partition", () => {
   const system = fc.tuple(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 0, max: 4 }));
   fc.assert(
     fc.property(
@@ -59,7 +59,7 @@ test("marks of up to six systems of nine nodes stand apart, on a projector and o
   );
 });
 
-test("a mark is no wider than its own part of a system that a partition divides", () => {
+test("keeps each mark within its own part of a partitioned system", () => {
   const systems: Systems = [
     ["a", 1, "p", 1],
     ["b", 3, "q", 1],
@@ -80,7 +80,7 @@ const PAIR: Systems = [
   ["backup", 2, "robots", 2],
 ];
 
-test("a few nodes have their labels, and clients stand beside the system that they call", () => {
+test("labels the nodes of small systems and puts clients next to the system that they call", () => {
   const { points, hasLabels, radius } = layoutOf(PAIR, WIDE);
   expect(hasLabels).toBe(true);
   expect(radius).toBeGreaterThan(20);
@@ -90,7 +90,7 @@ test("a few nodes have their labels, and clients stand beside the system that th
   expect(Math.max(...xsOf(3, 4))).toBeLessThan(Math.min(...xsOf(7, 8)));
 });
 
-test("a wall stands between the sides of a partition, and a system that it does not divide under it", () => {
+test("draws a divider between the sides of a partition, with unaffected systems below it", () => {
   const { points, walls, parts } = layoutOf(PAIR, WIDE, [[0], [1, 2]]);
   expect(walls).toHaveLength(1);
   const [wall] = walls;
@@ -103,7 +103,7 @@ test("a wall stands between the sides of a partition, and a system that it does 
   ]);
 });
 
-test("clients whom a partition cuts off from their system stand on their own side", () => {
+test("puts clients that are partitioned from their system on their own side", () => {
   const { points, walls } = layoutOf(PAIR, WIDE, [
     [5, 6],
     [0, 1, 2, 3, 4, 7, 8],

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { busyPairs } from "../../../../src/ui/views/topology/links.tsx";
 
-test("a link in use is drawn once, whichever way it is used; a client's is not among replicas", () => {
+test("draws each active link between replicas once, regardless of direction", () => {
   const used = [
     { from: 2, to: 1 },
     { from: 1, to: 2 },

@@ -10,13 +10,13 @@ const systems = groupsOf(
   ]),
 ).filter(isSystem);
 
-/** Roles by node: `!` after one that is paused. */
+/** Parses a space-separated list of roles by node. A trailing `!` marks a paused node. */
 const phasesOf = (roles: string) => (node: number) => {
   const role = roles.split(" ")[node] ?? "";
   return { role: role.replace("!", ""), status: role.endsWith("!") ? "paused" : "up" } as const;
 };
 
-test("two that lead are rivals in one system only, and while both run", () => {
+test("treats two leaders as rivals only if they are in the same system and both are running", () => {
   expect(systems.map(({ nodes }) => nodes)).toEqual([
     [0, 1, 2],
     [3, 4],

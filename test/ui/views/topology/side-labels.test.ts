@@ -13,14 +13,14 @@ const side = (own: number, bridges: string[], total: number, needsMajority = tru
   needsMajority,
 });
 
-test("a side counts with the bridges that it reaches", () => {
+test("includes the reachable bridges in a side's count", () => {
   expect(formatSideCaption(side(2, [], 5))).toEqual({ count: "2 of 5", verdict: "no majority" });
   expect(formatSideCaption(side(2, ["n6"], 6))).toEqual({ count: "3 of 6 with n6", verdict: "no majority" });
   expect(formatSideCaption(side(3, ["n6"], 6))).toEqual({ count: "4 of 6 with n6", verdict: "a majority" });
   expect(formatSideCaption(side(2, ["n6", "n7", "n8"], 8)).count).toBe("5 of 8 with 3 in between");
 });
 
-test("a node that is down makes no majority", () => {
+test("does not count a down node toward a majority", () => {
   expect(formatSideCaption({ ...side(3, [], 5), ownUp: 2 })).toEqual({
     count: "2 of 5 up",
     verdict: "no majority",
@@ -31,7 +31,7 @@ test("a node that is down makes no majority", () => {
   });
 });
 
-test("words take as many lines as they need, and give way where there is no room", () => {
+test("wraps a caption, and shortens or omits it if it does not fit", () => {
   const words = formatSideCaption(side(2, [], 5));
   expect(fitCaptionLines(words, 2, 200, 13)).toEqual(["2 of 5, no majority"]);
   expect(fitCaptionLines(words, 2, 100, 13)).toEqual(["2 of 5,", "no majority"]);
@@ -40,7 +40,7 @@ test("words take as many lines as they need, and give way where there is no room
   expect(fitCaptionLines(words, 2, 20, 13)).toEqual([]);
 });
 
-test("where a majority can do no more than a minority, only the count is told", () => {
+test("shows only the count if the protocol does not need a majority", () => {
   const words = formatSideCaption(side(3, [], 5, false));
   expect(fitCaptionLines(words, 2, 200, 13)).toEqual(["3 of 5"]);
   expect(fitCaptionLines(words, 2, 20, 13)).toEqual([]);

@@ -30,7 +30,7 @@ const sizes = [
   [1280, 480],
 ] as const;
 
-test("nodes stand on the stage and do not touch", () => {
+test("keeps nodes within the view and apart from each other", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 9 }),
@@ -59,7 +59,7 @@ test("nodes stand on the stage and do not touch", () => {
   );
 });
 
-test("sides stand apart, with their wall in between", () => {
+test("separates the sides of a partition with a divider", () => {
   const { points, walls } = layoutTopology(
     stage(
       5,
@@ -75,7 +75,7 @@ test("sides stand apart, with their wall in between", () => {
   for (const id of [2, 3, 4]) expect(points[id]!.x).toBeGreaterThan(walls[0]!.x);
 });
 
-test("a bridge stands under the end of the wall, in nobody's way", () => {
+test("puts bridges below the divider without overlap", () => {
   for (const size of sizes) {
     for (const bridges of [[5], [5, 6], [5, 6, 7, 8]]) {
       const input = stage(5 + bridges.length, [[0, 1], [2, 3, 4]], size); // prettier-ignore
@@ -94,7 +94,7 @@ test("a bridge stands under the end of the wall, in nobody's way", () => {
   }
 });
 
-test("under a partitioned stage a strip is free for words", () => {
+test("reserves a strip for captions below a partitioned layout", () => {
   const [width, height] = sizes[0];
   const { points, radius, walls } = layoutTopology(
  stage(6, [[0, 1], [2, 3], [4, 5]], sizes[0])); // prettier-ignore
@@ -105,33 +105,33 @@ test("under a partitioned stage a strip is free for words", () => {
   }
 });
 
-test("on a phone an outermost column keeps its labels off the wall", () => {
+test("keeps the labels of the outermost columns clear of the dividers on a phone", () => {
   const { points, walls } = layoutTopology(stage(5, [[0, 1], [2, 3], [4]], [390, 250], true)); // prettier-ignore
   const halfLabel = 30;
   expect(points[4]!.x - halfLabel).toBeGreaterThan(walls[1]!.x + walls[1]!.halfWidth);
   expect(points[0]!.x + halfLabel).toBeLessThan(walls[0]!.x - walls[0]!.halfWidth);
 });
 
-test("with room, labels are long and stand where no link leaves", () => {
+test("uses long labels on the side without links if there is enough space", () => {
   const { labelSides, isShort } = layoutTopology(stage(5, [], [824, 300]));
   expect(isShort).toBe(false);
   expect(labelSides.slice(1)).toEqual(["right", "right", "left", "left"]);
   expect(layoutTopology(stage(5, [], [390, 260], true)).isShort).toBe(true);
 });
 
-test("a message stops in front of the wall that is in its way", () => {
+test("stops a message in front of the divider that blocks it", () => {
   const walls = [{ x: 100, halfWidth: 8, y1: 300 }];
   expect(fractionAtWall({ x: 0, y: 0 }, { x: 200, y: 0 }, walls, 2)).toBeCloseTo(0.45);
   expect(fractionAtWall({ x: 200, y: 0 }, { x: 0, y: 0 }, walls, 2)).toBeCloseTo(0.45);
   expect(fractionAtWall({ x: 0, y: 0 }, { x: 60, y: 0 }, walls, 2)).toBeUndefined();
 });
 
-test("messages travel from edge to edge", () => {
+test("moves messages from the edge of one node to the edge of the other", () => {
   expect(pointAlongLink({ x: 0, y: 0 }, { x: 100, y: 0 }, 0, 10, 20)).toEqual({ x: 10, y: 0 });
   expect(pointAlongLink({ x: 0, y: 0 }, { x: 100, y: 0 }, 1, 10, 20)).toEqual({ x: 80, y: 0 });
 });
 
-test("a crowd stands evenly: its marks do not touch, up to a hundred of them", () => {
+test("spaces up to 100 nodes without overlap", () => {
   for (const count of [13, 25, 50, 100]) {
     for (const size of sizes) {
       const { points, radius } = layoutTopology({ ...stage(count, [], size), clients: [] });
@@ -145,14 +145,14 @@ test("a crowd stands evenly: its marks do not touch, up to a hundred of them", (
   }
 });
 
-test("long names stand in the labels, with as much room as there is", () => {
+test("moves long names into the labels and gives them the available space", () => {
   const two = layoutTopology(stage(5, [[0, 1, 2, 3, 4]], [1280, 480]));
   expect(two.nameSize).toBeGreaterThan(12);
   const long = { ...stage(5, [[0, 1, 2, 3, 4]], [1280, 480]), nameLetters: 18 };
   const { nameSize, labelLetters, points, labelSides, radius } = layoutTopology(long);
   expect(nameSize).toBeUndefined();
   expect(labelLetters).toBeGreaterThanOrEqual(18);
-  // The labels above and below the ring stay on the stage.
+  // The labels above and below the ring stay within the view.
   for (const [node, { y }] of points.slice(0, 5).entries()) {
     if (labelSides[node] === "above") expect(y - radius).toBeGreaterThan(13 * 2.85);
     if (labelSides[node] === "below") expect(480 - y - radius).toBeGreaterThan(13 * 2.85);
@@ -160,7 +160,7 @@ test("long names stand in the labels, with as much room as there is", () => {
   expect(layoutTopology({ ...long, nameLetters: 40 }).labelLetters).toBeLessThan(40);
 });
 
-test("many clients stand below each other without touching", () => {
+test("stacks many clients vertically without overlap", () => {
   const clients = Array.from({ length: 40 }, (_, index) => 5 + index);
   const { points, clientSide } = layoutTopology({ ...stage(5, [[0, 1, 2, 3, 4]], [664, 228]), clients });
   const left = clients.filter((client) => points[client]!.x < 332).map((client) => points[client]!.y);

@@ -11,7 +11,7 @@ import { infoOf } from "../../../run/data/infos.ts";
 import { chunkOf } from "../../../run/data/records.ts";
 import { FakeWorker } from "../../../run/engine/fake-worker.ts";
 
-// The stores of the page ask the browser when they are made.
+// The UI stores call browser APIs when they are created.
 vi.hoisted(() => {
   vi.stubGlobal("matchMedia", () => ({ matches: false, addEventListener() {} }));
   vi.stubGlobal("document", { documentElement: { dataset: {} } });
@@ -32,7 +32,7 @@ beforeAll(() => {
     history: [],
     violations: [],
   });
-  // Before there is a run: nothing is asked of an engine then.
+  // Set the playhead before there is a run, so that no request is sent to the engine.
   usePlayhead.setState({ event: 0, timeUs: 10 });
   useRun.setState({ info, data, fingerprint: "0123456789abcdef" });
 });

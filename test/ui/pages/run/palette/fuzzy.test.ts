@@ -4,7 +4,7 @@ import { searchPaletteItems, type PaletteItem } from "../../../../../src/ui/page
 
 const item = (title: string, kind = "command"): PaletteItem => ({ id: title, kind, title, run: () => {} });
 
-test("all words must be found, in any order; letters may have gaps from the start of a word on", () => {
+test("matches all words in any order, and subsequences only from the start of a word", () => {
   expect(fuzzyScore("moment next", "Next moment")).toBeGreaterThan(0);
   expect(fuzzyScore("nm", "Next moment")).toBeGreaterThan(0);
   expect(fuzzyScore("xm", "Next moment")).toBe(-Infinity);
@@ -12,7 +12,7 @@ test("all words must be found, in any order; letters may have gaps from the star
   expect(fuzzyScore("pb", "partition of n1, healed by the end of that run")).toBe(-Infinity);
 });
 
-test("the start of a word beats its inside, which beats letters with gaps; of equals the shorter wins", () => {
+test("ranks word starts above substrings above subsequences, and shorter titles first on a tie", () => {
   const titles = ["Zoom out", "To the start", "Restart n1", "Step a rather big way"].map((title) =>
     item(title),
   );
@@ -27,7 +27,7 @@ test("the start of a word beats its inside, which beats letters with gaps; of eq
   ]);
 });
 
-test("what it is can be searched too; nothing typed shows all in their order", () => {
+test("matches the item kind, and lists all items in order for an empty query", () => {
   const items = [item("n1", "node"), item("Play")];
   expect(searchPaletteItems("node", items).map(({ title }) => title)).toEqual(["n1"]);
   expect(searchPaletteItems(" ", items)).toEqual(items);

@@ -8,10 +8,10 @@ test.for([
   ["40us", { timeUs: 40 }],
   ["#12431", { event: 12_431 }],
   ["#12,431", { event: 12_431 }],
-] as const)("%s is a place", ([text, place]) => {
+] as const)("parses %s as a position", ([text, place]) => {
   expect(parseTypedPosition(text)).toEqual(place);
 });
 
-test.for(["", "n1", "play", "#", "12 apples", "-3s", "s"])("%s is none", (text) => {
+test.for(["", "n1", "play", "#", "12 apples", "-3s", "s"])("does not parse %s as a position", (text) => {
   expect(parseTypedPosition(text)).toBeUndefined();
 });

@@ -14,7 +14,7 @@ const vary = [
   ["order", "fifo, lifo"],
 ] as const;
 
-test("a sample is a text of a link and of a command", () => {
+test("round-trips a sampling plan through a URL and includes it in the command", () => {
   const sample = "latin:32";
   expect(formatSamplePlan(parseSamplePlan(sample)!)).toBe(sample);
   expect(["latin:1", "latin", "64", "halton:8"].map(parseSamplePlan)).toEqual(Array(4).fill(undefined));
@@ -26,7 +26,7 @@ test("a sample is a text of a link and of a command", () => {
   );
 });
 
-test("a sample needs a range or two values of each setting", () => {
+test("requires a range or at least two values for each sampled setting", () => {
   const read = parseVariedFactors([...vary, ["nodes", "3"], ["loss", "0..1"]]).map(valuesOfFactor);
   expect(read.map((values) => (values.ok ? values.value.join() : values.error))).toEqual([
     "0,0.3",
@@ -36,7 +36,7 @@ test("a sample needs a range or two values of each setting", () => {
   ]);
 });
 
-test("an axis has the values of a sample by their size, and words as they come", () => {
+test("sorts numeric axis values and keeps other values in order of appearance", () => {
   expect(sortedUniqueValues(["2s", "30ms", "2s", "1ms"])).toEqual(["1ms", "30ms", "2s"]);
   expect(sortedUniqueValues(["lifo", "fifo", "lifo"])).toEqual(["lifo", "fifo"]);
 });
